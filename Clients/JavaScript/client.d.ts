@@ -153,7 +153,7 @@ export class Roost implements Live<RoostState> {
   /** The direct conversation with somebody (an id or a username), which is made if need be; with oneself: notes. */
   openDirect(user: string, options?: { history?: number }): Promise<Chat>
   /** People are ids or usernames. In a `channel` only owner and admins may write. */
-  createGroup(options: { name: string; people: string[]; type?: 'group' | 'channel' }): Promise<Chat>
+  createGroup(options: NewGroup): Promise<Chat>
   /**
    * Where the code of an invite link leads; null for an operator's code, which is for `register`. Needs no account and
    * uses nothing up. Rejects with `unknown_invite`, or with `rate_limited` after too many wrong codes. A member is
@@ -335,12 +335,22 @@ export interface Rules {
   readonly slowSeconds: number
 }
 
+export interface NewGroup extends Partial<Rules> {
+  name: string
+  people: string[]
+  type?: 'group' | 'channel'
+  /** At most 500 characters. */
+  description?: string
+}
+
 export interface Conversation extends Rules {
   readonly id: string
   readonly type: 'direct' | 'group' | 'channel' | 'self'
   /** What to show: the name, or those who take part. */
   readonly title: string
   readonly avatar: string | null
+  /** What a group or channel is about. It is plain text, and may have several lines. */
+  readonly description: string | null
   /** The other one of a `direct` conversation. */
   readonly peer: Person | null
   /** It may be a reply in a thread. */
@@ -385,6 +395,7 @@ export interface Listing {
   readonly type: 'group' | 'channel'
   readonly name: string | null
   readonly avatar: string | null
+  readonly description: string | null
   readonly memberCount: number
 }
 
@@ -588,6 +599,8 @@ export class Chat extends MessageList<ChatState> {
   // -- the conversation
 
   rename(name: string): Promise<void>
+  /** At most 500 characters. Null or a blank text removes it. */
+  setDescription(description: string | null): Promise<void>
   /** A `Blob` is a photo, as in `updateProfile`. */
   setAvatar(avatar: Blob | string | null): Promise<void>
   /** Messages sent from now on disappear after so many seconds; null: they stay. */

@@ -62,13 +62,14 @@ extension RoostClient {
     ///   - visibility: like `history` and `slowSeconds`, one of the conversation's `rules`.
     @discardableResult
     public func changeConversation(
-        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, ttl: UInt32?? = nil,
-        visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
+        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, description: String?? = nil,
+        ttl: UInt32?? = nil, visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
         slowSeconds: UInt32? = nil, token: String
     ) async throws(RoostError) -> Conversation {
         let seconds: JSONValue? = ttl.map { $0.map(JSONValue.count) ?? .null }
         let fields: [String: JSONValue?] = [
             "name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds,
+            "description": description.map(Self.text),
             "visibility": visibility.map { .string($0.name) }, "history": history.map { .string($0.name) },
             "slow_seconds": slowSeconds.map(JSONValue.count),
         ]

@@ -101,14 +101,18 @@ public final class RoostClient: Sendable {
 
     /// Makes a conversation of type `group`, `channel`, `direct` or `self`. The caller becomes its owner.
     /// - Parameter id: makes trying again safe; chosen here where nil (direct and self ones have none to choose).
+    /// - Parameter rules: like `description`, only for groups and channels. Both need nodes of version 1.2.
     public func createConversation(
-        type: ConversationType, name: String? = nil, users: [UserID], id: ConversationID? = nil, token: String
+        type: ConversationType, name: String? = nil, description: String? = nil, rules: ConversationRules? = nil,
+        users: [UserID], id: ConversationID? = nil, token: String
     ) async throws(RoostError) -> Conversation {
         let chosen: ConversationID? =
             type == .direct || type == .self ? nil : id ?? ConversationID(ClientIDs.uuid())
         let fields: [String: JSONValue?] = [
             "id": chosen.map { .string($0.description) }, "type": .string(type.name),
             "name": name.map(JSONValue.string), "user_ids": Self.list(users),
+            "description": description.map(JSONValue.string), "visibility": rules.map { .string($0.visibility.name) },
+            "history": rules.map { .string($0.history.name) }, "slow_seconds": rules.map { .count($0.slowSeconds) },
         ]
         return try await submit("POST", "/api/conversations", fields, token).decoded()
     }

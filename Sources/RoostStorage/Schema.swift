@@ -39,7 +39,7 @@ enum Schema {
             try MessageReader.indexAttachments(db)
         }
         migrator.registerMigration("1.2") { db in
-            for part in [histories, extensions] { try db.execute(sql: part) }
+            for part in [histories, groups, extensions] { try db.execute(sql: part) }
         }
         return migrator
     }
@@ -175,6 +175,13 @@ enum Schema {
         CREATE TABLE base_terms (partition INTEGER PRIMARY KEY, terms BLOB NOT NULL);
         -- Replicas with another history than the cluster. Needs no checksum: one that runs again is found out again.
         CREATE TABLE set_aside (partition INTEGER PRIMARY KEY);
+        """
+
+    private static let groups: String = """
+        CREATE TABLE descriptions (conversation INTEGER PRIMARY KEY, text TEXT NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE newcomers (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, created_at INTEGER NOT NULL, newcomer BLOB,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, user, created_at)) WITHOUT ROWID;
         """
 
     private static let extensions: String = """

@@ -892,6 +892,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/description.js"
+        };
+        return (struct web_file){"Web/chat/groups/description.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/groups/invitation.js"
         };
         return (struct web_file){"Web/chat/groups/invitation.js", bytes, sizeof bytes};
@@ -1504,6 +1510,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/groups.js"
+        };
+        return (struct web_file){"Web/dashboard/model/groups.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/history.js"
         };
         return (struct web_file){"Web/dashboard/model/history.js", bytes, sizeof bytes};
@@ -1555,6 +1567,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/pages/find.js"
         };
         return (struct web_file){"Web/dashboard/pages/find.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/pages/groups.js"
+        };
+        return (struct web_file){"Web/dashboard/pages/groups.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1633,6 +1651,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/parts/elsewhere.js"
         };
         return (struct web_file){"Web/dashboard/parts/elsewhere.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/group-choice.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/group-choice.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

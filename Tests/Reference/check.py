@@ -155,7 +155,7 @@ def main():
         known["code"] = call("POST", f"{path}/invites", {}, headers)["code"]
         # Each of the skipped calls would make all later ones fail.
         failed = check_calls(client, headers, known, "deleteAccount", folder)
-        return failed | check_calls(admin, {}, known, "drain", folder)
+        return failed | check_calls(admin, {}, known, "drain|deleteUser", folder)
 
 
 if __name__ == "__main__":

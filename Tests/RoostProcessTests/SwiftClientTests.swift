@@ -110,5 +110,12 @@ private struct Club {
         try await client.restrict([bob.userID], in: id, .unban, token: ada.token)
         #expect(try await client.directory(matching: "お茶", token: bob.token).conversations.map(\.id) == [id])
         #expect(try await client.join(id, token: bob.token).silencedUntil == nil)
+        let made: Conversation = try await client.createConversation(
+            type: .channel, name: "News", description: "Daily", rules: .init(visibility: .open), users: [],
+            token: ada.token)
+        #expect(made.description == "Daily" && made.rules.visibility == .open)
+        try await client.changeConversation(made.id, description: "Weekly", token: ada.token)
+        let found: DirectoryPage = try await client.directory(matching: "news", token: bob.token)
+        #expect(found.conversations.map(\.description) == ["Weekly"])
     }
 }

@@ -20,6 +20,7 @@ import Testing
         "reactions",
         "receipts_hidden", "ring", "send_orders", "signing_keys",
         "conversation_rules", "invites", "listings", "open_answers", "restraints", "sign_up_invites",
+        "descriptions", "newcomers",
         "thread_follows", "thread_replies", "votes",
     ]
 

@@ -20,6 +20,7 @@ import Testing
             40: "footprints", 41: "footprint_stages", 42: "conversation_rules", 43: "invites", 44: "restraints",
             45: "sign_up_invites", 46: "listings", 47: "attachments", 48: "open_answers", 49: "votes",
             50: "thread_replies", 51: "thread_follows", 52: "push_lines",
+            55: "descriptions", 56: "newcomers",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -45,8 +46,10 @@ import Testing
         RestraintRow(conversation: conversation(1), restraint: Restraint(of: user(1), isBanned: true, wroteAt: 4)),
         Invite(id: InviteID(.zero), createdAt: 1, expiresAt: 2),
         Listing(id: conversation(1), type: .channel, name: "n", avatar: nil, memberCount: 3),
+        Newcomer(key: .init(user: user(1), createdAt: 2), groups: [conversation(1)]),
         Ring(version: 3, members: [RingMember(node: "a", host: "h", peerPort: 1, clientPort: 2, adminPort: 3)]),
         CallRow(caller: RaftPeer(node: "a", store: StoreID(.max)), id: 2, oldest: 1, answer: .done, index: 4),
+        DescriptionRow(conversation: conversation(1), text: "d"),
         ReceiptsHidden(user: user(1)),
         DeviceRecord(user: user(1), device: device("d"), startAt: 1, createdAt: 2, seenAt: 3),
         FileRecord(id: FileID(.zero), owner: user(1), size: 1, index: 2, createdAt: 3, chargedUntil: 4),

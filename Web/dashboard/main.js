@@ -5,6 +5,7 @@ import { draw } from './draw/draw.js'
 import { decoded } from './draw/words.js'
 import { conversation } from './pages/conversation.js'
 import { find } from './pages/find.js'
+import { groups } from './pages/groups.js'
 import { hooks } from './pages/hooks.js'
 import { keys } from './pages/keys.js'
 import { message } from './pages/message.js'
@@ -24,7 +25,7 @@ import { summary, verdict } from './parts/verdict.js'
 /** By the first part of the address after `#/`; the second is the name that the page is about. */
 const pages = {
   '': overview, nodes: node, find, users: user, conversations: conversation, messages: message, reports, hooks, keys,
-  people,
+  people, groups,
 }
 
 const place = /** @type {HTMLElement} */ (document.querySelector('main'))

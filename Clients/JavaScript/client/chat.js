@@ -74,6 +74,11 @@ export class Chat extends MessageList {
     return this.#change({ name })
   }
 
+  /** @param {string | null} description */
+  setDescription(description) {
+    return this.#change({ description })
+  }
+
   /** @param {Blob | string | null} avatar */
   async setAvatar(avatar) {
     await this.#change({ avatar: await this.#core.files.avatar(avatar) })

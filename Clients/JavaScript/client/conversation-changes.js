@@ -10,7 +10,7 @@ const RULES = ['ttl', 'visibility', 'history', 'slow_seconds']
 /** These fields are known as of the seq in `described_to`. */
 const DESCRIPTION = ['name', 'avatar', ...RULES, 'members', 'member_count', 'left']
 /** No seq says how old these fields are. */
-const SETTINGS = ['muted_until', 'archived', 'pinned', 'silenced_until', 'thread_unread']
+const SETTINGS = ['muted_until', 'archived', 'pinned', 'silenced_until', 'thread_unread', 'description']
 
 /**
  * What a node says of a conversation, put together with what is known. An answer may be older than the messages and

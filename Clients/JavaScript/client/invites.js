@@ -61,4 +61,4 @@ const inviteOf = ({ id, created_at, expires_at, max_uses: maxUses, uses }) =>
   ({ id, createdAt: milliseconds(created_at) ?? 0, expiresAt: milliseconds(expires_at), maxUses, uses })
 
 /** @param {any} told @returns {Listing} */
-const listingOf = ({ member_count: memberCount, ...rest }) => ({ ...rest, memberCount })
+const listingOf = ({ member_count: memberCount, ...rest }) => ({ description: null, ...rest, memberCount })

@@ -154,9 +154,10 @@ export class Roost extends Live {
     return this.#create({ type: isSelf ? 'self' : 'direct', user_ids: isSelf ? [] : [user] }, options)
   }
 
-  /** @param {{ name: string, people: string[], type?: 'group' | 'channel' }} options */
-  createGroup({ name, people, type = 'group' }) {
-    return this.#create({ id: newId(), type, name, user_ids: people })
+  /** @param {import('../client').NewGroup} options */
+  createGroup({ name, people, type = 'group', description, visibility, history, slowSeconds }) {
+    const setup = { description, visibility, history, slow_seconds: slowSeconds }
+    return this.#create({ id: newId(), type, name, user_ids: people, ...setup })
   }
 
   /** @param {Record<string, any>} wanted @param {{ history?: number }} [options] */

@@ -240,6 +240,7 @@ export class Views {
         archived: record.archived ?? false,
         pinned: record.pinned ?? false,
         memberCount: record.member_count,
+        description: record.description ?? null,
         ttl: record.ttl ?? null,
         visibility: record.visibility ?? 'private',
         history: record.history ?? 'joined',

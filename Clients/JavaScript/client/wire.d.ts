@@ -134,6 +134,7 @@ export interface ConversationRecord {
   type: 'direct' | 'group' | 'channel' | 'self'
   name?: string | null
   avatar?: string | null
+  description?: string | null
   ttl?: number | null
   visibility?: 'private' | 'open'
   history?: 'joined' | 'all'

@@ -54,13 +54,27 @@ suite('groups of a real cluster', { skip }, () => {
     await assert.rejects(roost.qrCode('a'.repeat(513)), { code: 'invalid_field' })
   })
 
+  test('begin with a description and rules, and every member sees the description change', async () => {
+    const [ann, bob] = [await device('ann'), await device('bob')]
+    const hers = await ann.roost.createGroup({ name: 'News', people: [bob.id], description: 'Daily', history: 'all' })
+    const his = await bob.roost.open(hers.id)
+    assert.deepEqual([his.conversation.description, his.conversation.history], ['Daily', 'all'])
+    await assert.rejects(his.setDescription('Mine'), { code: 'not_allowed' })
+    for (const text of ['أسبوعي', null]) {
+      await hers.setDescription(text)
+      assert.equal(hers.conversation.description, text)
+      await until(his, ({ conversation }) => conversation.description === text)
+    }
+  })
+
   test('are joined by an invite, which is seen without an account, used up and revoked', async () => {
     const { hers, id } = await group()
     const { code, link, ...invite } = await hers.invites.create({ maxUses: 1, expiresIn: 60 })
     assert.equal(link, `${cluster.urls[0]}/#invite=${code}`)
     assert.equal(invite.expiresAt - invite.createdAt, 60_000)
     const stranger = new Roost({ nodes: cluster.urls })
-    assert.deepEqual(await stranger.previewInvite(code), { id, type: 'group', name: 'お茶', avatar: null, memberCount: 2 })
+    assert.deepEqual(await stranger.previewInvite(code),
+      { id, type: 'group', name: 'お茶', avatar: null, description: null, memberCount: 2 })
     await assert.rejects(stranger.previewInvite('a/b?ü'), { code: 'unknown_invite' })
     const [eve, dan] = [await device('eve'), await device('dan')]
     const chat = await eve.roost.acceptInvite(code)

@@ -16,7 +16,17 @@ class Changes(TypedDict, total=False):
 
     name: str | None
     avatar: str | None
+    description: str | None
     ttl: int | None
+    visibility: Visibility
+    history: Readable
+    slow_seconds: int
+
+
+class Setup(TypedDict, total=False):
+    """How a new group begins. It needs nodes of version 1.2."""
+
+    description: str
     visibility: Visibility
     history: Readable
     slow_seconds: int
@@ -103,11 +113,11 @@ class Conversations:
         return self._of(await self._api.post("/conversations", type="direct", user_ids=[user]))
 
     async def create(
-        self, name: str, users: Iterable[str], *, type: Literal["group", "channel"] = "group"
+        self, name: str, users: Iterable[str], *, type: Literal["group", "channel"] = "group", **setup: Unpack[Setup]
     ) -> Conversation:
         """In a channel, only the owner and admins may write."""
-        created = await self._api.post("/conversations", id=new_id(), type=type, name=name, user_ids=list(users))
-        return self._of(created)
+        group: Frame = {"id": new_id(), "type": type, "name": name, "user_ids": list(users), **setup}
+        return self._of(await self._api.post("/conversations", **group))
 
     async def directory(self, words: str | None = None) -> AsyncIterator[Listing]:
         """Open groups and channels, the largest first. Each of the `words` has to begin a word of the name."""

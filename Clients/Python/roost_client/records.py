@@ -239,6 +239,8 @@ class Conversation(Record, Streamable):
     type: Literal["direct", "group", "channel", "self"]
     name: str | None = None
     avatar: str | None = None
+    description: str | None = None
+    """What a group or channel is about."""
     ttl: int | None = None
     visibility: Visibility = "private"
     history: Readable = "joined"
@@ -300,6 +302,7 @@ class Listing(Record):
     type: Literal["group", "channel"]
     name: str | None = None
     avatar: str | None = None
+    description: str | None = None
     member_count: int
 
 

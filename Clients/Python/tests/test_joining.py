@@ -27,11 +27,13 @@ def test_an_invite_admits_until_it_is_used_up(cluster: Cluster) -> None:
             sign_in(cluster, somebody("bob")) as bob,
             sign_in(cluster, somebody("eve")) as eve,
         ):
-            group = await ann.conversations.create("お茶", [])
+            group = await ann.conversations.create("お茶", [], description="Tea at five", history="all")
+            assert (group.description, group.history) == ("Tea at five", "all")
+            await ann.conversations.update(group.id, description="五時に")
             invite = await ann.invites.create(group.id, max_uses=1)
             assert invite.link == f"{cluster.urls[0]}/#invite={invite.code}"
             assert await bob.invites.preview(invite.code) == Listing(
-                id=group.id, type="group", name="お茶", member_count=1
+                id=group.id, type="group", name="お茶", description="五時に", member_count=1
             )
             assert (await bob.invites.accept(invite.code)).member_count == 2
             for code in invite.code, "a/b?ü":

@@ -6,7 +6,7 @@ internal import RoostServer
 
 struct InviteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "invite", abstract: "Manage links that let people sign up while registration is closed.",
+        commandName: "invite", abstract: "Manage links that let people sign up, and lead them into groups.",
         subcommands: [CreateInvite.self, ListInvites.self, RevokeInvite.self], defaultSubcommand: CreateInvite.self)
 }
 
@@ -32,6 +32,8 @@ private struct CreateInvite: AsyncParsableCommand {
     var expiresIn: Lifetime?
     @Option(help: "How many people may sign up with it (default: any number).")
     var maxUses: Int?
+    @Option(name: .customLong("group"), help: "The name or id of a group that they join. It may be repeated.")
+    var groups: [String] = []
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
@@ -39,14 +41,20 @@ private struct CreateInvite: AsyncParsableCommand {
             try require((1...366 * 86_400).contains(expiresIn.seconds), "--expires-in must be 1s to 366d")
         }
         if let maxUses { try require("--max-uses", maxUses, in: 1...1_000_000) }
-        let limits = ["expires_in": expiresIn?.seconds, "max_uses": maxUses].compactMapValues(\.self)
         let (node, answer) = try await options.with { client in
             // Asked first, so that no failure loses the code.
             let node = try await client.get("/admin/cluster")["client_url"]?.stringValue ?? ""
-            return (node, try await client.post("/admin/invites", encoding: limits))
+            var body: [String: JSONValue] = ["expires_in": expiresIn?.seconds, "max_uses": maxUses]
+                .compactMapValues { $0.map { .integer(Int64($0)) } }
+            var ids: [JSONValue] = []
+            for group in groups { ids.append(.string(try await client.groupID(named: group))) }
+            if !ids.isEmpty { body["conversation_ids"] = .array(ids) }
+            return (node, try await client.post("/admin/invites", encoding: body))
         }
         let (code, invite) = (answer["code"]?.stringValue ?? "?", InviteRow(answer))
-        let others = [["code", code], ["id", invite.id], ["expires", invite.expires], ["used", invite.used]]
+        let others =
+            [["code", code], ["id", invite.id], ["expires", invite.expires], ["used", invite.used]]
+            + groups.map { ["joins", $0] }
         options.show(answer, Console.table(["link", "\(node)/#invite=\(code)"], others))
         if !options.json, let host = ServerAddress(node)?.host, ConfigFile.isLoopback(host) {
             Console.note("This link works only on the node's machine. For others, set client_url in cluster.json.")
@@ -63,9 +71,9 @@ private struct ListInvites: AsyncParsableCommand {
     func run() async throws {
         let answer = try await options.with { try await $0.get("/admin/invites") }
         let rows = (answer["invites"]?.arrayValue ?? []).map(InviteRow.init).map {
-            [$0.id, $0.created, $0.expires, $0.used]
+            [$0.id, $0.created, $0.expires, $0.used, $0.groups]
         }
-        options.show(answer, Console.table(["ID", "CREATED", "EXPIRES", "USED"], rows))
+        options.show(answer, Console.table(["ID", "CREATED", "EXPIRES", "USED", "GROUPS"], rows))
     }
 }
 
@@ -91,6 +99,7 @@ private struct InviteRow {
     let created: String
     let expires: String
     let used: String
+    let groups: String
 
     init(_ invite: JSONValue) {
         func time(_ key: String) -> String? {
@@ -99,5 +108,6 @@ private struct InviteRow {
         id = invite["id"]?.stringValue ?? "?"
         (created, expires) = (time("created_at") ?? "?", time("expires_at") ?? "never")
         used = "\(invite["uses"]?.intValue ?? 0) of \(invite["max_uses"]?.intValue.map(String.init) ?? "any number")"
+        groups = String(invite["conversation_ids"]?.arrayValue?.count ?? 0)
     }
 }

@@ -9,7 +9,7 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, ResetPassword.self, InviteCommand.self,
+            EnableUser.self, ResetPassword.self, DeleteUser.self, InviteCommand.self,
         ])
 }
 
@@ -60,7 +60,8 @@ private let accountHeader = ["USERNAME", "ROLE", "STATUS", "USER ID"]
 private func accountRow(_ user: JSONValue) -> [String] {
     [
         user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
-        user["disabled"] == .bool(true) ? "disabled" : "active", user["user_id"]?.stringValue ?? "?",
+        user["deleted"] == .bool(true) ? "deleted" : user["disabled"] == .bool(true) ? "disabled" : "active",
+        user["user_id"]?.stringValue ?? "?",
     ]
 }
 
@@ -175,6 +176,21 @@ private struct ResetPassword: AsyncParsableCommand {
         try await account.change("reset the password of", options) { client, path in
             try await client.post(path + "/password", ["password": AccountOptions.password(given: password)])
         }
+    }
+}
+
+private struct DeleteUser: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "delete", abstract: "Delete an account for good. Its name cannot be used again.")
+
+    @OptionGroup var account: NamedAccount
+    @Flag(help: "Also delete all of its messages, for everybody.")
+    var removeMessages: Bool = false
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        let query: String = "?messages=" + (removeMessages ? "remove" : "keep")
+        try await account.change("deleted", options) { try await $0.delete($1 + query) }
     }
 }
 

@@ -2,12 +2,12 @@
 enum AccessFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeInvitesCommand.self, JoinCommand.self, UseSignUpInviteCommand.self, RestrictCommand.self,
-        ArchivedAccess.self,
+        ArchivedAccess.self, Newcomer.self, AdmitNewcomerCommand.self, ForgetNewcomerCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
         InvitesRead.self, InviteRead.self, DirectoryRead.self, RestrictionsRead.self, ArchivedAccessRead.self,
     ]
     static let rows: [any TableRow.Type] = [
-        RulesRow.self, GroupInvite.self, RestraintRow.self, Invite.self, Listing.self,
+        RulesRow.self, GroupInvite.self, RestraintRow.self, Invite.self, Listing.self, Newcomer.self,
     ]
 }

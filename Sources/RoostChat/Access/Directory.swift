@@ -8,11 +8,15 @@ package struct Listing: Sendable, Equatable, WireRecord {
     package var name: String?
     package var avatar: String?
     package var memberCount: UInt32
+    /// It is no column of this row, but comes from the conversation's `DescriptionRow`.
+    package var description: String?
 
     package var place: DirectoryPlace { DirectoryPlace(memberCount: memberCount, id: id) }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.memberCount) }, Self.init)
+        FieldList({ ($0.id, $0.type, $0.name, Widened($0.avatar, $0.description), $0.memberCount) }) {
+            Self(id: $0, type: $1, name: $2, avatar: $3.first, memberCount: $4, description: $3.second)
+        }
     }
 }
 
@@ -37,7 +41,7 @@ extension Listing: PartitionRow {
     init(_ conversation: ConversationState) {
         self.init(
             id: conversation.id, type: conversation.type, name: conversation.name, avatar: conversation.avatar,
-            memberCount: UInt32(clamping: conversation.members.count))
+            memberCount: UInt32(clamping: conversation.members.count), description: conversation.description)
     }
 }
 

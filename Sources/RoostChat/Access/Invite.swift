@@ -9,6 +9,7 @@ package typealias InviteID = Identifier<InviteKind>
 package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     package static let maxOfConversation = 100
     package static let maxSignUps = 1_000
+    package static let maxGroups: Int = 50
     private static let maxLatest = 16
 
     package var id: InviteID
@@ -19,6 +20,8 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     package var uses: UInt32
     /// Who signed up with it last. Their accounts are in other partitions, so they may have to try again.
     var latest: [UserID] = []
+    /// The groups and channels that those join who sign up with it. They need version 3 of the peer protocol.
+    package var groups: [ConversationID] = []
 
     package init(
         id: InviteID, creator: UserID? = nil, createdAt: Int64, expiresAt: Int64? = nil, maxUses: UInt32? = nil,
@@ -29,11 +32,18 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.id, $0.creator, $0.createdAt, $0.expiresAt, $0.maxUses, $0.uses, $0.latest) }) {
-            var invite = Self(id: $0, creator: $1, createdAt: $2, expiresAt: $3, maxUses: $4, uses: $5)
-            invite.latest = $6
-            return invite
-        }
+        FieldList(
+            {
+                (
+                    $0.id, $0.creator, $0.createdAt, $0.expiresAt,
+                    Widened($0.maxUses, $0.groups.isEmpty ? nil : $0.groups), $0.uses, $0.latest
+                )
+            },
+            {
+                var invite = Self(id: $0, creator: $1, createdAt: $2, expiresAt: $3, maxUses: $4.first, uses: $5)
+                (invite.latest, invite.groups) = ($6, $4.second ?? [])
+                return invite
+            })
     }
 
     /// A revoked invite to sign up keeps its row, as one that expired in 1970, so that no import brings it back.

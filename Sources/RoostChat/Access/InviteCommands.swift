@@ -19,6 +19,9 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package static let tag = CommandTag(140, "changeInvites")
     package static var since: UInt16 { 2 }
+    package var neededVersion: UInt16 {
+        if case .create(let invite) = step, !invite.groups.isEmpty { 3 } else { Self.since }
+    }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { conversation.map { .of($0) } ?? .first }
     package var loads: (conversation: ConversationID, user: UserID)? { conversation.map { ($0, actor) } }

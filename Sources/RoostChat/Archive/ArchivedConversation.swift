@@ -9,19 +9,22 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
     package var type: ConversationType
     package var name: String?
     package var avatar: String?
+    /// It needs version 3 of the peer protocol.
+    package var description: String?
     package var ttl: UInt32
     /// Microseconds since 1970.
     package var createdAt: Int64
     package var creator: UserID
     package var members: [ArchivedMember]
     package init(
-        id: ConversationID, type: ConversationType, name: String?, avatar: String?, ttl: UInt32, createdAt: Int64,
-        creator: UserID, members: [ArchivedMember]
+        id: ConversationID, type: ConversationType, name: String?, avatar: String?, description: String? = nil,
+        ttl: UInt32, createdAt: Int64, creator: UserID, members: [ArchivedMember]
     ) {
         self.id = id
         self.type = type
         self.name = name
         self.avatar = avatar
+        self.description = description
         self.ttl = ttl
         self.createdAt = createdAt
         self.creator = creator
@@ -31,21 +34,36 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
     package var isDirect: Bool { type == .direct || type == .self }
 
     package static let tag = CommandTag(57, "importConversation")
+    package var neededVersion: UInt16 { description == nil ? 1 : 3 }
     package var home: HomePartition { .of(id) }
     package var conversations: [ConversationID] { [id] }
     package var entrants: (conversation: ConversationID, users: [UserID])? { (id, members.map(\.user)) }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.creator, $0.members) }, Self.init)
+        FieldList(
+            {
+                (
+                    $0.id, $0.type, $0.name, Widened($0.avatar, $0.description), $0.ttl, $0.createdAt, $0.creator,
+                    $0.members
+                )
+            },
+            {
+                Self(
+                    id: $0, type: $1, name: $2, avatar: $3.first, description: $3.second, ttl: $4, createdAt: $5,
+                    creator: $6, members: $7)
+            })
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard isDirect == id.isDerived else { return .rejected(.invalid) }
+        guard isDirect ? description == nil : DescriptionRow.allows(description) else { return .rejected(.invalid) }
+        let isNew: Bool = state.position(of: id) == nil
         let row = ConversationRow(
             id: id, type: type, name: name, avatar: avatar, ttl: ttl, createdAt: createdAt, creator: creator,
             parametersHash: 0, lastSeq: 0, lastSentAt: 0)
         let position = state.position(of: id) ?? state.add(row)
         guard state.conversations[position].type == type else { return .rejected(.conflict) }
         output.changes.append(.conversation(state.conversations[position].row))
+        if isNew { state.setDescription(description, at: position, into: &output) }
         output.changes.append(.quota(creator, state[quotaOf: creator]))
         for member in members where !state.conversations[position].members.isCurrentOrFormer(member.user) {
             state.admit(member, at: position, into: &output)

@@ -16,7 +16,8 @@ extension PartitionState {
         }
         return ArchivedConversation(
             id: conversation.id, type: conversation.type, name: conversation.name, avatar: conversation.avatar,
-            ttl: conversation.ttl, createdAt: conversation.createdAt, creator: conversation.creator, members: members)
+            description: conversation.description, ttl: conversation.ttl, createdAt: conversation.createdAt,
+            creator: conversation.creator, members: members)
     }
 
     mutating func admit(_ member: ArchivedMember, at position: Int, into output: inout ApplyOutput) {

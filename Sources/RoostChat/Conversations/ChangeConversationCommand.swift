@@ -8,31 +8,35 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     package var actor: UserID
     package var name: String??
     package var avatar: String??
+    package var description: String??
     /// The lifetime of new messages, in seconds. 0 keeps them.
     package var ttl: UInt32?
     package var rules: RulesChange?
-    /// From revision 2 on, every change is an event, not only one of name or avatar.
-    package var revision: UInt16 = 2
+    /// From revision 2 on, every change is an event, not only one of name or avatar. Revision 3 adds the description,
+    /// whose change is no event.
+    package var revision: UInt16 = 3
 
     package init(
         _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
-        ttl: UInt32? = nil, rules: RulesChange? = nil
+        description: String?? = nil, ttl: UInt32? = nil, rules: RulesChange? = nil
     ) {
         (self.conversation, self.actor, self.name, self.avatar) = (conversation, actor, name, avatar)
-        (self.ttl, self.rules) = (ttl, rules)
+        (self.description, self.ttl, self.rules) = (description, ttl, rules)
     }
 
     package static let tag = CommandTag(21, "changeConversation")
-    static let revisions: [(version: UInt16, tag: CommandTag)] = [(2, CommandTag(145, "changeConversation2"))]
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [
+        (2, CommandTag(145, "changeConversation2")), (3, CommandTag(216, "changeConversation3")),
+    ]
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
     package var extendedConversation: ConversationID? { conversation }
-    var oldestRevision: UInt16 { rules == nil ? 1 : 2 }
+    var oldestRevision: UInt16 { description != nil ? 3 : rules != nil ? 2 : 1 }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.actor, $0.name, $0.avatar, Widened($0.ttl, $0.rules)) }) {
-            Self($0, by: $1, name: $2, avatar: $3, ttl: $4.first, rules: $4.second)
-        }
+        FieldList(
+            { ($0.conversation, $0.actor, $0.name, Widened($0.avatar, $0.description), Widened($0.ttl, $0.rules)) },
+            { Self($0, by: $1, name: $2, avatar: $3.first, description: $3.second, ttl: $4.first, rules: $4.second) })
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
@@ -53,7 +57,11 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
             case .slowSeconds: rules.slowSeconds != formerRules.slowSeconds
             }
         }
-        guard !changed.isEmpty else { return .done }
+        if let description, description != state.conversations[position].description {
+            state.setDescription(description, at: position, into: &output)
+        } else if changed.isEmpty {
+            return .done
+        }
         if rules != formerRules {
             state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
         }
@@ -63,7 +71,7 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
                 state.memberChanged(user, at: position, into: &output)
             }
         }
-        if revision >= 2 || changed != [.ttl] {
+        if !changed.isEmpty, revision >= 2 || changed != [.ttl] {
             let update = revision >= 2 ? ConversationUpdate(changed: changed, ttl: row.ttl, rules: rules) : nil
             state.announce(
                 .conversation(name: row.name, avatar: row.avatar), update, by: actor, at: position, stamp: stamp,
@@ -81,12 +89,13 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     private func refusal(in conversation: ConversationState, _ limits: StateLimits) -> Rejection? {
         guard let role = conversation.members.role(of: actor) else { return .notMember }
         // A direct conversation has no name or rules of its own, and either member may set its message lifetime.
-        let isOfGroup = name != nil || avatar != nil || rules != nil
+        let isOfGroup = name != nil || avatar != nil || description != nil || rules != nil
         guard conversation.isDirect ? !isOfGroup : role != .member else { return .notAllowed }
         if conversation.isDirect, conversation.members.isShown(0, toWhoBlocked: actor) { return .notAllowed }
         guard ttl.map({ $0 == 0 || MessageDetails.allowedTTL.contains($0) }) ?? true,
             (name.flatMap(\.self)?.utf8.count ?? 0) <= limits.nameBytes,
             (avatar.flatMap(\.self)?.utf8.count ?? 0) <= StateLimits.avatarBytes,
+            DescriptionRow.allows(description.flatMap(\.self)),
             rules?.slowSeconds ?? 0 <= ConversationRules.maxSlowSeconds
         else { return .invalid }
         return nil

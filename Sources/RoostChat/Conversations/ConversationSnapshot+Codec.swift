@@ -10,7 +10,7 @@ extension ConversationSnapshot: WireValue {
         buffer.writeID(id)
         type.encode(into: &buffer)
         buffer.writeOptional(name)
-        buffer.writeOptional(avatar)
+        Widened(avatar, description).encode(into: &buffer)
         buffer.writeVarint(ttl)
         buffer.writeInteger(createdAt)
         buffer.writeVarint(lastSeq)
@@ -22,8 +22,12 @@ extension ConversationSnapshot: WireValue {
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        let (id, type, name): (ConversationID, ConversationType, String?) = try (
+            buffer.read(), buffer.read(), buffer.read()
+        )
+        let texts: Widened<String, String> = try buffer.read()
         try self.init(
-            id: buffer.read(), type: buffer.read(), name: buffer.read(), avatar: buffer.read(), ttl: buffer.read(),
+            id: id, type: type, name: name, avatar: texts.first, description: texts.second, ttl: buffer.read(),
             createdAt: buffer.read(), lastSeq: buffer.read(), memberCount: buffer.read(), members: buffer.read(),
             settings: buffer.read())
         let more: Widened<ReadingState, ViewersAccess> = try buffer.read()

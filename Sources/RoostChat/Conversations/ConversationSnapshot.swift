@@ -18,6 +18,7 @@ package struct ConversationSnapshot: Sendable, Equatable {
     package var type: ConversationType
     package var name: String?
     package var avatar: String?
+    package var description: String?
     /// The default lifetime of messages, in seconds. 0 keeps them.
     package var ttl: UInt32 = 0
     /// Microseconds since 1970.

@@ -7,6 +7,8 @@ package struct ConversationState: Sendable, Cacheable {
     let type: ConversationType
     var name: String?
     var avatar: String?
+    /// A view has none.
+    var description: String?
     var ttl: UInt32
     let createdAt: Int64
     let creator: UserID
@@ -79,7 +81,7 @@ package struct ConversationState: Sendable, Cacheable {
     var rowCount: Int { members.everCount + cursors.slots.count + deviceRows.userCount + access.rowCount }
 
     var heapBytes: Int {
-        let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0)
+        let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0) + (description?.heapBytes ?? 0)
         return texts + members.heapBytes + cursors.slots.count * 80 + deviceRows.heapBytes + access.heapBytes
             + (summary?.heapBytes ?? 0)
     }
@@ -116,15 +118,20 @@ package struct ConversationState: Sendable, Cacheable {
         }
         var snapshot = snapshot(shown)
         if let viewer { snapshot.settings = members.settings(of: viewer) }
-        let own = ViewersAccess(rules: access.rules, silencedUntil: viewer.flatMap { access[$0].silencedUntil })
-        snapshot.access = own == ViewersAccess() ? nil : own
+        snapshot.access = viewersAccess(viewer)
         return snapshot
+    }
+
+    /// Nil while it has its default.
+    func viewersAccess(_ viewer: UserID?) -> ViewersAccess? {
+        let own = ViewersAccess(rules: access.rules, silencedUntil: viewer.flatMap { access[$0].silencedUntil })
+        return own == ViewersAccess() ? nil : own
     }
 
     func snapshot(_ shown: [UserID]) -> ConversationSnapshot {
         ConversationSnapshot(
-            id: id, type: type, name: name, avatar: avatar, ttl: ttl, createdAt: createdAt, lastSeq: lastSeq,
-            memberCount: UInt32(clamping: members.count), members: shown.map(member))
+            id: id, type: type, name: name, avatar: avatar, description: description, ttl: ttl, createdAt: createdAt,
+            lastSeq: lastSeq, memberCount: UInt32(clamping: members.count), members: shown.map(member))
     }
 
     func member(_ user: UserID) -> MemberSnapshot {

@@ -1,3 +1,4 @@
+internal import NIOCore
 package import RoostCore
 package import RoostModel
 
@@ -8,18 +9,27 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
     package var creator: UserID
     /// Without the creator; sorted, each once.
     package var members: [UserID]
-    package init(id: ConversationID, type: ConversationType, name: String?, creator: UserID, members: [UserID]) {
+    /// Nil if a group begins with the defaults. It needs version 3 of the peer protocol.
+    package var setup: GroupSetup?
+    package init(
+        id: ConversationID, type: ConversationType, name: String?, creator: UserID, members: [UserID],
+        setup: GroupSetup? = nil
+    ) {
         (self.id, self.type, self.name, self.creator, self.members) = (id, type, name, creator, members)
+        self.setup = setup
     }
 
     package static let tag = CommandTag(5, "createConversation")
+    package var neededVersion: UInt16 { setup == nil ? 1 : 3 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(id) }
     package var isLimited: Bool { true }
     package var loads: (conversation: ConversationID, user: UserID)? { (id, creator) }
     package var entrants: (conversation: ConversationID, users: [UserID])? { (id, members + [creator]) }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.id, $0.type, $0.name, $0.creator, $0.members) }, Self.init)
+        FieldList({ ($0.id, $0.type, Widened($0.name, $0.setup), $0.creator, $0.members) }) {
+            Self(id: $0, type: $1, name: $2.first, creator: $3, members: $4, setup: $2.second)
+        }
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
@@ -31,6 +41,7 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
             parametersHash: parametersHash, lastSeq: 0, lastSentAt: 0)
         let position = state.open(row, owner: creator, others: others, into: &output)
         output.changes.append(.conversation(state.conversations[position].row))
+        if let setup { state.carryOut(setup, at: position, into: &output) }
         return .conversation(state.shown(state.conversations[position], to: creator))
     }
 
@@ -39,12 +50,12 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
         switch type {
         case .direct, .self:
             let peer = others.first ?? creator
-            guard others.count == (type == .direct ? 1 : 0),
+            guard others.count == (type == .direct ? 1 : 0), setup == nil,
                 id == ConversationID(direct: creator, peer)
             else { return .rejected(.invalid) }
         case .group, .channel:
             // A group must not take the id of two users' direct conversation.
-            if id.isDerived { return .rejected(.invalid) }
+            if id.isDerived || setup?.isValid == false { return .rejected(.invalid) }
         }
         if let position = state.position(of: id) {
             let present = state.conversations[position]
@@ -80,6 +91,7 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
         hash = StableHash.mix(hash ^ (name.map { StableHash.of($0) | 1 } ?? 0))
         hash = StableHash.mix(hash ^ StableHash.of(creator.uuid))
         for user in others { hash = StableHash.mix(hash ^ StableHash.of(user.uuid)) }
+        if let setup { hash = StableHash.mix(hash ^ StableHash.of(setup.encoded.readableBytesView)) }
         return hash
     }
 }

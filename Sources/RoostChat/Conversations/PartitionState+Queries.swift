@@ -77,7 +77,9 @@ extension PartitionState {
         guard let position = position(of: id) else { return nil }
         let conversation = conversations[position]
         let shown = conversation.members.page(since: 0, after: user, limit: limit)
-        return (conversation.snapshot(shown), cursors(of: id, shown))
+        var snapshot: ConversationSnapshot = conversation.snapshot(shown)
+        snapshot.access = conversation.viewersAccess(nil)
+        return (snapshot, cursors(of: id, shown))
     }
 
     package func lastSeq(of conversation: ConversationID) -> UInt64? {

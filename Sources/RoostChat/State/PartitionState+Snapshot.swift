@@ -113,6 +113,7 @@ extension StateSnapshot: Equatable {
             }
             deviceRows += conversation.deviceRows.sorted
             groupRows += conversation.access.rows(of: conversation.id)
+            if let row = conversation.descriptionRow { groupRows.append(row) }
         }
     }
 

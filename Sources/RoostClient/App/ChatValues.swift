@@ -97,6 +97,8 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     /// Its name, or else those of the other members.
     public let title: String
     public let avatar: String?
+    /// What a group or channel is about.
+    public let description: String?
     /// The other user of a direct conversation.
     public let peer: ChatUser?
     /// The first 100.

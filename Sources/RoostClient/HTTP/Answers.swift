@@ -60,6 +60,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var members: [Member]
     @OrEmpty public var lastSeq: UInt64
     public let avatar: String?
+    /// What a group or channel is about.
+    public let description: String?
     /// Seconds after which its messages disappear.
     public let ttl: UInt32?
     /// Until when the user may not send, edit, react or pin, in UNIX seconds. It may be past.
@@ -92,7 +94,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, members, memberCount = "member_count", lastSeq = "last_seq"
-        case avatar, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
+        case avatar, description, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case visibility, history, slowSeconds = "slow_seconds", silencedUntil = "silenced_until"

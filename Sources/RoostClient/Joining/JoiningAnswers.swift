@@ -20,9 +20,12 @@ public struct ConversationListing: Sendable, Equatable, Decodable {
     public let type: String
     public let name: String?
     public let avatar: String?
+    public let description: String?
     public let memberCount: Int
 
-    private enum CodingKeys: String, CodingKey { case id, type, name, avatar, memberCount = "member_count" }
+    private enum CodingKeys: String, CodingKey {
+        case id, type, name, avatar, description, memberCount = "member_count"
+    }
 }
 
 /// `nextCursor` asks for the next page, and is nil at the end.

@@ -52,7 +52,8 @@ extension ChatState {
         let isBlocked = peer.map { blocked.contains($0.id) } ?? false
         let (mutedUntil, silencedUntil) = (future(record.mutedUntil), future(record.silencedUntil))
         return ChatSummary(
-            id: id, type: type, title: record.name ?? names, avatar: record.avatar ?? peer?.avatar, peer: peer,
+            id: id, type: type, title: record.name ?? names, avatar: record.avatar ?? peer?.avatar,
+            description: record.description, peer: peer,
             members: members, memberCount: record.memberCount ?? 0, role: role, lastMessage: last,
             activeAt: activeAt ?? created ?? .distantPast,
             // Nodes take no read marks from former members.

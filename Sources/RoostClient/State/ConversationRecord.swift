@@ -33,6 +33,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var type: String?
     var name: String?
     var avatar: String?
+    /// Its change takes no seq.
+    var description: String?
     var ttl: UInt32?
     var visibility: String?
     var history: String?
@@ -79,7 +81,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     private enum CodingKeys: String, CodingKey {
         case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
         case slowSeconds = "slow_seconds", createdAt = "created_at", memberCount = "member_count"
-        case silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"
+        case description, silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", counted, wholeTo = "whole_to"
         case seenTo = "seen_to", heldBy = "held_by", outlasting, activeAt = "active_at", countedAt = "counted_at"
         case describedTo = "described_to", isUnsure = "unsure", threadUnread = "thread_unread"
@@ -106,6 +108,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         (mutedUntil, archived, pinned) = (told.mutedUntil, told.archived, told.pinned)
         guard told.type != nil else { return left = told.left }
         (type, createdAt, silencedUntil) = (told.type, told.createdAt, told.silencedUntil)
+        description = told.description
         if threadUnread == nil, told.threadUnread != nil { isOutdated = true }
         threadUnread = told.threadUnread ?? threadUnread
         if told.lastSeq >= describedTo ?? lastSeq { describe(as: told) }
@@ -132,7 +135,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         if told.mutedUntil != mutedUntil { kept.mutedUntil = mutedUntil }
         if told.archived ?? false != archived ?? false { kept.archived = archived }
         if told.pinned ?? false != pinned ?? false { kept.pinned = pinned }
-        if told.type != nil { kept.silencedUntil = silencedUntil }
+        if told.type != nil { (kept.silencedUntil, kept.description) = (silencedUntil, description) }
         if told.threadUnread != nil { kept.threadUnread = threadUnread ?? told.threadUnread }
         if told.type == nil, told.hasLeft != hasLeft { kept.left = left }
         return kept

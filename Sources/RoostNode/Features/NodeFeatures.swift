@@ -40,6 +40,7 @@ struct NodeFeatures {
             Assignment(ExpiryDuty(seed: seeds.next())),
             Assignment(CleanupDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(ErasureDuty()),
+            Assignment(NewcomerDuty()),
             removals.assignment(holders: ofFeatures.compactMap { $0.duty as? any RetentionHolder }),
             Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
             Assignment(FootprintDuty()),

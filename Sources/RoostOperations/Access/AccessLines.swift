@@ -13,12 +13,14 @@ struct InviteLine: ExportLine {
     var expiresAt: Double?
     var maxUses: UInt32?
     var uses: UInt32?
+    var conversationIds: [String]?
 
     init(_ invite: Invite) {
         (id, createdBy, createdAt) = (
             invite.id.description, invite.creator?.description, Self.seconds(invite.createdAt)
         )
         (expiresAt, maxUses, uses) = (invite.expiresAt.map(Self.seconds), invite.maxUses, invite.uses)
+        conversationIds = invite.groups.isEmpty ? nil : invite.groups.map(\.description)
     }
 
     func invite() throws -> Invite {
@@ -26,6 +28,13 @@ struct InviteLine: ExportLine {
             id: uuid(id, "an invite's id"), creator: createdBy.map { try userID($0, "created_by") },
             createdAt: time(createdAt, "created_at") ?? 0, expiresAt: time(expiresAt, "expires_at"), maxUses: maxUses,
             uses: uses ?? 0)
+    }
+
+    func signUpInvite() throws -> Invite {
+        var invite: Invite = try invite()
+        invite.groups = Set(try (conversationIds ?? []).map { try uuid($0, "conversation_ids") }).sorted()
+        try require(invite.groups.count <= Invite.maxGroups, "conversation_ids has more than \(Invite.maxGroups) ids")
+        return invite
     }
 }
 

@@ -237,6 +237,9 @@ struct ConversationImport {
         if (present.name, present.avatar, present.ttl) != (plan.head.name, plan.head.avatar, plan.head.ttl) {
             job.note(.present, line: plan.line, "\(plan.subject) keeps the name, avatar and ttl that the cluster has")
         }
+        if present.description != plan.head.description {
+            job.note(.present, line: plan.line, "\(plan.subject) keeps the description that the cluster has")
+        }
         var (stored, page) = ([UserID: ArchivedMember](), [ArchivedMember]())
         repeat {
             page = try await job.client.ask(ArchivedConversationRead(present.id, after: page.last?.user))?.members ?? []

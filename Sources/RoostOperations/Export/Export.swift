@@ -132,7 +132,9 @@ package struct Export {
         }
         // A former member does not learn what has become of the conversation.
         let isCurrent = reader == nil || conversation.members.contains { $0.user == reader && $0.isCurrent }
-        if !isCurrent { (conversation.name, conversation.avatar, conversation.ttl) = (nil, nil, 0) }
+        if !isCurrent {
+            (conversation.name, conversation.avatar, conversation.description, conversation.ttl) = (nil, nil, nil, 0)
+        }
         var line = ConversationLine(conversation)
         if isCurrent, !conversation.isDirect, hasAccess {
             let access = try await client.ask(ArchivedAccessRead(of: id))

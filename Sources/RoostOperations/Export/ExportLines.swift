@@ -86,6 +86,7 @@ struct ConversationLine: ExportLine {
     var type: String
     var name: String?
     var avatar: String?
+    var description: String?
     var ttl: UInt32?
     var createdAt: Double?
     var visibility: String?
@@ -99,18 +100,22 @@ struct ConversationLine: ExportLine {
             conversation.id.description, conversation.type.name, Self.seconds(conversation.createdAt)
         )
         (name, avatar, ttl) = (conversation.name, conversation.avatar, conversation.ttl > 0 ? conversation.ttl : nil)
+        description = conversation.description
     }
 
     /// Without creator and members.
     func conversation() throws -> ArchivedConversation {
         try require(ttl.map(MessageDetails.allowedTTL.contains) ?? true, "ttl is not valid")
         try require(StateLimits().allow(UserProfile(name: nil, avatar: avatar, meta: nil)), "avatar is too long")
+        try require(
+            DescriptionRow.allows(description), "description has more than \(DescriptionRow.maxLength) characters")
         let conversation = ArchivedConversation(
             id: try uuid(id, "id"), type: try choice(type, "type"), name: name.flatMap(DisplayName.cleaned(_:)),
-            avatar: avatar,
+            avatar: avatar, description: description.flatMap(DisplayName.cleaned(lines:)),
             ttl: ttl ?? 0, createdAt: try pastTime(createdAt ?? 0, "created_at"), creator: .everybody, members: [])
         try require(conversation.isDirect || !conversation.id.isDerived, "the id of a group must not be a UUIDv5")
         try require(!conversation.isDirect || name == nil, "only groups and channels have a name")
+        try require(!conversation.isDirect || description == nil, "only groups and channels have a description")
         return conversation
     }
 }

@@ -30,7 +30,7 @@ package struct ImportFile: Sendable {
     private(set) var signUpInvites: [Invite] = []
     /// Members and senders.
     private(set) var users: [UserID: Mention] = [:]
-    /// Whether any line needs a message extension.
+    /// Whether any line needs a message extension, or anything else that version 1.1 lacks.
     private(set) var hasExtensions: Bool = false
     package private(set) var report: ImportReport
 
@@ -185,6 +185,7 @@ package struct ImportFile: Sendable {
     private mutating func take(_ given: ConversationLine, line: Int) throws {
         let head = try given.conversation()
         try Self.check(Command(head))
+        if head.description != nil { hasExtensions = true }
         let access = try given.access(of: head)
         if let first = drafts[head.id] {
             guard first.head == head, first.access == access else {
@@ -197,7 +198,8 @@ package struct ImportFile: Sendable {
     }
 
     private mutating func take(_ given: InviteLine, line: Int) throws {
-        let invite = try given.invite()
+        let invite = try given.signUpInvite()
+        if !invite.groups.isEmpty { hasExtensions = true }
         if signUpInvites.contains(where: { $0.id == invite.id }) {
             return report.note(.repeated, line: line, "invite \(invite.id) is left out: an earlier line has it")
         }

@@ -79,6 +79,7 @@ extension Listing: JSONRecord {
         json.field("type", type.name)
         json.field("name", name)
         json.field("avatar", avatar)
+        json.field("description", description)
         json.field("member_count", memberCount)
     }
 }

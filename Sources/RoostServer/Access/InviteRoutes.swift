@@ -32,27 +32,45 @@ struct InviteRoutes: FeaturePart {
     {
         let body = try request.json(mayBeEmpty: true)
         // A typo would silently make a link that never ends.
-        try body.refuseFields(except: ["expires_in", "max_uses"])
+        try body.refuseFields(except: ["expires_in", "max_uses"] + (conversation == nil ? ["conversation_ids"] : []))
         let (code, now) = (InviteCode(to: conversation), node.wall())
         let lifetime = try body.optional("expires_in", in: Self.lifetimes)
-        let invite = Invite(
+        var invite = Invite(
             id: code.id, creator: user, createdAt: now, expiresAt: lifetime.map { now + Int64($0) * 1_000_000 },
             maxUses: try body.optional("max_uses", in: Self.uses))
-        request.audit.set("invite=\(invite.id)")
+        invite.groups = try await groups(body.optional("conversation_ids") ?? [])
+        let listed: String = invite.groups.map(\.description).joined(separator: ",")
+        request.audit.set("invite=\(invite.id)" + (listed.isEmpty ? "" : " conversations=\(listed)"))
         try await node.apply(
             ChangeInvitesCommand(of: conversation, by: user, .create(invite)),
             explaining: [.limitExceeded: .limitExceeded("there are too many invites: revoke one first")])
         var response = Response.object {
-            $0.fields(of: invite)
+            $0.fields(of: invite, to: conversation)
             $0.field("code", code.text)
         }
         response.headers.add(name: "cache-control", value: "no-store")
         return response
     }
 
+    /// - Throws: 400 or 404 naming a conversation that nobody can join, 503.
+    private func groups(_ written: [String]) async throws -> [ConversationID] {
+        let groups: [ConversationID] = try ids(written, "conversation_ids", atMost: Invite.maxGroups)
+        if let direct = groups.first(where: \.isDerived) {
+            throw Problem.invalid("conversation_ids may name only groups and channels, and \(direct) is neither")
+        }
+        let found: [ConversationSnapshot?] = try await concurrently(groups) { [node] in
+            try await node.ask(ConversationRead($0, for: nil))
+        }
+        for (id, group) in zip(groups, found) where group?.memberCount ?? 0 == 0 {
+            let why: String = group == nil ? "there is no conversation \(id)" : "everybody has left \(id)"
+            throw Problem(.notFound, "unknown_conversation", "conversation_ids: \(why)")
+        }
+        return groups
+    }
+
     private func list(to conversation: ConversationID?, for user: UserID) async throws -> Response {
         let invites = try await node.ask(InvitesRead(of: conversation, for: user))
-        return .object { $0.objects("invites", invites) { $0.fields(of: $1) } }
+        return .object { $0.objects("invites", invites) { $0.fields(of: $1, to: conversation) } }
     }
 
     private func revoke(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response
@@ -91,11 +109,12 @@ extension Request {
 }
 
 extension JSONText {
-    fileprivate mutating func fields(of invite: Invite) {
+    fileprivate mutating func fields(of invite: Invite, to conversation: ConversationID?) {
         field("id", invite.id)
         field("created_at", microseconds: invite.createdAt)
         field("expires_at", microseconds: invite.expiresAt)
         field("max_uses", invite.maxUses)
         field("uses", invite.uses)
+        if conversation == nil { field("conversation_ids", invite.groups) }
     }
 }

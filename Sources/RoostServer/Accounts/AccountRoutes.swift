@@ -52,13 +52,15 @@ struct AccountRoutes: FeaturePart {
         let code = try requiredCode(in: request)
         try services.limits.admitRegistration(from: request.address)
         let credentials = try Credentials(request.json())
-        var invite: InviteID?
+        let user: UserID? = UsernameRules.userID(of: credentials.username)
+        let invite: SignUpInvite?
         if let code {
             // Checked first, so that only the invited learn which names are taken.
             invite = try await services.trying(code: code, by: nil, from: request.address) {
-                _ = try await node.ask(InviteRead($0.id, to: nil, for: UsernameRules.userID(of: credentials.username)))
-                return $0.id
+                try await SignUpInvite($0.id, for: user, at: node)
             }
+        } else {
+            invite = try await inviteIntoGroups(in: request, for: user)
         }
         let role = credentials.role ?? .user
         if role != .user {
@@ -91,6 +93,22 @@ struct AccountRoutes: FeaturePart {
             throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
         }
         return code
+    }
+
+    /// While anybody may register, an invite counts only if it leads into groups. Any other code is ignored.
+    private func inviteIntoGroups(in request: Request, for user: UserID?) async throws -> SignUpInvite? {
+        let text: String? = try? request.json().optional("invite")
+        guard let code = text.flatMap({ InviteCode($0) }), code.conversation == nil else { return nil }
+        do {
+            let invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
+            return invite.groups.isEmpty ? nil : invite
+        } catch let problem as Problem where problem.status == .notFound {
+            return nil
+        } catch {
+            // No invite leads into groups until all nodes are upgraded.
+            if await node.speaks(Newcomer.since) { throw error }
+            return nil
+        }
     }
 
     private func login(_ request: Request) async throws -> Response {

@@ -18,11 +18,11 @@ package struct Accounts: Sendable {
     /// - Parameters:
     ///   - address: who asks for it.
     ///   - byOperator: made at the admin port.
-    ///   - invite: is used up once nothing else stands in the way.
+    ///   - invite: is used up once nothing else stands in the way. The account joins its groups.
     /// - Throws: 400, 409 where the name is taken, 503.
     func create(
         username: String, password: String, role: AccountRole, from address: ClientAddress, byOperator: Bool = false,
-        invite: InviteID? = nil
+        invite: SignUpInvite? = nil
     ) async throws -> AccountRecord {
         guard let folded = UsernameRules.fold(username) else {
             throw Problem.invalid(
@@ -35,11 +35,18 @@ package struct Accounts: Sendable {
         let user = UserID(foldedUsername: folded)
         // Asked first so that a taken name costs no password hash.
         guard try await node.ask(AccountRead(user)) == nil else { throw Self.taken }
-        var account = AccountRecord(
+        let account = AccountRecord(
             user: user, username: UsernameRules.shown(username),
             passwordHash: try await passwords.hash(password, for: .init(address, user)), role: role,
             createdAt: node.wall())
-        if let invite { try await node.apply(UseSignUpInviteCommand(invite, for: user)) }
+        try await invite?.use(for: account, at: node)
+        let stored: AccountRecord = try await store(account)
+        await invite?.admit(stored, at: node)
+        return stored
+    }
+
+    private func store(_ proposed: AccountRecord) async throws -> AccountRecord {
+        var account: AccountRecord = proposed
         switch await node.propose(Command(account)) {
         case .created(let at):
             account.createdAt = at

@@ -20,6 +20,7 @@ struct AdminUserRoutes: FeaturePart {
         }
         table.post("/admin/users", .admin) { try await create($0) }
         table.get("/admin/users/:id", .admin) { try await show($0.id("id")) }
+        table.delete("/admin/users/:id", .admin) { try await delete($0.id("id"), $0) }
         table.get("/admin/users/:id/conversations", .admin) { try await conversations($0, of: $0.id("id")) }
         table.post("/admin/users/:id/disable", .admin) { try await set($0.id("id"), disabled: true) }
         table.post("/admin/users/:id/enable", .admin) { try await set($0.id("id"), disabled: false) }
@@ -75,6 +76,15 @@ struct AdminUserRoutes: FeaturePart {
         try await node.apply(ChangeAccountCommand(user, .disabled(disabled)))
         if disabled { await node.revokeSessions(of: user) }
         return .object { $0.field("status", disabled ? "disabled" : "enabled") }
+    }
+
+    /// Does what the user could have done with `DELETE /api/me`.
+    private func delete(_ user: UserID, _ request: Request) async throws -> Response {
+        let cleanup: AccountCleanup = try request.accountCleanup()
+        request.audit.set("messages=\(cleanup == .removeMessages ? "remove" : "keep")")
+        defer { services.gate.forget(user) }
+        try await node.changeAccount(of: user, .deleted(cleanup))
+        return .object { $0.field("status", "deleted") }
     }
 
     private func setRole(of user: UserID, _ request: Request) async throws -> Response {

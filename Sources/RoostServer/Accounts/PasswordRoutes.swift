@@ -45,12 +45,7 @@ struct PasswordRoutes: FeaturePart {
     private func delete(_ request: Request) async throws -> Response {
         let caller = try request.caller()
         let body = try request.json(mayBeEmpty: true)
-        let cleanup: AccountCleanup =
-            switch try request.query("messages") ?? body.optional("messages") {
-            case nil, "keep": .keepMessages
-            case "remove": .removeMessages
-            default: throw Problem.invalid("messages must be keep or remove")
-            }
+        let cleanup: AccountCleanup = try request.accountCleanup()
         if let password: String = try body.optional("password") {
             _ = try await account(of: caller, with: password, as: "password", request)
         }
@@ -68,5 +63,16 @@ struct PasswordRoutes: FeaturePart {
             throw Problem.forbidden("\(field) is not the password")
         }
         return account
+    }
+}
+
+extension Request {
+    /// What becomes of a deleted account's messages, by `messages` in the query or the body.
+    func accountCleanup() throws -> AccountCleanup {
+        switch try query("messages") ?? json(mayBeEmpty: true).optional("messages") {
+        case nil, "keep": .keepMessages
+        case "remove": .removeMessages
+        default: throw Problem.invalid("messages must be keep or remove")
+        }
     }
 }

@@ -63,14 +63,9 @@ struct AdminConversationRoutes: FeaturePart {
         let partition = PartitionID(of: id.uuid, count: node.configuration.partitions)
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
         return .object {
-            $0.field("id", id.description)
-            $0.field("type", snapshot.type.name)
-            $0.field("name", snapshot.name)
-            $0.field("created_at", Timestamps.rfc3339(snapshot.createdAt))
+            $0.summary(of: snapshot)
             $0.field("partition", Int(partition.value))
             $0.field("leader", leader?.name)
-            $0.field("last_seq", snapshot.lastSeq)
-            $0.field("member_count", Int(snapshot.memberCount))
             $0.objects("members", snapshot.members) { json, member in
                 json.field("user_id", member.user.description)
                 json.field("role", member.role.name)

@@ -47,6 +47,7 @@ extension JSONText {
             $0.field("type", conversation.type.name)
             $0.field("name", conversation.name)
             $0.field("avatar", conversation.avatar)
+            $0.field("description", conversation.description)
             $0.field("ttl", conversation.ttl > 0 ? conversation.ttl : nil)
             let rules = conversation.access?.rules ?? ConversationRules()
             $0.field("visibility", rules.visibility.name)

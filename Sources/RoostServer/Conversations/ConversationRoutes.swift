@@ -7,7 +7,7 @@ extension ServerFeature {
     static let conversations = ServerFeature(
         parts: [
             ConversationListRoute.self, ConversationRoutes.self, ConversationSettingsRoutes.self,
-            AdminConversationRoutes.self,
+            AdminConversationRoutes.self, AdminGroupsRoute.self,
         ])
 }
 
@@ -30,9 +30,16 @@ struct ConversationRoutes: FeaturePart {
     private func create(_ request: Request) async throws -> Response {
         let body = try request.json()
         // A typo would silently create the wrong conversation.
-        try body.refuseFields(except: ["id", "type", "name", "user_ids"])
+        try body.refuseFields(except: [
+            "id", "type", "name", "user_ids", "description", "visibility", "history", "slow_seconds",
+        ])
         let type: ConversationType = try body.required("type")
         let name = try body.changedName() ?? nil
+        let setup: GroupSetup = try GroupSetup(
+            description: body.changedDescription() ?? nil, rules: body.changedRules())
+        guard setup.isDefault || type == .group || type == .channel else {
+            throw Problem.invalid("only groups and channels have description, visibility, history and slow_seconds")
+        }
         let written: [String] = try body.optional("user_ids") ?? []
         let caller = try request.caller(calls: Self.calls(changing: written.count))
         let listed = try users(written, "user_ids", atMost: node.configuration.limits.maxMembers)
@@ -47,7 +54,7 @@ struct ConversationRoutes: FeaturePart {
             try await node.requireWelcome(caller.user, by: others, as: written)
         }
         let command = CreateConversationCommand(
-            id: id, type: type, name: name, creator: caller.user, members: others)
+            id: id, type: type, name: name, creator: caller.user, members: others, setup: setup.isDefault ? nil : setup)
         guard case .conversation(var made) = try await node.apply(command) else {
             throw Problem(Rejection.unavailable)
         }

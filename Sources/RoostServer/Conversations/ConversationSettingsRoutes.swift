@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// A conversation's name, avatar, message lifetime and rules, and each member's own settings.
+/// A conversation's name, avatar, description, message lifetime and rules, and each member's own settings.
 struct ConversationSettingsRoutes: FeaturePart {
     let services: Services
 
@@ -27,13 +27,10 @@ struct ConversationSettingsRoutes: FeaturePart {
             }
             return seconds
         }
-        let slow = try body.optional("slow_seconds", in: 0...ConversationRules.maxSlowSeconds)
-        let rules = try RulesChange(
-            visibility: body.optional("visibility"), history: body.optional("history"),
-            slowSeconds: body.has("slow_seconds") ? slow ?? 0 : nil)
+        let rules: RulesChange = try body.changedRules()
         let command = try ChangeConversationCommand(
-            id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"), ttl: ttl,
-            rules: rules == RulesChange() ? nil : rules)
+            id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"),
+            description: body.changedDescription(), ttl: ttl, rules: rules == RulesChange() ? nil : rules)
         try await node.changing(avatar: command.avatar, of: .conversation(id), by: caller.user) {
             try await node.apply(command)
         }
@@ -87,5 +84,21 @@ extension JSONBody {
     func changedName() throws -> String?? {
         let name: String?? = try changed("name")
         return try name.map { try $0.map { try DisplayName.required(DisplayName.cleaned($0)) } }
+    }
+
+    /// The new description of a conversation. An omitted one is kept, and null or a blank text removes it.
+    func changedDescription() throws -> String?? {
+        let given: String?? = try changed("description")
+        guard DescriptionRow.allows(given.flatMap(\.self)) else {
+            throw Problem.invalid("description must have at most \(DescriptionRow.maxLength) characters")
+        }
+        return given.map { $0.flatMap(DisplayName.cleaned(lines:)) }
+    }
+
+    func changedRules() throws -> RulesChange {
+        let slow: UInt32? = try optional("slow_seconds", in: 0...ConversationRules.maxSlowSeconds)
+        return try RulesChange(
+            visibility: optional("visibility"), history: optional("history"),
+            slowSeconds: has("slow_seconds") ? slow ?? 0 : nil)
     }
 }

@@ -32,6 +32,13 @@ package enum DisplayName {
         return isVisible(short) ? String(short) : nil
     }
 
+    /// Cleans each line of a longer text as it would a name, but shortens nothing. Nil if nothing visible is left.
+    package static func cleaned(lines text: String) -> String? {
+        let lines: [Substring] = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        let whole: Substring = trimmed(lines.map { oneLine(String($0)) }.joined(separator: "\n")[...])
+        return isVisible(whole) ? String(whole) : nil
+    }
+
     /// - Throws: 400 if nothing visible is left.
     static func required(_ cleaned: String?) throws(Problem) -> String {
         guard let cleaned else { throw .invalid("name must be a text with at least one visible character") }

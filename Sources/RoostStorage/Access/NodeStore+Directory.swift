@@ -12,21 +12,29 @@ extension TableStore {
     {
         let sql = Listing.table.select(
             "partition = ? AND (members, id) < (?, coalesce(?, x'')) ORDER BY members DESC, id DESC LIMIT ?")
-        let pattern = SearchPattern(text)
+        let search: NameSearch = NameSearch(text)
         return try readState(of: partition) { reader in
             let members = after.map { Int64($0.memberCount) } ?? .max
             let rows = try reader.db.rows(sql, partition, members, after?.id, Self.maxListingsRead)
             var found: [Listing] = []
             while found.count < limit, let row = try rows.next() {
                 try row.check(Listing.table, of: partition)
-                let listing = try Listing(columns: row)
-                let name = listing.name ?? ""
-                // Punctuation alone is no word.
-                if pattern.terms.isEmpty ? text.isEmpty || name.contains(text) : pattern.matches([name]) {
-                    found.append(listing)
-                }
+                var listing = try Listing(columns: row)
+                guard search.matches(listing.name ?? "") else { continue }
+                listing.description = try reader.description(of: listing.id)
+                found.append(listing)
             }
             return found
         }
+    }
+}
+
+extension StateReader {
+    fileprivate func description(of id: ConversationID) throws -> String? {
+        guard let key = try ConversationKeys.select(ConversationKey(partition: partition, id: id), db) else {
+            return nil
+        }
+        let rows = try db.rows(DescriptionRow.table.lookup, key)
+        return try all(DescriptionRow.table, rows) { try DescriptionRow(columns: $0, in: id).text }.first
     }
 }

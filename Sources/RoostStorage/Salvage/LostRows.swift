@@ -16,6 +16,8 @@ struct LostRows {
     /// What goes with a row of the tables that need no replacement.
     private static let meanings: [String: String] = [
         "api_keys": "all API keys",
+        "descriptions": "the description",
+        "newcomers": "the groups that a new user had yet to join",
         "invites": "an invite link",
         "sign_up_invites": "an invite link",
         "listings": "the entry of an open conversation in the directory",

@@ -2,6 +2,7 @@ import './people-picker.js'
 import { ask } from '../ask.js'
 import { arrange, element, icon, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { descriptionField } from '../groups/description.js'
 import { restrictions, rules } from '../groups/rules.js'
 import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
@@ -9,6 +10,7 @@ import { note } from '../notes.js'
 import { personRow } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
+import { richText } from '../text/rich-text.js'
 import { handleOf, howMany, leads, mayRestrict, nameOf } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from './dialog.js'
@@ -28,20 +30,27 @@ export function show(chat) {
   const restricted = section(t('Banned and silenced'), () => restrictions(chat))
   // Its list is loaded anew when it is unfolded.
   const restrict = member => showDialog('restrict', chat, member).then(() => { restricted.open = false })
+  const description = element('div', { className: 'description', dir: 'auto' })
+  /** @type {string | null} */
+  let described = null
   const count = element('h3')
   const members = element('ul', { ariaLabel: t('Members') })
   const picker = document.createElement('roost-people')
   const dialog = openDialog(title,
     ...(leads(chat.conversation) ? [
-      rename(chat), wideButton('link', t('Invite with a link'), () => showDialog('invite-links', chat)),
+      editor(chat), wideButton('link', t('Invite with a link'), () => showDialog('invite-links', chat)),
       addPeople(chat, picker),
       section(t('Group settings'), () => element('div', {}, rules(chat), disappearing(chat))), restricted,
-    ] : [facts(chat.conversation)]),
+    ] : [description, facts(chat.conversation)]),
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
       t('Leave group')))
   const draw = () => {
     write(dialog.querySelector('h2'), chat.conversation.title)
+    if (described !== chat.conversation.description) {
+      described = chat.conversation.description
+      description.replaceChildren(described ? richText(described) : '')
+    }
     write(count, howMany(chat.conversation.memberCount))
     const before = members.children.length
     drawMembers(members, chat, restrict)
@@ -87,10 +96,19 @@ function facts({ visibility, history }) {
   ].join(' · '))
 }
 
-function rename(chat) {
+/** Only what was edited is saved, so that it does not undo what another admin has changed meanwhile. */
+function editor(chat) {
   const photo = photoButton(() => chat.conversation, avatar => chat.setAvatar(avatar))
   const name = field(t('Name'), { name: 'name', value: chat.conversation.title, required: true, maxLength: 256 })
-  return form({ className: 'line' }, [photo, name], t('Save'), values => attempt(chat.rename(values.name.trim())))
+  let saved = { name: chat.conversation.title, description: chat.conversation.description ?? '' }
+  const save = async values => {
+    if (values.name !== saved.name) await chat.rename(values.name.trim())
+    if (values.description !== saved.description) await chat.setDescription(values.description)
+    saved = values
+    note(t('Saved'))
+  }
+  const fields = [element('div', { className: 'line' }, photo, name), descriptionField(saved.description)]
+  return form({ className: 'editor' }, fields, t('Save'), values => attempt(save(values)))
 }
 
 function disappearing(chat) {

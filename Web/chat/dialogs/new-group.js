@@ -1,5 +1,7 @@
 import './people-picker.js'
+import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { descriptionField } from '../groups/description.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
@@ -11,11 +13,16 @@ export function show(wantsLink = false) {
   const route = routeOf()
   const picker = document.createElement('roost-people')
   const name = field(t('Name'), { name: 'name', required: true, maxLength: 256, autocomplete: 'off' })
-  const channel = option(t('Only admins may write'), { name: 'channel' })
-  const dialog = openDialog(t('New group'), form({}, [name, picker, channel], t('Create group'), async values => {
+  const rules = element('div', {},
+    option(t('Open group'), { name: 'visibility', value: 'open' }, t('Anybody can find and join this group')),
+    option(t('New members see earlier messages'), { name: 'history', value: 'all' }),
+    option(t('Only admins may write'), { name: 'type', value: 'channel' }))
+  const fields = [name, descriptionField(), rules, picker]
+  const dialog = openDialog(t('New group'), form({}, fields, t('Create group'), async values => {
     const people = [...picker.chosen.keys()]
-    const type = values.channel ? 'channel' : 'group'
-    const chat = await attempt(roost.createGroup({ name: values.name.trim(), people, type }))
+    // Nodes of version 1.1 refuse even an empty description.
+    const description = values.description.trim() || undefined
+    const chat = await attempt(roost.createGroup({ ...values, name: values.name.trim(), description, people }))
     if (!chat) return
     route.go(chat.id)
     if (wantsLink || !people.length) showDialog('invite-links', chat)

@@ -33,5 +33,6 @@ export function invitationTo(group) {
   return element('div', { className: 'invitation' }, avatar,
     element('small', {}, t('You are invited to')),
     element('strong', { dir: 'auto' }, faceOf(group).name),
-    element('small', {}, t('{count} members', { count: group.memberCount })))
+    element('small', {}, t('{count} members', { count: group.memberCount })),
+    element('p', { className: 'description', dir: 'auto' }, group.description ?? ''))
 }

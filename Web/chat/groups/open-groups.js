@@ -39,7 +39,9 @@ export function groupRow(group) {
     const route = routeOf(button)
     if (isMember() || await attempt(roost.join(group.id), 'join')) route.go(group.id)
   } }, isMember() ? t('Open chat') : t('Join'))
-  return personRow(faceOf(group), howMany(group.memberCount), button)
+  const row = personRow(faceOf(group), howMany(group.memberCount), button)
+  row.children[1].append(element('small', { className: 'description', dir: 'auto' }, group.description ?? ''))
+  return row
 }
 
 customElements.define('roost-open-groups', OpenGroups)

@@ -43,6 +43,33 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     assert.equal(await page.run(() => $('roost-messages').chat.conversation.unread), 0)
   })
 
+  test('it begins with a description and its rules, which strangers and members see', async () => {
+    await page.showList()
+    await page.click('#sidebar header [data-show=new-chat]')
+    await page.click('dialog button', 'New group')
+    await page.type('dialog [name=name]', 'Notices')
+    await page.type('dialog [name=description]', '<i>Daily</i>')
+    for (const rule of ['Open group', 'see earlier messages', 'Only admins']) await page.click('.option', rule)
+    await isAccessible()
+    await page.click('dialog button', 'Create group')
+    await page.see('dialog h2', 'Invite to Notices')
+    await scene.closeDialogs()
+    const { items: [listed] } = await bob.directory({ query: 'Notices' })
+    const chat = await bob.join(listed.id)
+    assert.deepEqual([listed.description, listed.type, chat.conversation.history], ['<i>Daily</i>', 'channel', 'all'])
+    await page.click('[data-part=about]')
+    await page.type('dialog [name=description]', ' news')
+    await page.click('dialog button', 'Save')
+    await until(chat, () => chat.conversation.description === '<i>Daily</i> news')
+    await scene.closeDialogs()
+
+    const his = await scene.openGroup('Described')
+    await page.click('[data-part=about]')
+    await his.setDescription('<b>See</b> https://example.com/tea')
+    await page.see('dialog .description:has(a[href$=tea])', '<b>See</b>')
+    await scene.closeDialogs()
+  })
+
   test('an admin silences and bans, and lifts both', async () => {
     const chat = await ann.createGroup({ name: 'Order', people: [bob.me.id, cem.me.id] })
     const other = await bob.open(chat.id)

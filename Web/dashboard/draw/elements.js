@@ -6,7 +6,7 @@
 /** @typedef {(...parts: (Child | Attributes | (Child | Child[])[])[]) => any} Maker */
 
 /** Handlers are properties: the page's policy allows no script in attributes. */
-export const handlers = ['onclick', 'onsubmit', 'oninput', 'onchange']
+export const handlers = ['onclick', 'onsubmit', 'oninput', 'onchange', 'onkeydown']
 
 /** @param {string} space @returns {Record<string, Maker>} */
 function makers(space) {

@@ -107,8 +107,33 @@ function randomPassword() {
   return Array.from({ length: 4 }, group).join('-')
 }
 
-/** @param {string} chat where users reach the node @returns {Change} */
-export const invite = (chat) => ({
+/** @param {string} id @param {string} name @returns {Change} */
+export const deleteAccount = (id, name) => ({
+  title: `Delete the account of ${name}?`,
+  button: 'Delete account',
+  typed: name,
+  isGrave: true,
+  done: `The account of ${name} is deleted.`,
+  what:
+    `${name} is logged out and leaves all groups, and their profile is erased. ` +
+    'The name cannot be used again. This cannot be undone.',
+  fields: [
+    {
+      name: 'messages',
+      label: 'Their messages',
+      value: 'keep',
+      choices: { keep: 'stay, as those of a deleted user', remove: 'are deleted for everybody' },
+    },
+  ],
+  carryOut: (admin, { messages }) => admin.delete(`/admin/users/${id}?messages=${messages}`),
+})
+
+/**
+ * @param {string} chat where users reach the node
+ * @param {import('./groups.js').Group[]} groups those that are chosen at first
+ * @returns {Change}
+ */
+export const invite = (chat, groups = []) => ({
   title: 'Invite people',
   button: 'Create link',
   done: 'The invite is created.',
@@ -126,11 +151,13 @@ export const invite = (chat) => ({
       value: '1',
       choices: { 1: 'one person', 10: '10 people', 100: '100 people', any: 'any number of people' },
     },
+    { name: 'groups', label: 'Groups that they join', value: '', groups },
   ],
-  carryOut: (admin, { expires_in, max_uses }) =>
+  carryOut: (admin, { expires_in, max_uses, groups: ids }) =>
     admin.post('/admin/invites', {
       expires_in: Number(expires_in) || undefined,
       max_uses: Number(max_uses) || undefined,
+      conversation_ids: ids ? ids.split(',') : undefined,
     }),
   secret: ({ code }) => ({
     title: 'The invite link',
@@ -191,6 +218,29 @@ export const deleteMessage = (conversation, seq, text) => ({
   what: `${text ? `“\u2068${text}\u2069”` : 'It'} disappears from all devices, with its files, and its reports are ` +
     'closed. This cannot be undone.',
   carryOut: (admin) => admin.delete(`/admin/conversations/${conversation}/messages/${seq}`),
+})
+
+/** @returns {Change} */
+export const createAPIKey = () => ({
+  title: 'Create an API key',
+  button: 'Create key',
+  done: 'The key is created.',
+  what: 'It is for your own back end. Never put it into an app or a web page.',
+  fields: [
+    { name: 'name', label: 'Name, such as billing or deploy-bot', value: '' },
+    {
+      name: 'scope',
+      label: 'Scope',
+      value: 'write',
+      choices: {
+        read: 'read: reads as any user',
+        write: 'write: also sends, and manages users',
+        admin: 'admin: also manages admins',
+      },
+    },
+  ],
+  carryOut: (admin, { name, scope }) => admin.post('/admin/apikeys', { name: name.trim(), scope }),
+  secret: ({ name, key }) => ({ title: `The API key ${name}`, what: 'Keep it as you would a password.', text: key }),
 })
 
 /** @param {string} id @param {string} name @returns {Change} */

@@ -30,6 +30,7 @@ const deeds = {
   'POST /api/register': (_, { username = 'An account' }) => [username, 'registered as an admin'],
   'POST /admin/users/*/disable': (user) => [[user], 'disabled'],
   'POST /admin/users/*/enable': (user) => [[user], 'enabled'],
+  'DELETE /admin/users/*': (user) => [[user], 'deleted'],
   'POST /admin/users/*/logout': (user) => [[user], 'logged out'],
   'POST /admin/users/*/password': (user) => [[user], 'given a new password'],
   'PUT /admin/users/*/role': (user, { role }) => [

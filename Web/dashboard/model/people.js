@@ -1,4 +1,5 @@
 import { Refusal } from './admin.js'
+import { nameOf } from './groups.js'
 
 /**
  * @typedef {{
@@ -27,10 +28,24 @@ export class People {
    * @param {string[]} ids
    * @returns {Promise<Map<string, string>>}
    */
-  async names(ids) {
+  names(ids) {
+    return this.#lookUp(ids, async (id) => (await this.admin.get(`/admin/users/${id}`)).username)
+  }
+
+  /**
+   * The same for groups and channels.
+   * @param {string[]} ids
+   * @returns {Promise<Map<string, string>>}
+   */
+  groupNames(ids) {
+    return this.#lookUp(ids, async (id) => nameOf(await this.admin.get(`/admin/conversations/${id}`)))
+  }
+
+  /** @param {string[]} ids @param {(id: string) => Promise<string>} ask */
+  async #lookUp(ids, ask) {
     const asked = [...new Set(ids)]
     const missing = asked.filter((id) => !this.#names.has(id)).slice(0, People.mostNames)
-    for (const id of missing) this.#names.set(id, this.#name(id))
+    for (const id of missing) this.#names.set(id, this.#name(id, ask))
     return new Map(
       await Promise.all(
         asked.map(async (id) => /** @type {[string, string]} */ ([id, await (this.#names.get(id) ?? shortened(id))])),
@@ -38,10 +53,10 @@ export class People {
     )
   }
 
-  /** @param {string} id */
-  async #name(id) {
+  /** @param {string} id @param {(id: string) => Promise<string>} ask */
+  async #name(id, ask) {
     try {
-      return (await this.admin.get(`/admin/users/${id}`)).username
+      return await ask(id)
     } catch (error) {
       if (!(error instanceof Refusal) || error.status !== 404) this.#names.delete(id)
       return shortened(id)

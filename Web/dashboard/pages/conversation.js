@@ -35,6 +35,7 @@ export const conversation = {
     const members = several(told.member_count, 'member')
     return [
       h1({ class: 'title' }, name || `A ${type} conversation`, span({ class: 'word' }, members)),
+      told.description && p({ class: 'description', dir: 'auto' }, told.description),
       p('Created ', time(told.created_at), '. ', code({ class: 'id' }, id)),
       p(
         `${several(last, 'entry', 'entries')} in partition ${partition}, led by `,

@@ -1,10 +1,11 @@
+import { findGroups, groupsPage } from '../model/groups.js'
 import { isID } from '../model/people.js'
 import { html } from '../draw/elements.js'
 
 const { h1, p, code } = html
 
 /**
- * Leads to whatever has an id, and to the people who have a name.
+ * Leads to whatever has an id, and to the people or groups that have a name.
  * @type {import('./visit.js').Page}
  */
 export const find = {
@@ -27,7 +28,8 @@ export const find = {
 }
 
 /**
- * A whole username that matches nobody else leads to that user. Any other text leads to the list of matches.
+ * A whole username that matches nobody else leads to that user. Any other text leads to the list of matching
+ * people, or to that of groups if only groups match.
  * @param {import('../model/admin.js').Admin} admin
  * @param {string} text
  */
@@ -35,6 +37,8 @@ async function pageOfName(admin, text) {
   const query = encodeURIComponent(text)
   /** @type {import('../model/people.js').Account[] | null} */
   const matches = text ? await admin.getIfThere(`/admin/users?q=${query}`) : null
+  const groups = matches?.length === 0 ? await findGroups(admin, { text }).catch(() => null) : null
+  if (groups?.conversations.length) return groupsPage({ text })
   const only = matches?.length === 1 ? matches[0] : null
   return only && only.username.toLowerCase() === text.toLowerCase() ? `#/users/${only.user_id}` : `#/people/${query}`
 }

@@ -1,4 +1,4 @@
-import { removeKey, revokeAPIKey, rotateKeys } from '../model/actions.js'
+import { createAPIKey, removeKey, revokeAPIKey, rotateKeys } from '../model/actions.js'
 import { html } from '../draw/elements.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
@@ -42,7 +42,8 @@ export const keys = {
             '': ({ id, name }) =>
               button({ type: 'button', class: 'grave', onclick: () => change(revokeAPIKey(id, name)) }, 'Revoke…'),
           }),
-        p({ class: 'hint' }, 'To make one for your back end, run ', code('roost apikeys create --name NAME'), '.'),
+        loaded.api.length === 0 && p('With an API key, your back end can manage users and send messages.'),
+        button({ type: 'button', class: 'main', onclick: () => change(createAPIKey()) }, 'Create API key…'),
       ),
   ],
 }

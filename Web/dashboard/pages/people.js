@@ -4,7 +4,7 @@ import { invite, revokeInvite } from '../model/actions.js'
 import { isID } from '../model/people.js'
 import { accountButtons } from '../parts/account.js'
 import { search } from '../parts/header.js'
-import { missing, toUser } from '../parts/links.js'
+import { missing, toConversation, toUser } from '../parts/links.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
@@ -15,7 +15,8 @@ const pageSize = 100
 /**
  * @typedef {import('../model/people.js').Account} Account
  * @typedef {{
- *   id: string, created_at: number, expires_at: number | null, max_uses: number | null, uses: number
+ *   id: string, created_at: number, expires_at: number | null, max_uses: number | null, uses: number,
+ *   conversation_ids?: string[]
  * }} Invite
  * @typedef {import('./visit.js').Context} Context
  */
@@ -33,7 +34,7 @@ const previous = new Map()
 export const people = {
   title: () => 'People',
   every: 5,
-  async load({ admin }, name) {
+  async load({ admin, people }, name) {
     // One more than is shown tells whether there is a next page.
     const query = isSearch(name) ? `q=${encodeURIComponent(name)}` : `limit=${pageSize + 1}&after=${name}`
     const [found, open] = await Promise.all([admin.get(`/admin/users?${query}`), admin.getIfThere('/admin/invites')])
@@ -41,7 +42,9 @@ export const people = {
     const next = found.length > pageSize ? accounts[pageSize - 1].user_id : null
     if (next) previous.set(next, name)
     if (!isSearch(name)) accounts.sort((one, other) => one.username.localeCompare(other.username))
-    return { accounts, next, invites: open?.invites ?? [] }
+    const invites = /** @type {Invite[]} */ (open?.invites ?? [])
+    const groups = await people.groupNames(invites.flatMap((one) => one.conversation_ids ?? []))
+    return { accounts, next, invites, groups }
   },
   draw({ watch, change }, loaded, name) {
     const look = /** @type {import('../model/look.js').Look} */ (watch.look)
@@ -59,7 +62,8 @@ export const people = {
         ),
         button({ type: 'button', class: 'main', onclick: () => change(invite(look.cluster.client_url)) }, 'Invite…'),
       ),
-      open.length > 0 && details({ class: 'invites' }, summary(several(open.length, 'invite')), invites(open, change)),
+      open.length > 0 &&
+        details({ class: 'invites' }, summary(several(open.length, 'invite')), invites(open, loaded.groups, change)),
       loaded &&
         section(
           { class: 'people', 'data-key': 'accounts' },
@@ -112,12 +116,14 @@ function aboutPage(shown, after, next) {
   )
 }
 
-/** @param {Invite[]} list @param {Context['change']} change */
-const invites = (list, change) =>
+/** @param {Invite[]} list @param {Map<string, string>} groups @param {Context['change']} change */
+const invites = (list, groups, change) =>
   tableOf('Invites', list, (one) => one.id, {
     Created: (one) => time(one.created_at),
     Expires: (one) => (one.expires_at ? time(one.expires_at) : 'never'),
     'Signed up': ({ uses, max_uses: most }) => (most ? `${count(uses)} of ${count(most)}` : count(uses)),
+    Joins: ({ conversation_ids: ids = [] }) =>
+      ids.length ? ids.map((id, index) => [index > 0 && ', ', toConversation(id, bdi(groups.get(id)))]) : 'no group',
     '': ({ id }) =>
       div(
         { class: 'choices' },

@@ -1,4 +1,4 @@
-import { logOut } from '../model/actions.js'
+import { deleteAccount, logOut } from '../model/actions.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
 import { accountButtons } from '../parts/account.js'
@@ -56,6 +56,10 @@ export const user = {
           h2('Change'),
           button({ type: 'button', onclick: () => change(logOut(id, username)) }, 'Log out…'),
           accountButtons(account, change),
+          button(
+            { type: 'button', class: 'grave', onclick: () => change(deleteAccount(id, username)) },
+            'Delete account…',
+          ),
         ),
     ]
   },

@@ -1,6 +1,7 @@
 import { draw } from '../draw/draw.js'
 import { html } from '../draw/elements.js'
 import { command } from './command.js'
+import { GroupChoice } from './group-choice.js'
 
 const { dialog, form, h2, p, label, input, select, option, button, strong, div } = html
 
@@ -12,7 +13,10 @@ const { dialog, form, h2, p, label, input, select, option, button, strong, div }
  *   carryOut: (admin: import('../model/admin.js').Admin, values: Values) => Promise<unknown>, done: string,
  *   secret?: (answer: any, values: Values) => Secret
  * }} Change
- * @typedef {{ name: string, label: string, value: string, minlength?: number, choices?: Values }} Field
+ * @typedef {{
+ *   name: string, label: string, value: string, minlength?: number, choices?: Values,
+ *   groups?: import('../model/groups.js').Group[]
+ * }} Field
  * @typedef {Record<string, string>} Values
  * @typedef {{ title: string, what: string, text: string }} Secret
  */
@@ -24,15 +28,25 @@ const { dialog, form, h2, p, label, input, select, option, button, strong, div }
  */
 export function confirm(change, admin) {
   const box = /** @type {HTMLDialogElement} */ (dialog({ 'aria-labelledby': 'change' }))
-  /** @param {{ isBusy?: boolean, refusal?: string }} state */
-  const show = ({ isBusy = false, refusal }) =>
+  /** @type {{ isBusy?: boolean, refusal?: string }} */
+  let state = {}
+  const fields = (change.fields ?? []).map((one) => {
+    if (!one.groups) return () => field(one)
+    // An answer that comes late must not replace the secret.
+    const choice = new GroupChoice(admin, one.groups, () => isMade || show(state))
+    return () => choice.draw(one.name, one.label)
+  })
+  /** @param {typeof state} next */
+  function show(next) {
+    state = next
+    const { isBusy = false, refusal } = state
     draw(
       box,
       form(
         { method: 'dialog', onsubmit: submit },
         h2({ id: 'change' }, change.title),
         p(change.what),
-        change.fields?.map(field),
+        fields.map((drawField) => drawField()),
         change.typed &&
           label(
             'To confirm, type ',
@@ -56,6 +70,7 @@ export function confirm(change, admin) {
         ),
       ),
     )
+  }
   let isMade = false
   /** @param {SubmitEvent} event */
   async function submit(event) {
@@ -76,7 +91,8 @@ export function confirm(change, admin) {
   document.body.append(box)
   box.showModal()
   // What is typed replaces a suggestion.
-  box.querySelector('input')?.select()
+  const typing = /** @type {HTMLInputElement | null} */ (box.querySelector('input:not([type])'))
+  typing?.select()
   return new Promise((resolve) =>
     box.addEventListener('close', () => {
       box.remove()

@@ -35,6 +35,7 @@ for (const [call, fields, expected] of [
     { what: `action=ban users=${daniel},${hana}` },
     'daniel and 花子 were banned from a conversation',
   ],
+  [`DELETE /admin/users/${daniel}`, { what: 'messages=keep' }, 'daniel was deleted'],
   ['POST /admin/apikeys', { what: `apikey:shop/${hana} scope=write` }, 'The API key shop was created'],
   ['GET /metrics', { by: 'unknown', status: '401' }, 'A call from 10.0.0.7 was refused for a wrong or missing token'],
   ['POST /admin/later', {}, 'A change was made'],

@@ -135,7 +135,51 @@ test('many people come in pages', options, async () => {
   assert.deepEqual([first.length, new Set([...first, ...(await usernames())]).size], [100, 105])
 })
 
+test('groups are found by name, and ticked for an invite that leads into them', options, async () => {
+  for (const name of ['Чай', 'Équipe', 'Zoo']) await call('POST', '/api/conversations', { type: 'group', name }, 'hana')
+  await browser.run(() => document.querySelector('#search').reset())
+  await browser.type('#search input', 'чА' + Key.Enter)
+  await browser.see('.groups tbody th', 'Чай')
+  assert.deepEqual(await barriers(browser), [])
+  await browser.click('.groups button', 'Invite')
+  await browser.type('dialog [type=search]', 'equ' + Key.Enter)
+  await browser.until(() => document.querySelectorAll('.group-choice label').length === 2)
+  await browser.click('.group-choice label', 'Équipe')
+  assert.deepEqual(await barriers(browser), [])
+  await browser.click('dialog button', 'Create link')
+  const [, invite] = (await secret()).split('/#invite=')
+  await browser.click('dialog button', 'Done')
+  await call('POST', '/api/register', { username: 'nadia', password: 'long enough', invite })
+  const { conversations } = (await call('GET', '/api/conversations', undefined, 'nadia')).body
+  assert.deepEqual(conversations.map(({ name }) => name).sort(), ['Équipe', 'Чай'])
+  await browser.click('nav a', 'People')
+  await browser.click('.invites summary')
+  await browser.see('.invites [data-heading=Joins] a', 'Équipe')
+})
+
+test('an account is deleted once its name is typed', options, async () => {
+  await browser.run(() => document.querySelector('#search').reset())
+  await browser.type('#search input', 'nadia' + Key.Enter)
+  await browser.click('.actions button', 'Delete account')
+  await browser.type('dialog [name=typed]', 'nadia' + Key.Enter)
+  await browser.see('h1 .word', 'deleted')
+  assert.equal((await call('POST', '/api/login', { username: 'nadia', password: 'long enough' })).status, 401)
+})
+
+test('an API key is made, and shown once', options, async () => {
+  await browser.click('nav a', 'Keys')
+  await browser.click('main button', 'Create API key')
+  await browser.type('dialog [name=name]', 'shop' + Key.Enter)
+  key = await secret()
+  await browser.click('dialog button', 'Done')
+  await browser.see('tbody th', 'shop')
+  await browser.seeNo(key)
+  assert.equal((await call('GET', '/api/me', undefined, 'hana')).body.username, 'hana')
+})
+
 test('the list fits a phone', options, async () => {
+  await browser.click('nav a', 'People')
+  await browser.see('.people tbody th')
   await browser.resize({ width: 340, height: 700 })
   assert.ok(await browser.run(() => document.documentElement.scrollWidth <= 340))
 })

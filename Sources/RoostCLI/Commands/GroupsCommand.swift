@@ -1,0 +1,49 @@
+internal import ArgumentParser
+internal import Foundation
+internal import RoostClient
+internal import RoostModel
+
+struct GroupsCommand: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "groups", abstract: "List groups and channels, or find them by name.")
+
+    @Argument(help: "The beginnings of words of the name (default: all groups).")
+    var words: [String] = []
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        let groups: [JSONValue] = try await options.with { try await $0.groups(named: words.joined(separator: " ")) }
+        let rows: [[String]] = groups.map { group in
+            ["id", "type", "visibility"].map { group[$0]?.stringValue ?? "?" }
+                + [String(group["member_count"]?.intValue ?? 0), group["name"]?.stringValue ?? "-"]
+        }
+        options.show(.array(groups), Console.table(["ID", "TYPE", "VISIBILITY", "MEMBERS", "NAME"], rows))
+    }
+}
+
+extension AdminClient {
+    /// Fetches all pages of the groups whose names have words that begin with those of `text`.
+    fileprivate func groups(named text: String) async throws -> [JSONValue] {
+        let search: String = "/admin/conversations?limit=100&q=\(PercentEncoding.encode(text))"
+        var (groups, cursor): ([JSONValue], String?) = ([], "")
+        while let next = cursor {
+            let page: JSONValue = try await get("\(search)&cursor=\(next)")
+            groups += page["conversations"]?.arrayValue ?? []
+            cursor = page["next_cursor"]?.stringValue
+        }
+        return groups
+    }
+
+    /// - Parameter text: an id, or the whole name of exactly one group that has members. Case does not matter.
+    func groupID(named text: String) async throws -> String {
+        if ConversationID(text) != nil { return text }
+        let ids: [String] = try await groups(named: text)
+            .filter { $0["name"]?.stringValue?.lowercased() == text.lowercased() && $0["member_count"]?.intValue != 0 }
+            .compactMap { $0["id"]?.stringValue }
+        guard let id = ids.first else { throw Failure("no group is named \"\(text)\": see `roost groups`") }
+        guard ids.count == 1 else {
+            throw Failure("\(ids.count) groups are named \"\(text)\": give the id of one, as `roost groups` shows it")
+        }
+        return id
+    }
+}

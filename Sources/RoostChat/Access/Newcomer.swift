@@ -1,0 +1,111 @@
+package import RoostCore
+package import RoostModel
+
+/// Somebody who signs up with an invite, and has yet to join its groups. Account and groups are in different
+/// partitions, so this is stored in the account's partition before the account is. Whatever then happens to the node
+/// that took the sign-up, `NewcomerDuty` finishes it. Proposing a newcomer stores it.
+package struct Newcomer: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
+    /// The most that a partition holds.
+    static let capacity: Int = 10_000
+
+    package struct Key: Sendable, Hashable, Comparable, WireRecord {
+        package var user: UserID
+        /// That of the account. It tells the account apart from one that somebody else has made with the same name.
+        package var createdAt: Int64
+
+        package static func < (a: Self, b: Self) -> Bool { (a.user, a.createdAt) < (b.user, b.createdAt) }
+        package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.createdAt) }, Self.init) }
+    }
+
+    package var key: Key
+    package var groups: [ConversationID]
+
+    package var admissions: [AdmitNewcomerCommand] { groups.map { AdmitNewcomerCommand(key.user, to: $0) } }
+
+    package static let tag: CommandTag = CommandTag(217, "expectNewcomer")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(key.user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.groups) }, Self.init(key:groups:)) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard groups.count <= Invite.maxGroups else { return .rejected(.invalid) }
+        guard state.newcomers.count < Self.capacity else { return .rejected(.limitExceeded) }
+        state.resident[Self.self].write(self, into: &output)
+        return .done
+    }
+}
+
+extension Newcomer {
+    package init(_ account: AccountRecord, joining groups: [ConversationID]) {
+        self.init(key: Key(user: account.user, createdAt: account.createdAt), groups: groups)
+    }
+}
+
+extension Newcomer: SortedRow {
+    package static let table: CheckedTable = CheckedTable(
+        56, "newcomers", key: ["partition", "user", "created_at"], values: ["newcomer"])
+
+    package var keyCells: [Cell] { [.id(key.user), .integer(key.createdAt)] }
+    package var valueCells: [Cell] { [.blob(encoded)] }
+    package init(columns row: some StoredColumns) throws { self = try row.decoded(3) }
+    package func precedes(_ other: Self) -> Bool { key < other.key }
+}
+
+extension PartitionState {
+    package var newcomers: [Newcomer] { resident[Newcomer.self].rows }
+}
+
+/// Makes a newcomer a member. It changes nothing for somebody who has been one, so a late repetition does not bring
+/// back a user who has left or was removed.
+package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var conversation: ConversationID
+
+    package init(_ user: UserID, to conversation: ConversationID) {
+        (self.user, self.conversation) = (user, conversation)
+    }
+
+    /// Whether the group has decided. One that is gone or full, or has banned the user, is not asked again.
+    package static func isFinal(_ result: CommandResult) -> Bool {
+        guard case .rejected(let rejection) = result else { return true }
+        return [.unknownConversation, .limitExceeded, .banned].contains(rejection)
+    }
+
+    package static let tag: CommandTag = CommandTag(218, "admitNewcomer")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(conversation) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
+    package var extendedConversation: ConversationID? { conversation }
+    package var entrants: (conversation: ConversationID, users: [UserID])? { (conversation, [user]) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let position = state.position(of: conversation), state.conversations[position].canBeJoined else {
+            return .rejected(.unknownConversation)
+        }
+        if state.conversations[position].members.isCurrentOrFormer(user) { return .done }
+        if let refusal = state.refusal(ofAdding: [user], by: .admin, to: state.conversations[position]) {
+            return .rejected(refusal)
+        }
+        state.carryOut(MembersChange(added: [user]), by: user, at: position, stamp: stamp, into: &output)
+        return .done
+    }
+}
+
+/// Removes a newcomer when all groups have decided, or when their sign-up has failed.
+package struct ForgetNewcomerCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var key: Newcomer.Key
+
+    package init(_ key: Newcomer.Key) { self.key = key }
+
+    package static let tag: CommandTag = CommandTag(219, "forgetNewcomer")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(key.user) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.key }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        state.resident[Newcomer.self].delete(Newcomer(key: key, groups: []), into: &output)
+        return .done
+    }
+}

@@ -1,0 +1,42 @@
+package import RoostCore
+package import RoostModel
+
+/// The place of a group or channel in the operator's list, which is sorted by name.
+package struct GroupPlace: Sendable, Equatable, Comparable, WireRecord, BinaryCodable {
+    /// The beginning of its name, without case and accents.
+    package var sortKey: String
+    package var id: ConversationID
+
+    package init(sortKey: String, id: ConversationID) { (self.sortKey, self.id) = (sortKey, id) }
+
+    package static func < (a: Self, b: Self) -> Bool { (a.sortKey, a.id) < (b.sortKey, b.id) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.sortKey, $0.id) }, Self.init) }
+}
+
+package protocol GroupStore {
+    /// The places are ascending. Every word of `text` must begin a word of the name.
+    func groups(partition: PartitionID, named text: String, after: GroupPlace?, limit: Int) throws(StoreError)
+        -> [GroupPlace]
+}
+
+/// For an operator: the partition's groups and channels, private ones included.
+package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var text: String
+    package var after: GroupPlace?
+    package var limit: UInt32
+
+    package init(named text: String, after: GroupPlace?, limit: UInt32) {
+        (self.text, self.after, self.limit) = (text, after, limit)
+    }
+
+    static var tag: UInt8 { 216 }
+    static var since: UInt16 { 3 }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.text, $0.after, $0.limit) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[GroupPlace]> {
+        let (partition, limit): (PartitionID, Int) = (replica.partition, min(Int(limit), ReadLimits.conversations))
+        return .lookUp(for: nil, .everything) {
+            try $0.groups(partition: partition, named: text, after: after, limit: limit)
+        }
+    }
+}

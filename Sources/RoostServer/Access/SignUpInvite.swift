@@ -1,0 +1,44 @@
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// An operator's invite that was valid a moment ago, and the groups that it leads into.
+struct SignUpInvite: Sendable {
+    /// How long the answer to a sign-up waits for its groups.
+    private static let joiningMilliseconds: Int = 3_000
+
+    let id: InviteID
+    let groups: [ConversationID]
+
+    /// Uses nothing up.
+    /// - Throws: 404 if the invite does not admit the user, 503.
+    init(_ id: InviteID, for user: UserID?, at node: any NodeService) async throws {
+        _ = try await node.ask(InviteRead(id, to: nil, for: user))
+        let all: [Invite] = try await node.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator))
+        (self.id, groups) = (id, all.first { $0.id == id }?.groups ?? [])
+    }
+
+    /// Call this before the account is stored.
+    func use(for account: AccountRecord, at node: any NodeService) async throws {
+        try await node.apply(UseSignUpInviteCommand(id, for: account.user))
+        guard !groups.isEmpty else { return }
+        let busy: Problem = .unavailable("too many new users are waiting to join their groups: try again later")
+        try await node.apply(Newcomer(account, joining: groups), explaining: [.limitExceeded: busy])
+    }
+
+    /// Call this after the account is stored, so that the user's first list has the groups. It cannot fail, because
+    /// `NewcomerDuty` does what is left.
+    func admit(_ account: AccountRecord, at node: any NodeService) async {
+        guard !groups.isEmpty else { return }
+        let newcomer: Newcomer = Newcomer(account, joining: groups)
+        await node.within(milliseconds: Self.joiningMilliseconds) {
+            let results: [CommandResult]? = try? await concurrently(newcomer.admissions) {
+                await node.propose(Command($0))
+            }
+            guard results?.allSatisfy(AdmitNewcomerCommand.isFinal) == true else { return }
+            _ = await node.propose(Command(ForgetNewcomerCommand(newcomer.key)))
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import GRDB
+package import RoostChat
+package import RoostCore
+internal import RoostModel
+
+extension TableStore {
+    /// The most Unicode scalars of a name that decide its place. This keeps cursors short.
+    private static var sortKeyLength: Int { 64 }
+
+    /// Reads the name of every group in the partition. Direct conversations are skipped in the index, by the version of
+    /// their UUID.
+    package func groups(partition: PartitionID, named text: String, after: GroupPlace?, limit: Int)
+        throws(StoreError) -> [GroupPlace]
+    {
+        let sql: String = CheckedTable.conversationKeys.select(
+            "partition = ? AND substr(id, 7, 1) NOT BETWEEN x'50' AND x'5f'")
+        let search: NameSearch = NameSearch(text)
+        return try readState(of: partition) { reader in
+            var first: Lowest<GroupPlace> = Lowest(limit)
+            let keys = try reader.db.rows(sql, partition)
+            while let key = try keys.next() {
+                try key.check(.conversationKeys, of: partition)
+                let rows = try reader.db.rows(CheckedTable.conversations.lookup, key.integer(0))
+                for name in try reader.all(.conversations, rows, { try $0.optionalText(2) ?? "" }) {
+                    guard search.matches(name) else { continue }
+                    let place: GroupPlace = GroupPlace(sortKey: Self.sortKey(name), id: ConversationID(try key.uuid(2)))
+                    if after.map({ $0 < place }) ?? true { first.insert(place) }
+                }
+            }
+            return first.take()
+        }
+    }
+
+    private static func sortKey(_ name: String) -> String {
+        String(SearchWords.of(name).map(\.folded).joined(separator: " ").unicodeScalars.prefix(sortKeyLength))
+    }
+}
