@@ -224,6 +224,11 @@ export class Roost implements Live<RoostState> {
   enablePush(address: PushAddress, options?: { clear?: boolean }): Promise<void>
   disablePush(): Promise<void>
   devices(): Promise<Device[]>
+  /**
+   * Gives this device a name of up to 40 characters for the user's list of devices. It is kept under `roost_devices` in
+   * their `meta`, unless that is something else than null or an object. Call it at each start, after `connect`.
+   */
+  nameDevice(name: string): Promise<void>
   /** Signs a device out; to connect again it needs a new login. */
   removeDevice(deviceId: string): Promise<void>
   /** Ends the account for good. The password is checked if it is given. Messages are kept by default. */
@@ -580,6 +585,11 @@ export class Chat extends MessageList<ChatState> {
    * `unknown_message`, or with `unsupported` if the nodes are older than 1.2.
    */
   thread(seq: number, options?: { history?: number }): Promise<Thread>
+  /**
+   * Finds threads whose root the user cannot read, because they joined later, or have hidden or cleared it. Gives the
+   * latest reply of up to 20, newest first, from among the conversation's latest 100 messages.
+   */
+  repliesWithoutRoot(): Promise<Message[]>
   /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */
   markRead(upTo?: Message | { threads: boolean }): void
   pinned(options?: PageOptions): Promise<MessagePage>
@@ -924,6 +934,8 @@ export type PushAddress =
 
 export interface Device {
   readonly id: string
+  /** What it has called itself with `nameDevice`. */
+  readonly name: string | null
   /** The one that asks. */
   readonly current: boolean
   readonly online: boolean

@@ -550,6 +550,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/playing-on.js"
+        };
+        return (struct web_file){"Web/chat/attachments/playing-on.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/thumbnail.js"
+        };
+        return (struct web_file){"Web/chat/attachments/thumbnail.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attachments/voice-note.js"
         };
         return (struct web_file){"Web/chat/attachments/voice-note.js", bytes, sizeof bytes};
@@ -607,6 +619,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/chat/drafts.js"
         };
         return (struct web_file){"Web/chat/chat/drafts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/emoji-completion.js"
+        };
+        return (struct web_file){"Web/chat/chat/emoji-completion.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -697,6 +715,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/account.js"
         };
         return (struct web_file){"Web/chat/dialogs/account.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/appearance.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/appearance.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1198,6 +1222,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/sound.js"
+        };
+        return (struct web_file){"Web/chat/sound.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/storage.js"
         };
         return (struct web_file){"Web/chat/storage.js", bytes, sizeof bytes};
@@ -1276,6 +1306,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/picker.css"
+        };
+        return (struct web_file){"Web/chat/styles/picker.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/polls.css"
         };
         return (struct web_file){"Web/chat/styles/polls.css", bytes, sizeof bytes};
@@ -1297,6 +1333,30 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/threads.css"
         };
         return (struct web_file){"Web/chat/styles/threads.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/thumbnail.css"
+        };
+        return (struct web_file){"Web/chat/styles/thumbnail.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/voice.css"
+        };
+        return (struct web_file){"Web/chat/styles/voice.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/browser-name.js"
+        };
+        return (struct web_file){"Web/chat/text/browser-name.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/contacts.js"
+        };
+        return (struct web_file){"Web/chat/text/contacts.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1366,6 +1426,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/theme.js"
+        };
+        return (struct web_file){"Web/chat/theme.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/threads/count.js"
         };
         return (struct web_file){"Web/chat/threads/count.js", bytes, sizeof bytes};
@@ -1396,6 +1462,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/rootless-bar.js"
+        };
+        return (struct web_file){"Web/chat/threads/rootless-bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/rootless.js"
+        };
+        return (struct web_file){"Web/chat/threads/rootless.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/threads/thread-chat.js"
         };
         return (struct web_file){"Web/chat/threads/thread-chat.js", bytes, sizeof bytes};
@@ -1405,6 +1483,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/threads/unread-replies.js"
         };
         return (struct web_file){"Web/chat/threads/unread-replies.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/thrown-out.js"
+        };
+        return (struct web_file){"Web/chat/thrown-out.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

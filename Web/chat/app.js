@@ -8,6 +8,7 @@ import { unsubscribe } from './notifications.js'
 import { recover, reloadOnceServed } from './recover.js'
 import { roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
+import { expectSession } from './thrown-out.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
@@ -24,6 +25,7 @@ async function begin() {
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()
   }
+  expectSession(true)
   await signIn.followInvite()
   await import('./page.js')
 }

@@ -1,11 +1,16 @@
-import { isOutdated } from './chat/gone.js'
+import { isInMain, isOutdated } from './chat/gone.js'
+import { withModule } from './dialogs/show.js'
 import * as notifications from './notifications.js'
 import { roost } from './roost.js'
+import { own } from './storage.js'
 
 /** The messages whose notifications are being prepared, which may take a call to a node. */
 const preparing = new Set()
+const otherTabs = new BroadcastChannel(own('roost.sound'))
+/** Since when messages arrive as they are written. Earlier ones are a backlog, which makes no sound. */
+let liveSince = 0
 
-/** Tells of new messages as quietly as the place allows: by title and badge, or by a notification. */
+/** Tells of new messages as quietly as the place allows: by title and badge, a sound, or a notification. */
 export function callAttention(chat) {
   let knownThreadUnread
   roost.conversations().subscribe(({ unread, threadUnread }) => {
@@ -18,7 +23,13 @@ export function callAttention(chat) {
     if (unread) navigator.setAppBadge?.(unread).catch(() => {})
     else navigator.clearAppBadge?.().catch(() => {})
   })
-  roost.on('message', notifyIfAway)
+  liveSince = roost.now()
+  // The cluster's time comes right behind the status.
+  roost.on('status', () => queueMicrotask(() => { liveSince = roost.now() }))
+  roost.on('message', (message, conversation) => tellOf(message, conversation, chat.route))
+  otherTabs.onmessage = () => withModule('../sound', sound => sound.soundForOtherTab())
+  // Only Safari has this.
+  if ('audioSession' in navigator) withModule('../sound', sound => sound.prepareAtFirstTouch())
   roost.on('gone', ({ conversationId, from, to }) => takeBack(conversationId, from, to))
   roost.on('edited', ({ conversationId, seq, done }) => {
     // Another tab has just shown the notification of a streamed message when this one hears of its end.
@@ -28,16 +39,23 @@ export function callAttention(chat) {
   notifications.subscribe()
 }
 
-function notifyIfAway(message, conversation) {
-  if (!notifications.isOn() || (document.hasFocus() && !document.hidden)) return
+export const isAway = () => document.hidden || !document.hasFocus()
+
+function tellOf(message, conversation, { open, thread }) {
+  const isOpen = conversation.id === open && (isInMain(message) || message.thread === thread)
+  const bySound = (isAway() || !isOpen) && message.sentAt >= liveSince
+  const bySystem = isAway() && notifications.isOn()
+  if (!bySound && !bySystem) return
   preparing.add(message)
-  notify(message, conversation).finally(() => preparing.delete(message))
+  notify(message, conversation, { bySound, bySystem }).finally(() => preparing.delete(message))
 }
 
-async function notify(message, conversation) {
+async function notify(message, conversation, { bySound, bySystem }) {
   const { notificationOf } = await import('./notify.js')
   const notification = await notificationOf(message, conversation)
   if (!notification || !preparing.has(message)) return
+  if (bySound) withModule('../sound', sound => sound.soundFor(message, otherTabs))
+  if (!bySystem) return
   await notifications.show(notification.title, notification.body, message)
   closeOutdated()
 }

@@ -1,10 +1,11 @@
-import { element, write } from './dom.js'
+import { element, listen, write } from './dom.js'
 import { explain } from './errors.js'
 import { direction, locale, t } from './language.js'
 import { loadMarkup } from './markup.js'
 import { grant, hasAccess, roost, share } from './roost.js'
 import { Route } from './route.js'
-import { loadStyles, sheetOf } from './styles.js'
+import { onDevice } from './storage.js'
+import { CHOSEN_THEME, loadStyles, sheetOf } from './styles.js'
 
 /**
  * @typedef {import('/client.js').Roost} Roost
@@ -24,6 +25,8 @@ export class RoostChat extends HTMLElement {
   static #all = new Set()
 
   route = new Route()
+  /** It applies unless the attribute or the user names another. */
+  defaultTheme = 'light'
   #root = this.attachShadow({ mode: 'open' })
   /** @type {GetToken} */
   #getToken
@@ -107,6 +110,7 @@ export class RoostChat extends HTMLElement {
       await Promise.all([loadMarkup(this.lang), loadStyles()]).catch(() => Promise.reject({ code: 'unreachable' }))
       signal.throwIfAborted()
       this.#dress()
+      listen(window, 'storage', () => this.#dress(), { signal })
       const status = this.#say(t('Connecting…'))
       if (!hasAccess()) return this.#fail({ code: 'unauthorized' })
       const [{ showMessenger }] = await Promise.all([import('./messenger.js'), this.#connect(status, signal)])
@@ -149,7 +153,10 @@ export class RoostChat extends HTMLElement {
     if (wasAsked) this.dispatchEvent(new Event('signedout'))
   }
 
-  #dress() { this.#root.adoptedStyleSheets = [BOX, sheetOf(this.getAttribute('theme'))] }
+  #dress() {
+    const sheet = sheetOf(this.getAttribute('theme') ?? onDevice.getItem(CHOSEN_THEME) ?? this.defaultTheme)
+    if (this.#root.adoptedStyleSheets[1] !== sheet) this.#root.adoptedStyleSheets = [BOX, sheet]
+  }
 
   /** @param {string} text @returns {HTMLElement} */
   #say(text) {

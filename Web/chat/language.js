@@ -1,4 +1,4 @@
-import { HERE } from './storage.js'
+import { HERE, onDevice, own } from './storage.js'
 
 /**
  * The code and the markup are in English. A file in `languages/` maps each English text to its translation, or, if it
@@ -7,6 +7,8 @@ import { HERE } from './storage.js'
  */
 
 export const LANGUAGES = ['en', 'de', 'es', 'ja', 'ar']
+/** Where the user's choice in the settings is stored. */
+export const CHOSEN_LANGUAGE = own('roost.language')
 
 const ATTRIBUTES = ['aria-label', 'placeholder', 'title']
 const RIGHT_TO_LEFT = /[\u0590-\u08ff]/
@@ -38,10 +40,13 @@ export function speak(chosen, translations) {
 
 /**
  * A page has one language, so the first call decides. If its file cannot be loaded, it is English.
- * @param {string} preferred goes before the browser's languages
+ * @param {string} preferred goes before the user's choice and the browser's languages
  */
 export function loadLanguage(preferred = '') {
-  const chosen = chooseLocale([preferred, ...navigator.languages])
+  const stored = onDevice.getItem(CHOSEN_LANGUAGE) ?? ''
+  // The browser may know the region, which decides how times and numbers are written.
+  const withRegion = navigator.languages.find(tag => tag.startsWith(`${stored}-`)) ?? stored
+  const chosen = chooseLocale([preferred, withRegion, ...navigator.languages])
   return loading ??= fetch(`${HERE}languages/${chosen.slice(0, 2)}.json`)
     .then(answer => answer.json()).then(translations => speak(chosen, translations), () => {})
 }

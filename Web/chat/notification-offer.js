@@ -1,29 +1,47 @@
+import { isAway } from './attention.js'
 import { element } from './dom.js'
 import { t } from './language.js'
 import { askForPermission } from './notifications.js'
+import { roost } from './roost.js'
 import { keep, onDevice, own } from './storage.js'
 
 const OFFERED = own('roost.notifications.offered')
 
+const isUndecided = () =>
+  isSecureContext && globalThis.Notification?.permission === 'default' && !onDevice.getItem(OFFERED)
+
 /**
- * Offers notifications when the user has sent a message and so expects an answer. A refusal in the browser's own prompt
- * is for good, so that appears only after a yes here.
- * @param {HTMLElement} chat
+ * Offers notifications when the user has missed a message, or has sent one and so expects an answer. The browser's own
+ * prompt needs a click, and a refusal there is for good, so it appears only after a yes here.
+ * @param {import('./element.js').RoostChat} chat
  */
 export function offerNotifications(chat) {
-  chat.addEventListener('sent', () => {
-    const isOpen = isSecureContext && globalThis.Notification?.permission === 'default'
-    if (!isOpen || onDevice.getItem(OFFERED) || chat.querySelector('.offer')) return
-    /** @param {string} label @param {() => unknown} run */
-    const answer = (label, run) => element('button', { type: 'button', className: 'link', onclick() {
-      offer.remove()
-      chat.focus()
-      run()
-      keep(OFFERED, 'true')
-    } }, label)
-    const offer = element('aside', { slot: 'notice', className: 'offer' },
-      element('p', {}, t('Get notified when somebody answers?')),
-      answer(t('Turn on'), askForPermission), answer(t('Not now'), () => {}))
-    chat.append(offer)
+  /** @type {HTMLElement | undefined} */
+  let offer
+  const place = () => offer?.setAttribute('slot', chat.route.open ? 'notice' : 'list-notice')
+  /** @param {string} label @param {() => unknown} run */
+  const answer = (label, run) => element('button', { type: 'button', className: 'link', onclick() {
+    offer?.remove()
+    chat.focus()
+    run()
+    keep(OFFERED, 'true')
+  } }, label)
+  /** @param {string} question */
+  const ask = question => {
+    if (offer || !isUndecided()) return
+    offer = chat.appendChild(element('aside', { className: 'offer' }, element('p', {}, question),
+      answer(t('Turn on'), askForPermission), answer(t('Not now'), () => {})))
+    place()
+  }
+
+  chat.addEventListener('sent', () => ask(t('Get notified when somebody answers?')))
+  // Only one tab hears of a message, but all see the counts rise.
+  let known = Infinity
+  roost.conversations().subscribe(({ unread, threadUnread }) => {
+    if (unread + threadUnread > known && isAway()) ask(t('Get notified of new messages?'))
+    known = unread + threadUnread
   })
+  chat.route.addEventListener('change', place)
+  // The user may have answered in another tab.
+  addEventListener('focus', () => isUndecided() || offer?.remove())
 }

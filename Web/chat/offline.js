@@ -1,3 +1,4 @@
+import { language } from './language.js'
 import { roost } from './roost.js'
 import { HERE } from './storage.js'
 
@@ -11,6 +12,8 @@ export async function keepPage() {
   await navigator.serviceWorker.register('worker.js')
   const cache = await caches.open('roost')
   keepNodes(cache)
+  // The worker cannot read which language the user has chosen.
+  cache.put('language', new Response(language)).catch(() => {})
   if (isServed) return
   // The first time the worker comes too late to have seen any of it.
   const loaded = performance.getEntriesByType('resource').map(({ name }) => name)

@@ -7,21 +7,25 @@ import { offerNotifications } from './notification-offer.js'
 import { keepPage } from './offline.js'
 import { roost } from './roost.js'
 import { useShortcut } from './shortcuts.js'
+import { browserName } from './text/browser-name.js'
 
 // What the built-in chat adds to the element, because the whole page is its own.
 
 const chat = new RoostChat()
 chat.client = roost
-chat.setAttribute('theme', 'system')
+chat.defaultTheme = 'system'
 keepInAddress(chat.route)
 callAttention(chat)
 offerNotifications(chat)
+const name = browserName(navigator)
+// After a failure, the next visit tries again.
+if (name) roost.nameDevice(name).catch(() => {})
 
 chat.addEventListener('settings', event => {
   event.preventDefault()
   show('account')
 })
-chat.addEventListener('ready', () => preload('account').then(keepPage).catch(() => {}))
+chat.addEventListener('ready', () => preload('account', '../notify').then(keepPage).catch(() => {}))
 addEventListener('keydown', event => {
   if (event.target === document.body) useShortcut(event, chat.shadowRoot?.firstElementChild)
 })

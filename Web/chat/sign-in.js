@@ -4,6 +4,7 @@ import { admission, invitationTo, inviteIn } from './groups/invitation.js'
 import { t } from './language.js'
 import { showKeptNote } from './notes.js'
 import { roost } from './roost.js'
+import { wasThrownOut } from './thrown-out.js'
 
 /**
  * The link in the address, and where it leads or why that is not known. The group of a sign-up link is null.
@@ -21,6 +22,10 @@ const wordsFor = way => way === 'login' ? {
   hint: t('At least {count} characters', { count: SHORTEST_PASSWORD }),
 }
 
+/** A node does not tell why a token has ended. */
+const afterReset = () =>
+  t('If your password was reset, sign in with the one you were given. Then choose your own in the settings.')
+
 /** The first page: one form that signs in, or makes an account and signs in. Tells by `signed-in`. */
 export class SignIn extends HTMLElement {
   #parts = parts(this)
@@ -30,10 +35,12 @@ export class SignIn extends HTMLElement {
   #invite = {}
   /** The last attempt got no answer, so it may have made the account. */
   #wasCutOff = false
+  #takesPasswords = true
 
   connectedCallback() {
     this.#form.addEventListener('submit', event => this.#submit(event))
     this.#parts.other.addEventListener('click', () => this.#take(this.#way === 'login' ? 'register' : 'login'))
+    this.#parts.reveal.addEventListener('change', () => this.#reveal(this.#parts.reveal.checked))
     addEventListener('hashchange', () => this.hidden || this.show())
   }
 
@@ -44,11 +51,12 @@ export class SignIn extends HTMLElement {
     this.#parts.other.parentElement.hidden = !mayRegister
     this.#parts.closed.hidden = mayRegister || !passwords || Boolean(group)
     this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister))
+    this.#takesPasswords = passwords
     this.#take(mayRegister && code && !error ? 'register' : 'login')
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
-    this.querySelector('input').focus()
+    this.#focus()
   }
 
   /** Once signed in, joins the group that the form has shown. After a refusal the link stays, and the chat says why. */
@@ -68,7 +76,19 @@ export class SignIn extends HTMLElement {
     for (const [part, text] of Object.entries(wordsFor(way))) write(this.#parts[part], text)
     write(this.#parts.error, '')
     this.#parts.password.autocomplete = way === 'login' ? 'current-password' : 'new-password'
-    this.querySelector('input').focus()
+    this.#parts.name.parentElement.hidden = way === 'login'
+    this.#parts.forgot.hidden = way !== 'login' || !this.#takesPasswords
+    this.#parts.ended.hidden = way !== 'login' || !wasThrownOut()
+    write(this.#parts.ended, [t('You have been signed out.'), this.#takesPasswords ? afterReset() : ''].join(' '))
+    this.#focus()
+  }
+
+  #focus() { this.#parts[this.#way === 'login' ? 'username' : 'name'].focus() }
+
+  /** @param {boolean} isShown */
+  #reveal(isShown) {
+    this.#parts.reveal.checked = isShown
+    this.#parts.password.type = isShown ? 'text' : 'password'
   }
 
   async #submit(event) {
@@ -80,6 +100,8 @@ export class SignIn extends HTMLElement {
     }
     write(this.#parts.error, '')
     this.#parts.submit.disabled = true
+    // Password managers offer to save only what is in a password field.
+    this.#reveal(false)
     try {
       await this.#enter(username.value.trim(), password.value)
       this.#form.reset()
@@ -97,7 +119,12 @@ export class SignIn extends HTMLElement {
   async #enter(username, password) {
     if (this.#way === 'login') return roost.login(username, password)
     const me = this.#wasCutOff && await roost.login(username, password).catch(() => null)
-    return me || roost.register(username, password, { invite: this.#invite.code })
+    if (!me) await roost.register(username, password, { invite: this.#invite.code })
+    const name = this.#parts.name.value.trim()
+    if (!name) return
+    // The account exists now. If the name cannot be sent, the form keeps it, and the next attempt only signs in.
+    this.#wasCutOff = true
+    await roost.updateProfile({ name })
   }
 }
 

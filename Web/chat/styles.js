@@ -1,4 +1,7 @@
-import { HERE } from './storage.js'
+import { HERE, own } from './storage.js'
+
+/** Where the user's choice in the settings is stored. `theme.js` reads it too. */
+export const CHOSEN_THEME = own('roost.theme')
 
 const FILES = ['frame', 'colors', 'base', 'messenger']
 const BY_NIGHT = '(prefers-color-scheme: dark)'

@@ -120,7 +120,8 @@ async function notify({ conversation, sender, message, thread, text: words }) {
 
 /** By the file that the page has loaded: see `language.js`. */
 async function translation() {
-  const files = navigator.languages.map(tag => caches.match(`languages/${tag.slice(0, 2)}.json`))
+  const chosen = await caches.match('language').then(found => found?.text()).catch(() => null)
+  const files = (chosen ? [chosen] : navigator.languages).map(tag => caches.match(`languages/${tag.slice(0, 2)}.json`))
   const words = await Promise.all(files).then(found => found.find(Boolean)?.json()).catch(() => null)
   return english => words?.[english] ?? english
 }

@@ -3,7 +3,7 @@ import { RoostError, unsupported } from './errors.js'
 import { Invites } from './invites.js'
 import { Members } from './members.js'
 import { countsAfter, MessageList } from './message-list.js'
-import { selected } from './search.js'
+import { repliesWithoutRoot, selected } from './search.js'
 import { forgetMarks, markThread } from './thread-marks.js'
 import { reading } from './unread.js'
 
@@ -49,6 +49,8 @@ export class Chat extends MessageList {
     if (!thread) throw new RoostError('closed', 'the chat was closed')
     return thread
   }
+
+  repliesWithoutRoot() { return repliesWithoutRoot(this.#core, this.id) }
 
   /** @param {import('../client').PageOptions} [options] */
   pinned(options) { return selected(this.#core, this.id, 'pinned', options) }

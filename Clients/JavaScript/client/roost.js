@@ -15,7 +15,7 @@ import { storeName } from './nodes.js'
 import { previewLink } from './previews.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
-import { devices, settings, updateSettings } from './settings.js'
+import { devices, nameDevice, settings, updateSettings } from './settings.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -258,6 +258,9 @@ export class Roost extends Live {
   disablePush() { return disablePush(this.#core) }
 
   devices() { return devices(this.#core) }
+
+  /** @param {string} name */
+  nameDevice(name) { return nameDevice(this.#core, name) }
 
   /** @param {string} deviceId */
   async removeDevice(deviceId) {

@@ -37,6 +37,24 @@ export async function selected({ catalog, state, views }, id, which, { cursor, l
   return { messages, cursor: page[size - 1]?.seq ?? null }
 }
 
+/** So many of a conversation's latest messages are searched for replies whose root is missing. */
+const LATEST = 100
+const MAX_THREADS = 20
+
+/**
+ * The latest reply of each thread that the main line does not lead to, newest first.
+ * @param {import('./core.js').Core} core @param {string} id @returns {Promise<import('../client').Message[]>}
+ */
+export async function repliesWithoutRoot({ catalog, state, views }, id) {
+  const replies = state.upToDate(await catalog.messages(id, { size: LATEST }))
+    .filter(each => each.thread && !each.deleted && views.isThere(each)).sort((one, other) => other.seq - one.seq)
+  const latest = replies.filter((reply, index) => replies.findIndex(({ thread }) => thread === reply.thread) === index)
+  const shown = views.timeline(id)
+  const unsure = latest.filter(({ thread }) => !shown.some(({ seq }) => seq === thread)).slice(0, MAX_THREADS)
+  const roots = unsure.length ? await catalog.messages(id, { seqs: unsure.map(({ thread }) => thread).join() }) : []
+  return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => views.message(reply))
+}
+
 /**
  * As many pages as it takes to find `limit` messages.
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options

@@ -1,3 +1,5 @@
+import { RoostError } from './errors.js'
+
 /** @typedef {import('./core.js').Core} Core */
 
 /** @param {Core} core @returns {Promise<import('../client').Settings>} */
@@ -17,12 +19,39 @@ export async function updateSettings(core, { hideLastSeen, hideReceipts, reachab
 /** @param {Core} core @returns {Promise<import('../client').Device[]>} */
 export async function devices({ account, http }) {
   const current = await account.deviceId()
-  const all = await http.get('/devices')
+  const [all, { meta }] = await Promise.all([http.get('/devices'), http.get('/me')])
   return all.map((/** @type {any} */ device) => ({
     id: device.device_id,
+    name: nameIn(meta, device.device_id),
     current: device.device_id === current,
     online: device.status === 'online',
     createdAt: Date.parse(device.created_at),
     lastSeen: device.last_online ? Date.parse(device.last_online) : null,
   }))
+}
+
+/** The names of all devices have to fit into the user's `meta`. */
+const MAX_NAME = 40
+
+/** @param {any} meta @param {string} id @returns {string | null} */
+function nameIn(meta, id) {
+  const name = meta?.roost_devices?.[id]
+  return typeof name === 'string' ? name : null
+}
+
+/**
+ * The name is kept in the user's `meta`, which only they can read. A device's id is in every message that it sends.
+ * @param {Core} core @param {string} name
+ */
+export async function nameDevice({ account, http, state }, name) {
+  if (name.length > MAX_NAME) throw new RoostError('invalid_field', `name must have at most ${MAX_NAME} characters`)
+  const id = await account.deviceId()
+  if (nameIn(state.user?.meta, id) === name) return
+  /** @type {{ device_id: string }[]} */
+  const all = await http.get('/devices')
+  const { meta } = await http.get('/me')
+  // An application may keep something there to which nothing can be added.
+  if (typeof meta !== 'object' || Array.isArray(meta)) return
+  const others = all.map(({ device_id }) => [device_id, nameIn(meta, device_id)]).filter(([, known]) => known)
+  await http.put('/me', { meta: { ...meta, roost_devices: Object.fromEntries([...others, [id, name]]) } })
 }

@@ -1,11 +1,11 @@
-import { load } from '../dialogs/show.js'
+import { load, withModule } from '../dialogs/show.js'
 import { element, icon } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { fileSize, kindOf } from '../text/summary.js'
 
 /** Larger pictures are loaded only when somebody opens them. */
-const MAX_SHOWN_BYTES = 16e6
+export const MAX_SHOWN_BYTES = 16e6
 const RETRY_MS = 2000
 /** Below this ratio of width to height a picture gets a narrower bubble, so that it fits on the screen uncropped. */
 const TALL = 0.7
@@ -21,6 +21,13 @@ export function playerOf(file, tabIndex, standIn) {
     standIn.replaceWith(new VoiceNote(file, tabIndex))
   }, () => {})
   return standIn
+}
+
+/** Shows the photo of a message, if it has one, in an element that quotes it. The code is loaded on demand. */
+export function drawThumbnail(quote, message) {
+  const hadFiles = quote.quoted?.attachments.length
+  quote.quoted = message
+  if (hadFiles || message?.attachments.length) withModule('../attachments/thumbnail', ({ draw }) => draw(quote))
 }
 
 /** An icon for its kind, the name, and below that the ending and the size. */

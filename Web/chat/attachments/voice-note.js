@@ -1,13 +1,25 @@
+import { hasLapsed } from '../chat/gone.js'
 import { element, icon, write } from '../dom.js'
 import { explain } from '../errors.js'
-import { t } from '../language.js'
+import { locale, t } from '../language.js'
 import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { keep, onDevice, own } from '../storage.js'
 import { minutes } from '../text/time.js'
 import { download } from './download.js'
+import { closeBar, openBar } from './playing-on.js'
 import { waveform } from './waveform.js'
 
-/** @type {HTMLAudioElement | undefined} Only one plays at a time. */
+export const styles = 'voice'
+
+const SPEEDS = [1, 1.5, 2]
+const SPEED = own('roost.voice.speed')
+
+/** @type {VoiceNote | undefined} Only one plays at a time. */
 let latest
+
+/** All voice notes have the speed that the user chose last. */
+const speed = () => SPEEDS.find(each => each === Number(onDevice.getItem(SPEED))) ?? 1
 
 /** Plays a voice note. It is downloaded whole: browsers record without the index that seeking in a stream needs. */
 export class VoiceNote extends HTMLElement {
@@ -17,44 +29,122 @@ export class VoiceNote extends HTMLElement {
   #button = element('button', { type: 'button', className: 'icon', onclick: () => this.#toggle() })
   #slider = element('input', { type: 'range', step: 'any', ariaLabel: t('Position'), oninput: () => this.#seek() })
   #time = element('small')
+  #speed = element('button', { type: 'button', className: 'speed', onclick: () => this.#changeSpeed() })
+  /**
+   * Where it was started. Only the voice note of a message that is sent, and not gone, plays on elsewhere.
+   * @type {{ message: import('/client.js').Message, frame: HTMLElement, stopWatching: () => void } | undefined}
+   */
+  #origin
+  /** @type {HTMLElement | undefined} Holds it while its message is not shown. */
+  #bar
 
   /** @param {import('/client.js').Attachment} file @param {number} tabIndex */
   constructor(file, tabIndex) {
     super()
     this.#file = file
-    this.#button.tabIndex = tabIndex
-    Object.assign(this.#slider, { max: file.duration, value: 0, tabIndex })
+    this.#setTabIndex(tabIndex)
+    Object.assign(this.#slider, { max: file.duration, value: 0 })
     const levels = file.waveform ?? []
-    this.append(this.#button, element('div', {}, waveform(levels), waveform(levels), this.#slider), this.#time)
+    const track = element('div', {}, waveform(levels), waveform(levels), this.#slider)
+    this.append(this.#button, track, this.#time, this.#speed)
     this.#audio.onplay = this.#audio.onpause = () => this.#drawButton()
     this.#audio.ontimeupdate = this.#audio.onended = () => {
       if (!this.#audio.src) return
       this.#slider.value = this.#audio.ended ? 0 : this.#audio.currentTime
       this.#drawPosition()
+      if (this.#audio.ended || this.#hasLapsed) this.#stop()
     }
+    this.#drawSpeed()
     this.#drawButton()
     this.#drawPosition()
+  }
+
+  /** When the message of the one in the bar is shown again, that takes the place of this one. */
+  connectedCallback() {
+    queueMicrotask(() => {
+      if (!latest || !latest.#bar || latest === this || !this.isConnected) return
+      const { message } = this.closest('roost-message') ?? {}
+      if (message?.id !== latest.#origin?.message.id || this.#file.id !== latest.#file.id) return
+      this.replaceWith(latest)
+      latest.#setTabIndex(this.#button.tabIndex)
+      latest.#leaveBar()
+    })
   }
 
   disconnectedCallback() {
     // It may only be moving.
     queueMicrotask(() => {
-      if (this.isConnected) return
+      if (this.isConnected || this.#playOn()) return
+      this.#stop()
       URL.revokeObjectURL(this.#audio.src)
       this.#audio.removeAttribute('src')
       this.#audio.load()
     })
   }
 
+  /** Moves into the bar if it is playing, and has not just been removed with that. */
+  #playOn() {
+    const isPlaying = latest === this && (this.#isLoading || !this.#audio.paused)
+    if (!isPlaying || this.#bar || !this.#origin?.frame.isConnected || this.#hasLapsed) return false
+    this.#setTabIndex(0)
+    this.#bar = openBar(this.#origin.frame, this, this.#origin.message)
+    return true
+  }
+
+  #leaveBar() {
+    closeBar(this.#bar)
+    this.#bar = undefined
+  }
+
+  #stop() {
+    this.#audio.pause()
+    this.#origin?.stopWatching()
+    this.#origin = undefined
+    this.#leaveBar()
+  }
+
+  #noteOrigin() {
+    const { message } = this.closest('roost-message') ?? {}
+    if (this.#origin || !message?.seq) return
+    const stopWatching = roost.on('gone', ({ conversationId, from, to }) => {
+      if (conversationId === message.conversationId && from <= message.seq && message.seq <= to) this.#stop()
+    })
+    this.#origin = { message, frame: /** @type {HTMLElement} */ (this.closest('#frame')), stopWatching }
+  }
+
+  get #hasLapsed() {
+    const message = this.#origin?.message
+    return message && hasLapsed(message, roost.conversations().get(message.conversationId), roost.now())
+  }
+
+  /** @param {number} tabIndex */
+  #setTabIndex(tabIndex) {
+    for (const control of [this.#button, this.#slider, this.#speed]) control.tabIndex = tabIndex
+  }
+
+  #changeSpeed() {
+    keep(SPEED, String(SPEEDS[(SPEEDS.indexOf(speed()) + 1) % SPEEDS.length]))
+    for (const each of /** @type {ShadowRoot} */ (this.getRootNode()).querySelectorAll('roost-voice')) each.#drawSpeed()
+  }
+
+  #drawSpeed() {
+    const text = `${speed().toLocaleString(locale)}×`
+    // Loading a recording sets its speed to the default.
+    this.#audio.playbackRate = this.#audio.defaultPlaybackRate = speed()
+    this.#speed.ariaLabel = t('Speed: {speed}', { speed: text })
+    write(this.#speed, text)
+  }
+
   async #toggle() {
     const audio = this.#audio
     if (this.#isLoading) return
     if (!audio.paused) return audio.pause()
-    latest?.pause()
-    latest = audio
+    if (latest && latest !== this) latest.#stop()
+    latest = this
+    this.#noteOrigin()
     try {
       if (!audio.src) await this.#load()
-      if (latest === audio && audio.src) await audio.play()
+      if (latest === this && audio.src) await audio.play()
     } catch (/** @type {any} */ error) {
       const cannot = t('This browser cannot play the recording. Download it from the menu of the message.')
       if (error.name !== 'AbortError') note(error.name === 'NotSupportedError' ? cannot : explain(error))

@@ -1,4 +1,4 @@
-import '../attachments/message-file.js'
+import { drawThumbnail } from '../attachments/message-file.js'
 import { hueOf } from '../avatar.js'
 import { withModule } from '../dialogs/show.js'
 import { arrange, element, icon, parts, write } from '../dom.js'
@@ -134,6 +134,7 @@ export class ChatMessage extends HTMLElement {
     if (sender) this.#parts.quote.style.setProperty('--hue', hueOf(sender.id))
     write(this.#parts.quoteName, sender ? nameOf(sender) : replyTo ? t('Earlier message') : '')
     write(this.#parts.quoteText, replyTo?.message ? summary(replyTo.message) : replyTo ? t('Show it') : '')
+    drawThumbnail(this.#parts.quote, this.#parts.quote.hidden ? null : replyTo.message)
   }
 
   #drawFiles({ attachments, progress }) {

@@ -12,6 +12,7 @@ import { routeOf } from '../route.js'
 import { howMany, leads, titleOf, typists } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
 import { drawThreadCount } from '../threads/count.js'
+import { followRootless } from '../threads/rootless.js'
 import { conversationMenu } from './conversation-menu.js'
 import { loadDrafts } from './drafts.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
@@ -30,6 +31,7 @@ export class ChatView extends Follower {
   #route
   #chat
   #leave
+  #leaveRootless
   /** The conversation that is to be seen, and when it is. */
   #wanted
   #opening
@@ -114,6 +116,7 @@ export class ChatView extends Follower {
 
   #replace(chat) {
     this.#leave?.()
+    this.#leaveRootless?.()
     release(this.#chat)
     this.#chat = chat
     if (!this.isConnected) return
@@ -128,6 +131,7 @@ export class ChatView extends Follower {
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping)
     this.#composer.show(chat, mayFocus && !this.#route.thread)
+    this.#leaveRootless = chat && !isUnstarted ? followRootless(this.querySelector('.rootless'), chat) : null
     if (chat) markUnread(chat.id, false)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())

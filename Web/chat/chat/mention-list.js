@@ -1,15 +1,20 @@
+import { load } from '../dialogs/show.js'
 import { element } from '../dom.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { spelling } from '../text/mentions.js'
 import { lastSign, searchable } from '../text/names.js'
+import { lastShortcode } from '../text/parse.js'
 
 const SHOWN = 6
 
-/** Offers members while a name is typed behind an @. Who is mentioned depends on the text alone. */
+/** Offers members behind an @, and emoji behind a colon. Who is mentioned depends on the text alone. */
 export class MentionList {
   #input
   #list
   #people
+  /** The text before the caret for which the list is meant, or null if it was closed. */
+  #offered = null
 
   constructor(input, list, people) {
     this.#input = input
@@ -22,12 +27,32 @@ export class MentionList {
 
   update() {
     const before = this.#beforeCaret
+    const shortcode = lastShortcode(before)
+    if (shortcode) return void this.#offerEmoji(before, shortcode)
     const sign = lastSign(before)
     const found = sign < 0 ? [] : this.#find(before.slice(sign + 1))
-    this.#list.replaceChildren(...found.map((person, index) =>
-      element('li', { id: `${this.#list.id}-${index}`, role: 'option', person, ariaSelected: index === 0 },
-        element('bdi', {}, person.name), person.name === person.username ? '' : element('small', {}, person.username))))
-    this.#list.hidden = !found.length
+    this.#offer(t('People to mention'), before, sign, found.map(person => ({
+      label: person.name, detail: person.name === person.username ? '' : person.username,
+      take: () => `@${spelling(person, this.#people())} `,
+    })))
+  }
+
+  /** The emoji are loaded with the first colon that begins a word. Without them nothing is offered. */
+  async #offerEmoji(before, { word, start }) {
+    this.#offered = before
+    const choices = await load('../chat/emoji-completion')
+      .then(({ emojiChoices }) => emojiChoices(word, SHOWN)).catch(() => [])
+    if (this.#offered === before) this.#offer(t('Emoji'), before, start, choices)
+  }
+
+  /** A choice's `take` gives the text that replaces what was typed from `start` on. */
+  #offer(title, before, start, choices) {
+    this.#offered = before
+    this.#list.ariaLabel = title
+    this.#list.replaceChildren(...choices.map(({ label, detail, take }, index) =>
+      element('li', { id: `${this.#list.id}-${index}`, role: 'option', start, take, ariaSelected: index === 0 },
+        element('bdi', {}, label), detail && element('small', {}, detail))))
+    this.#list.hidden = !choices.length
     this.#tell()
   }
 
@@ -45,6 +70,7 @@ export class MentionList {
   }
 
   close() {
+    this.#offered = null
     this.#list.hidden = true
     this.#tell()
   }
@@ -69,9 +95,9 @@ export class MentionList {
   }
 
   #choose(option) {
-    const start = lastSign(this.#beforeCaret)
-    if (!option || start < 0) return this.close()
-    this.#input.setRangeText(`@${spelling(option.person, this.#people())} `, start, this.#input.selectionStart, 'end')
+    // The caret may have been moved since.
+    if (!option || this.#offered !== this.#beforeCaret) return this.close()
+    this.#input.setRangeText(option.take(), option.start, this.#input.selectionStart, 'end')
     this.#input.dispatchEvent(new Event('input', { bubbles: true }))
     this.close()
   }

@@ -5,7 +5,7 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
-import { leads, lifetime, slowMode } from '../text/summary.js'
+import { isFixedPoll, leads, lifetime, slowMode } from '../text/summary.js'
 import { when } from '../text/time.js'
 import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
 import { current } from './gone.js'
@@ -169,7 +169,7 @@ export class MessageComposer extends Follower {
     } else if (event.key === 'ArrowUp' && !this.#parts.input.value) {
       event.preventDefault()
       const last = this.#chat.messages.findLast(({ mine, text }) => mine && text)
-      if (last) this.edit(last)
+      if (last && !isFixedPoll(last)) this.edit(last)
     }
   }
 

@@ -7,7 +7,7 @@ import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { routeOf } from '../route.js'
 import { sameEmoji } from '../text/parse.js'
-import { isText, kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
+import { isFixedPoll, isText, kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
 import { closeWith } from './close-with.js'
 import { current, isInMain } from './gone.js'
 
@@ -53,7 +53,8 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
-    isWhole && message.mine && isText(message) && chat.conversation.canSend && ['edit', t('Edit'), edit],
+    isWhole && message.mine && isText(message) && !isFixedPoll(message) && chat.conversation.canSend &&
+      ['edit', t('Edit'), edit],
     there && !silencedUntil &&
       ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
     there && message.reactions.length > 0 && ['smile', t('Reactions'), () => show('reactions', chat, message)],

@@ -1,3 +1,4 @@
+import { drawThumbnail } from '../attachments/message-file.js'
 import { write } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
@@ -23,6 +24,7 @@ export class WritingAbout {
     this.#parts.about.hidden = message === null
     write(this.#parts.aboutTitle, message === null ? '' : title)
     write(this.#parts.aboutText, message ? summary(message) : '')
+    drawThumbnail(this.#parts.about, message)
     wordsReady(message)?.then(() => this.draw(chat))
     return !about || message !== null
   }

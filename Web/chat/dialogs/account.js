@@ -6,6 +6,8 @@ import { note, noteAfterReload } from '../notes.js'
 import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications.js'
 import { roost } from '../roost.js'
 import { SHORTEST_PASSWORD } from '../sign-in.js'
+import { isSoundOn, switchSound } from '../sound.js'
+import { expectSession } from '../thrown-out.js'
 import { field, form, option, section } from './dialog.js'
 import { show as showDialog } from './show.js'
 
@@ -14,7 +16,7 @@ import { show as showDialog } from './show.js'
 /** The settings of the built-in chat. A page that has the element signs its users in, and notifies them, by itself. */
 export function show() {
   showDialog('settings',
-    section(t('Notifications'), notifications),
+    section(t('Notifications'), () => element('div', {}, notifications(), sound())),
     section(t('Password'), password),
     section(t('Delete account'), deletion),
     element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
@@ -32,6 +34,11 @@ function notifications() {
   }, permission === 'denied' ? whyNoNotifications() : '')
 }
 
+const sound = () => option(t('Play a sound for new messages'), {
+  checked: isSoundOn(),
+  onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => switchSound(target.checked),
+})
+
 function whyNoNotifications() {
   if (!isSecureContext) {
     return t('Notifications need an address that begins with https://. Ask whoever runs this server.')
@@ -42,14 +49,19 @@ function whyNoNotifications() {
 }
 
 function password() {
-  const secret = { type: 'password', required: true }
+  const secret = { type: 'password', required: true, autocapitalize: 'none', spellcheck: false }
   const old = field(t('Old password'), { ...secret, name: 'old', autocomplete: 'current-password' })
   const fresh = field(t('New password'), {
     ...secret, name: 'fresh', autocomplete: 'new-password', minLength: SHORTEST_PASSWORD,
   })
   // So that password managers know whose it is.
   const username = element('input', { autocomplete: 'username', value: roost.me?.username, hidden: true })
-  return form({}, [username, old, fresh], t('Change password'), changePassword)
+  /** @param {boolean} isShown */
+  const reveal = isShown => [old, fresh].forEach(({ control }) => { control.type = isShown ? 'text' : 'password' })
+  const shown = option(t('Show password'), { onchange: () => reveal(shown.control.checked) })
+  // Password managers offer to save only what is in a password field.
+  const onsubmit = () => reveal(shown.control.checked = false)
+  return form({ onsubmit }, [username, old, fresh, shown], t('Change password'), changePassword)
 }
 
 /** @param {Values} values @param {HTMLFormElement} form */
@@ -78,7 +90,9 @@ function deletion() {
 
 /** @param {() => Promise<unknown>} end */
 async function leave(end) {
-  if (!await attempt(end().then(() => true), 'password')) return
+  // First, because every tab reloads as soon as the session has ended.
+  expectSession(false)
+  if (!await attempt(end().then(() => true), 'password')) return expectSession(true)
   await forgetDrafts().catch(() => {})
   location.replace('.')
 }

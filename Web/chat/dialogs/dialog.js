@@ -2,6 +2,9 @@ import { element, icon } from '../dom.js'
 import { locale, t } from '../language.js'
 import { routeOf } from '../route.js'
 import { duration, nameOf } from '../text/summary.js'
+import { needStyles } from './show.js'
+
+needStyles('dialogs')
 
 const PAUSE_MS = 200
 

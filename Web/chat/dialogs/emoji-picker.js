@@ -5,6 +5,8 @@ import { openAt } from '../menu.js'
 import { hidePopover } from '../popover.js'
 import { TONES, chosenTone, chooseTone, findEmoji, loadEmoji, recentEmoji, remember, toned } from './emoji.js'
 
+export const styles = 'picker'
+
 const GROUPS = [
   t('Smileys'), t('People'), t('Animals and nature'), t('Food and drink'), t('Travel and places'), t('Activities'),
   t('Objects'), t('Symbols'), t('Flags'),

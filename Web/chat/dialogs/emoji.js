@@ -12,16 +12,20 @@ const TONE = own('roost.emoji.tone')
 const RECENT = own('roost.emoji.recent')
 const MAX_RECENT = 16
 
-/** @type {Entry[][] | undefined} */
-let loaded
+/** @type {Promise<Entry[][]> | undefined} */
+let loading
 
 /** In groups, with names in the user's language. */
-export async function loadEmoji() {
-  if (loaded) return loaded
+export const loadEmoji = () => loading ??= fetchEmoji().catch(error => {
+  loading = undefined
+  throw error
+})
+
+async function fetchEmoji() {
   /** @type {Entry[][]} */
   const groups = await (await fetch(`${HERE}emoji/${language}.json`)).json()
   const canDraw = drawable()
-  return loaded = groups.map(group => group.filter(([emoji]) => canDraw(emoji)))
+  return groups.map(group => group.filter(([emoji]) => canDraw(emoji)))
 }
 
 /** A system draws an emoji that is too new for it as a box, or as the several that it is made of. */
@@ -37,15 +41,17 @@ function drawable() {
 /**
  * Those that have all the words of a text. Whole words go before beginnings, names before keywords, and short before long.
  * @param {Entry[][]} groups @param {string} text
+ * @param {{ isInsideWords?: boolean }} options whether the middle of a word counts too
  */
-export function findEmoji(groups, text) {
+export function findEmoji(groups, text, { isInsideWords = true } = {}) {
   const wanted = comparable(text).replace(/^:|:$/g, '').split(/[\s_]+/)
   /** @param {string} words @param {string} before @param {string} after */
   const has = (words, before, after) => wanted.every(word => ` ${words} `.includes(before + word + after))
   const ranked = groups.flat().map(entry => {
     const [name, all] = [entry[1], entry.slice(0, 3).join(' ')].map(comparable)
     const [isWord, beginsName] = [has(all, ' ', ' '), has(name, ' ', '')]
-    const matches = [has(name, ' ', ' '), isWord && beginsName, isWord, beginsName, has(all, ' ', ''), has(all, '', '')]
+    const matches = [has(name, ' ', ' '), isWord && beginsName, isWord, beginsName, has(all, ' ', ''),
+      isInsideWords && has(all, '', '')]
     return { entry, rank: matches.indexOf(true) }
   })
   return ranked.filter(({ rank }) => rank >= 0)

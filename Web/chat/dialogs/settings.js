@@ -7,13 +7,14 @@ import { personRow } from '../people.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
 import { day, lastSeen } from '../text/time.js'
+import { appearance } from './appearance.js'
 import { field, form, openDialog, option, section, select } from './dialog.js'
 import { photoButton } from './photo-button.js'
 
 /** Everything about oneself. `more` goes at the end. */
 export function show(...more) {
   openDialog(t('Profile and settings'),
-    profile(), section(t('Privacy'), privacy), section(t('Devices'), devices), ...more)
+    profile(), section(t('Privacy'), privacy), section(t('Devices'), devices), ...appearance(), ...more)
 }
 
 /** The photo and the name that others see. */
@@ -58,20 +59,25 @@ async function devices() {
   return list
 }
 
-function deviceRow({ id, current, online, createdAt, lastSeen: seen }) {
-  const state = current || online ? t('online') : seen ? lastSeen(seen, roost.now()) : t('never used')
+function deviceRow(device) {
+  const { current, online, createdAt, lastSeen: seen } = device
+  const presence = online ? t('online') : seen ? lastSeen(seen, roost.now()) : t('never used')
+  const state = current ? t('This device') : presence
   const item = element('li', { className: 'person' }, element('span', {},
-    element('strong', { className: 'clip' }, nameOf(id, current)),
+    element('strong', { className: 'clip' }, nameOf(device)),
     element('small', { className: 'clip' }, state, ' · ', t('added: {day}', { day: day(createdAt, roost.now()) }))))
-  if (!current) item.append(element('button', { type: 'button', onclick: () => remove(id, item) }, t('Sign out')))
+  if (!current) item.append(element('button', { type: 'button', onclick: () => remove(device, item) }, t('Sign out')))
   return item
 }
 
-/** Browsers have numbers instead of names. */
-const nameOf = (id, current = false) =>
-  current ? t('This device') : /^[0-9a-f-]{36}$/.test(id) ? t('A browser ({id})', { id: id.slice(-4) }) : id
+/** A browser that has not named itself, such as one with the element, has only a number. */
+function nameOf({ id, name }) {
+  const [, browser, system] = /^(.+) on (.+)$/.exec(name ?? '') ?? []
+  if (system) return t('{browser} on {system}', { browser, system })
+  return name ?? (/^[0-9a-f-]{36}$/.test(id) ? t('A browser ({id})', { id: id.slice(-4) }) : id)
+}
 
-async function remove(id, item) {
-  if (!await ask(t('Sign out {name}?', { name: nameOf(id) }), [t('Sign out')])) return
-  if (await attempt(roost.removeDevice(id).then(() => true))) item.remove()
+async function remove(device, item) {
+  if (!await ask(t('Sign out {name}?', { name: nameOf(device) }), [t('Sign out')])) return
+  if (await attempt(roost.removeDevice(device.id).then(() => true))) item.remove()
 }

@@ -8,6 +8,7 @@ const NAMES = [
   'new-chat', 'new-group', 'reactions', 'receipts', 'recorder', 'report', 'restrict', 'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
+  '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',
   '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../threads/unread-replies',
 ]
 const VISITED = own('roost.visited')
@@ -18,6 +19,20 @@ const failures = new Map()
 const loading = new Map()
 /** The modules that are ready, by their names. */
 export const loaded = new Map()
+/** The files in `styles/` that imported modules have asked for, each with its request unless that has failed. */
+const neededStyles = new Map()
+
+/** For a module that others import: whatever loads with it is ready only once this file in `styles/` applies. */
+export const needStyles = name => neededStyles.set(name, null)
+
+function addNeededStyles(name) {
+  const request = neededStyles.get(name) ?? addStyles(name).catch(error => {
+    needStyles(name)
+    throw error
+  })
+  neededStyles.set(name, request)
+  return request
+}
 
 /** A module that exports `styles`, the name of a file in `styles/`, is ready once that file applies too. */
 export function load(name) {
@@ -31,6 +46,7 @@ async function fetchModule(name) {
     failures.set(name, failed + 1)
     throw error
   })
+  await Promise.all([...neededStyles.keys()].map(addNeededStyles))
   if (module.styles) await addStyles(module.styles)
   loaded.set(name, module)
   return module

@@ -1,3 +1,4 @@
+import { withContacts } from '../text/contacts.js'
 import { targetOf } from '../text/links.js'
 import { characterOf } from '../text/markdown-words.js'
 import { findNames } from '../text/names.js'
@@ -122,7 +123,8 @@ export function partsOf(tokens, { names, entities }) {
     let from = 0
     const parts = findNames(text, names).flatMap(({ start, end }) =>
       [text.slice(from, start), span('mention', [text.slice(start, from = end)])])
-    return [...parts, text.slice(from)].filter(Boolean)
+    return [...parts, text.slice(from)].flatMap(part =>
+      typeof part === 'string' ? withContacts(part, (target, label) => span('link', [label], target)) : [part])
   }
 }
 

@@ -100,6 +100,18 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     assert.notEqual((await look()).color, plain.color)
   })
 
+  test("the user chooses a theme and a language, unless the element's attributes do", async () => {
+    const scheme = () => page.run(() => getComputedStyle($('#frame')).colorScheme)
+    await show(tokens.ann, { lang: 'en' })
+    await page.click('[data-show=settings]')
+    await page.click('summary', 'Language and theme')
+    await page.type('details[open] select', 'Dark')
+    assert.deepEqual([await scheme(), await page.run(() => $$('details[open] select').length)], ['dark', 1])
+    await page.run(() => $('roost-chat').setAttribute('theme', 'light'))
+    assert.equal(await scheme(), 'light')
+    await page.run(() => localStorage.removeItem('roost.theme'))
+  })
+
   test('two share a client, and one goes on when the other leaves their conversation', async () => {
     await show(tokens.ann, { conversation: team.id }, {})
     await page.run(() => $$('roost-chat')[1].scrollIntoView())

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { completions } from '../chat/emoji-completion.js'
 import { TONES, chooseTone, findEmoji, toned } from '../dialogs/emoji.js'
 import { LANGUAGES } from '../language.js'
-import { isEmoji } from '../text/parse.js'
+import { isEmoji, lastShortcode } from '../text/parse.js'
 
 const groupsOf = language => JSON.parse(readFileSync(new URL(`../emoji/${language}.json`, import.meta.url), 'utf8'))
 
@@ -20,6 +21,23 @@ test('they are found by what people type', () => {
     ['es', 'corazon rojo', '❤️'], ['ja', 'ぴざ', '🍕'], ['ar', 'قلب احمر', '❤️'],
   ]) assert.equal(findEmoji(groupsOf(language), text)[0]?.[0], emoji, text)
   assert.deepEqual(findEmoji(groupsOf('en'), 'qqq'), [])
+})
+
+test('a colon begins the name of an emoji only at the start of a word', () => {
+  for (const [text, word] of [
+    [':smile', 'smile'], ['so :thumbs_up:', 'thumbs_up'], ['👍:+1', '+1'], ['はい。：猫', '猫'], ['`a` :قلب', 'قلب'],
+  ]) assert.equal(lastShortcode(text)?.word, word, text)
+  for (const text of [
+    'at 12:30', 'at :30', 'https://example.org/a:smile', 'mailto:ann', 'Note:this', 'std::map', '時間：あした',
+    'ha :D', ':-)', '`a :smile', '```\n:smile', ':smile ',
+  ]) assert.equal(lastShortcode(text), null, text)
+})
+
+test("it is completed by the codes of other chats, and by the names in the user's language", () => {
+  for (const [language, word, emoji] of [
+    ['en', 'smile', '😄'], ['ar', 'smile', '😄'], ['es', '+1', '👍'], ['de', 'käse', '🧀'], ['ja', 'ぴざ', '🍕'],
+    ['en', 'DD', undefined],
+  ]) assert.equal(completions(groupsOf(language), word)[0]?.[0], emoji, word)
 })
 
 test('a skin tone applies to everybody in an emoji, and to nothing else', () => {

@@ -59,6 +59,8 @@ test('only web and mail addresses become links, and an image is one', () => asse
   '[![b](https://b.example)](https://a.example)': '(link=https://a.example(b))',
   '<ann@a.example> [b][1]\n\n[1]: http://b.example':
     '(link=mailto:ann@a.example(ann@a.example) link=http://b.example(b))',
+  'ann@a.example, `b@a.example`, +49 30 1234567':
+    '(link=mailto:ann@a.example(ann@a.example), code(b@a.example), link=tel:+49301234567(+49 30 1234567))',
   '[a](javascript:x) [b](JaVa&#x53;cript:x) ![c](data:text/html,x) [d](//x) [e](#x) <vbscript:x>': '(a b c d e vbscript:x)',
   'https://a.example/_b_をご覧ください。 www.b.example, awww.c.example':
     '(link=https://a.example/_b_(https://a.example/_b_)をご覧ください。 link=https://www.b.example(www.b.example), awww.c.example)',

@@ -2,6 +2,7 @@
 //   tsc --project Web/chat/tests
 
 import type { Message } from '/client.js'
+import type { VoiceNote } from '../attachments/voice-note.js'
 import type { UserAvatar } from '../avatar.js'
 import type { ChatMessage } from '../chat/chat-message.js'
 import type { ChatView } from '../chat/chat-view.js'
@@ -25,6 +26,7 @@ declare global {
     'roost-people': PeoplePicker
     'roost-results': SearchResults
     'roost-thread': ThreadPanel
+    'roost-voice': VoiceNote
     'sign-in': SignIn
     'roost-avatar': UserAvatar
   }

@@ -19,6 +19,14 @@ describe('polls', { skip, timeout: 600_000 }, () => {
   const shows = (...wanted) => page.until(wanted => wanted === $$('.poll label')
     .map(row => row.querySelector('[aria-hidden]').textContent + (row.control.checked ? '✓' : '')).join(), `${wanted}`)
 
+  async function offersEdit() {
+    await page.see('roost-message [data-state]:not([data-state=sending])')
+    await page.openMenu('Where to?')
+    const entries = await page.run(menu => menu.innerText, await page.see('.menu', 'Close poll'))
+    await page.type('.menu button', Key.Escape)
+    return entries.includes('Edit')
+  }
+
   async function openDialog() {
     await page.click('[data-part=attach]')
     await page.click('.menu button', 'Poll')
@@ -43,9 +51,13 @@ describe('polls', { skip, timeout: 600_000 }, () => {
     const { text, poll } = chat.messages.at(-1)
     assert.deepEqual([text, poll.options, poll.multiple], ['Where to?', ['<b>Lake</b>', '<b>Lake</b> side', '山'], true])
     await page.seeInList('📊 Where to?')
+    assert.equal(await offersEdit(), true)
     await page.click('.poll label', '<b>Lake</b>')
     await page.click('.poll label', '山')
     await counted(chat, 1, 0, 1)
+    assert.equal(await offersEdit(), false)
+    await page.type('textarea', Key.ArrowUp)
+    assert.equal(await scene.field(), '')
     await scene.press('Where to?', 'Close poll')
     await page.click('.ask button', 'Close poll')
     await until(chat, () => chat.messages.at(-1).poll.closed)

@@ -122,6 +122,28 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await page.resize({ width: 1280, height: 800 })
   })
 
+  test('the chat leads to threads whose root is older than the membership, or hidden', async () => {
+    const chat = await bob.createGroup({ name: 'Joining', people: [] })
+    const old = await chat.send('Before Ann')
+    await chat.addPeople([ann.me.id])
+    const hidden = await chat.send('Unwanted')
+    await chat.send({ text: 'about the old one', thread: old.seq })
+    await chat.send({ text: 'about the hidden one', thread: hidden.seq })
+    await chat.send('Something else')
+    await page.seeInList('Something else')
+    await scene.open('Joining')
+    await page.click('.rootless', 'Replies to earlier messages')
+    await page.see('roost-thread roost-message', 'about the old one')
+
+    await page.press('Unwanted', 'Delete')
+    await page.click('.ask button', 'Delete for me')
+    await page.click('.rootless[aria-haspopup]')
+    await page.click('.menu button')
+    await page.see('roost-thread roost-message', 'about the hidden one')
+    await scene.open('Finding')
+    await seeNone('.rootless')
+  })
+
   test('a draft moves to the chat when its thread can no longer be opened', async () => {
     const chat = await scene.openGroup('Losing')
     const root = await chat.send('Soon gone')

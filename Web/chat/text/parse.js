@@ -70,5 +70,18 @@ const EMOJI =
 /** Up to three emoji and nothing else: they are shown larger. */
 export const isEmoji = text => EMOJI.test(text)
 
+/** A colon at the start of a word, then two letters or more, one Han character, or the +1 and -1 of other chats. */
+const SHORTCODE = new RegExp(String.raw`(?<=^|[\s(、。\p{Extended_Pictographic}\p{Emoji_Modifier}\uFE0F])[:：]` +
+  String.raw`(\p{L}[\p{L}\p{M}\d_-]{1,31}|\p{sc=Han}|[+-]1)[:：]?$`, 'u')
+
+/**
+ * The name of an emoji with which a text ends, as in `:smile`, and where its colon stands. Null inside code.
+ * @param {string} text
+ */
+export function lastShortcode(text) {
+  const match = SHORTCODE.exec(text)
+  return match && text.split('`').length % 2 ? { word: match[1], start: match.index } : null
+}
+
 /** Keyboards differ in whether they add a variation selector: `❤` and `❤️` are one emoji. */
 export const sameEmoji = (one, other) => one.replace(/[\uFE0E\uFE0F]/g, '') === other.replace(/[\uFE0E\uFE0F]/g, '')

@@ -1,14 +1,27 @@
+import { withModule } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { format } from './format.js'
 import { targetOf } from './links.js'
 import { beginning, parse } from './parse.js'
 
+/** Only a text with such an @, or with many digits, needs the code that finds e-mail addresses and phone numbers. */
+const MAY_HAVE_CONTACT = /\S@\S|(?:\p{Nd}[^\p{L}\p{Nd}]{0,3}){8}/u
+
+const link = (href, text) => element('a', { href, target: '_blank', rel: 'noopener noreferrer', dir: 'ltr' }, text)
+
+function plain(text, isCut) {
+  if (!MAY_HAVE_CONTACT.test(text)) return text
+  const span = element('span', {}, text)
+  withModule('../text/contacts', ({ withContacts }) => span.replaceChildren(...withContacts(text, link, isCut)))
+  return span
+}
+
 const draw = {
-  text: text => text,
+  text: plain,
   code: text => element('code', {}, text),
   block: text => element('pre', { dir: 'ltr' }, element('code', {}, text)),
   mention: text => element('mark', { dir: 'auto' }, text),
-  link: text => element('a', { href: targetOf(text), target: '_blank', rel: 'noopener noreferrer', dir: 'ltr' }, text),
+  link: text => link(targetOf(text), text),
 }
 
 const enclose = {
@@ -22,13 +35,14 @@ const enclose = {
   item: ({ number }) => element('li', number >= 0 ? { value: number } : {}),
 }
 
-function nodeOf(part) {
-  if (!part.children) return draw[part.kind](part.text)
+/** `isCut`: the part stands at the end of a text that is not shown whole. */
+function nodeOf(part, isCut) {
+  if (!part.children) return draw[part.kind](part.text, isCut)
   const made = enclose[part.kind](part)
-  for (const child of part.children) made.append(nodeOf(child))
+  for (const child of part.children) made.append(nodeOf(child, isCut && child === part.children.at(-1)))
   return made
 }
 
 /** A fragment for what somebody wrote. It comes from others: it is text, and never read as HTML. */
 export const richText = (text, names, length = Infinity) =>
-  nodeOf({ kind: 'lines', children: format(beginning(parse(text, names), length)) })
+  nodeOf({ kind: 'lines', children: format(beginning(parse(text, names), length)) }, text.length > length)

@@ -5,6 +5,9 @@ import { beginning, cut, parse } from './parse.js'
 /** Whether the page knows how to show the type of a message. */
 export const isText = ({ type }) => type === 'text' || type === 'markdown'
 
+/** The question of a poll is fixed once somebody has voted, or it is closed. */
+export const isFixedPoll = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
+
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {
   if (message.deleted) return t('Message deleted')

@@ -1,0 +1,34 @@
+import { element } from '../dom.js'
+import { roost } from '../roost.js'
+import { kindOf } from '../text/summary.js'
+import { MAX_SHOWN_BYTES } from './message-file.js'
+
+/** @typedef {import('/client.js').Attachment} Attachment */
+
+export const styles = 'thumbnail'
+
+/**
+ * Adds a small picture of a message's first photo to its quote, or takes it away. The words beside it say what it is.
+ * @param {HTMLElement & { quoted?: import('/client.js').Message | null }} quote
+ */
+export function draw(quote) {
+  const file = quote.quoted?.attachments.find(file => file.preview || isLoadable(file))
+  /** @type {HTMLImageElement & { key?: unknown } | null} */
+  const shown = quote.querySelector('.thumbnail')
+  const key = file?.id ?? file?.blob
+  if (shown?.key === key) return
+  shown?.remove()
+  if (!file) return
+  const image = element('img', { className: 'thumbnail', alt: '', loading: 'lazy', key })
+  // The tiny version stays where the photo cannot be loaded.
+  image.onerror = () => {
+    image.hidden = !file.preview || image.src === file.preview
+    if (!image.hidden) image.src = file.preview
+  }
+  if (file.preview) image.src = file.preview
+  if (isLoadable(file)) roost.fileURL(file).then(address => { image.src = address }, () => {})
+  quote.prepend(image)
+}
+
+/** @param {Attachment} file */
+const isLoadable = file => kindOf(file) === 'picture' && file.size <= MAX_SHOWN_BYTES

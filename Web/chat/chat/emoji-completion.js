@@ -1,0 +1,36 @@
+import { findEmoji, loadEmoji, remember, toned } from '../dialogs/emoji.js'
+
+/** @typedef {import('../dialogs/emoji.js').Entry} Entry */
+
+/** What fingers know from other chats. These work in every language, and go before Unicode's names. */
+const SHORTCODES = Object.entries({
+  smile: '😄', smiley: '😃', slightly_smiling_face: '🙂', grin: '😁', joy: '😂', laughing: '😆', wink: '😉', blush: '😊',
+  heart: '❤️', heart_eyes: '😍', thinking: '🤔', cry: '😢', sob: '😭', sweat_smile: '😅', '+1': '👍', '-1': '👎',
+  thumbsup: '👍', thumbsdown: '👎', ok_hand: '👌', clap: '👏', pray: '🙏', wave: '👋', shrug: '🤷', eyes: '👀', tada: '🎉',
+  fire: '🔥', rocket: '🚀', white_check_mark: '✅',
+})
+
+/**
+ * The emoji for a word behind a colon, the best first.
+ * @param {Entry[][]} groups @param {string} word
+ */
+export function completions(groups, word) {
+  const all = groups.flat()
+  const known = SHORTCODES.filter(([code]) => code.startsWith(word.toLowerCase()))
+    .flatMap(([, wanted]) => all.filter(([emoji]) => emoji === wanted))
+  // Enter must send a face such as :DD, although "teddy" has these letters.
+  return [...new Set([...known, ...findEmoji(groups, word, { isInsideWords: !/^\p{sc=Latin}/u.test(word) })])]
+}
+
+/**
+ * The same, as choices for the list above the field.
+ * @param {string} word @param {number} count
+ */
+export const emojiChoices = async (word, count) => completions(await loadEmoji(), word).slice(0, count)
+  .map(entry => ({ label: toned(entry), detail: entry[1], take: () => take(entry) }))
+
+/** @param {Entry} entry */
+function take(entry) {
+  remember(entry[0])
+  return toned(entry)
+}

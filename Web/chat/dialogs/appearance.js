@@ -1,0 +1,43 @@
+import { element, layer } from '../dom.js'
+import { CHOSEN_LANGUAGE, LANGUAGES, t } from '../language.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { keep, onDevice } from '../storage.js'
+import { CHOSEN_THEME } from '../styles.js'
+import { section, select } from './dialog.js'
+
+/** @typedef {import('../element.js').RoostChat} RoostChat */
+
+/** @type {Record<string, string>} Each in itself, so that people find theirs whatever the page is in. */
+const NAMES = { en: 'English', de: 'Deutsch', es: 'Español', ja: '日本語', ar: 'العربية' }
+
+/** The section for language and theme. It leaves out what the element's attributes decide, and so may be none. */
+export function appearance() {
+  const chat = /** @type {RoostChat} */ (/** @type {ShadowRoot} */ (layer().getRootNode()).host)
+  // A new language takes a reload, which loses the choice and the session where nothing can be stored.
+  const choices = [!chat.lang && !roost.storageError && language, !chat.hasAttribute('theme') && theme]
+    .flatMap(choice => choice || [])
+  const content = () => element('div', {}, ...choices.map(choice => choice(chat)))
+  return choices.length ? [section(t('Language and theme'), content)] : []
+}
+
+/** @param {RoostChat} chat */
+function language(chat) {
+  const choices = { '': t('Automatic'), ...Object.fromEntries(LANGUAGES.map(code => [code, NAMES[code]])) }
+  return select(t('Language'), choices, onDevice.getItem(CHOSEN_LANGUAGE) ?? '', chosen => {
+    keep(CHOSEN_LANGUAGE, chosen)
+    // The page around an element is not ours to reload.
+    if (chat.route.isInAddress) location.reload()
+    else note(t('The language changes when you reload the page.'))
+  })
+}
+
+/** @param {RoostChat} chat */
+function theme(chat) {
+  const choices = { system: t('Automatic'), light: t('Light'), dark: t('Dark') }
+  return select(t('Theme'), choices, onDevice.getItem(CHOSEN_THEME) ?? chat.defaultTheme, chosen => {
+    keep(CHOSEN_THEME, chosen)
+    // The browser tells only the other tabs.
+    dispatchEvent(new StorageEvent('storage', { key: CHOSEN_THEME, newValue: chosen }))
+  })
+}
