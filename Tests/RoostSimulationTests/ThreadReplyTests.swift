@@ -58,19 +58,25 @@ import Testing
         world.expectWhole()
     }
 
-    /// The node cannot find the root a second time, so it has only the seq that the sender named.
-    @Test func aReplyToAReplyIsRecognizedAfterItsSenderHasLeft() throws {
-        let world: World = try World(seed: 1, nodes: 1, partitions: 1)
+    /// Once its sender has left, the node cannot find the root any more, and has only the seq that they named.
+    @Test(arguments: [false, true]) func aRepeatedReplyToAReplyIsRecognized(afterLeaving: Bool) throws {
+        let world: World = try World(seed: 1, partitions: 1)
         let group: ConversationID = try world.conversation(.group, "ada", "bob")
         try world.write(in: group, by: "ada")
-        let bob: SimulationDevice = try world.device("bob", "phone")
+        let follower: NodeID? = world.cluster.nodeIDs.first { $0 != world.cluster.leader(of: 0) }
+        let bob: SimulationDevice = try world.device("bob", "phone", at: follower)
         try post(reply(to: post(reply(to: 1, in: group), by: bob, in: world), in: group), by: bob, in: world)
-        try world.change(group, by: "ada", .remove, "bob")
+        if afterLeaving { try world.change(group, by: "ada", .remove, "bob") }
         let sent: SimulationDevice.Sent = try #require(bob.sent.last)
         let answer: AcceptedFrame = try #require(bob.accepted[sent.id])
         bob.repeatSend(sent.send, answered: answer)
         world.run(1_000)
         #expect(bob.session?.errors.map(\.codeText) == [] && bob.session?.accepted.suffix(2) == [answer, answer])
+        var other: ClientSend = sent.send
+        other.content = ByteBuffer(string: "\"another\"")
+        bob.reuse(other)
+        world.run(1_000)
+        #expect(bob.session?.errors.map(\.code) == [.idReused])
     }
 
     @Test(arguments: World.seeds(2)) func onlyFollowersAreToldOfTheirNewCount(seed: UInt64) throws {

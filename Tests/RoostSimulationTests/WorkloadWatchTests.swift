@@ -5,7 +5,7 @@ import Testing
 /// The checkers of threads and polls notice their planted faults. `SimulateTests` runs them without any in seeds 9 and 10.
 @Suite(.simulated) struct WorkloadWatchTests {
     @Test(arguments: [
-        ("reply-marks-main-line", "unread"), ("deleted-reply-counts", "threads"), ("unfollow-forgotten", "threads"),
+        ("reply-marks-main-line", "threads"), ("deleted-reply-counts", "threads"), ("unfollow-forgotten", "threads"),
         ("votes-after-closing", "polls"),
     ])
     func aBrokenRuleIsNoticed(name: String, promise: String) throws {

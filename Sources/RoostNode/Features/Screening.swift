@@ -23,6 +23,8 @@ final class Screening: NodePart {
     typealias Completion = @Sendable (Verdict) -> Void
 
     private struct Job: Sendable {
+        /// The send before any feature has completed it.
+        let original: SendCommand
         let deadline: UInt64?
         let done: Completion
     }
@@ -39,7 +41,7 @@ final class Screening: NodePart {
 
     /// - Parameter deadline: for the answer of the conversation's leader, on the node's clock.
     func screen(_ send: SendCommand, deadline: UInt64? = nil, _ done: @escaping Completion) {
-        pass(send, .complete, Job(deadline: deadline, done: done))
+        pass(send, .complete, Job(original: send, deadline: deadline, done: done))
     }
 
     private func pass(_ send: SendCommand, _ stage: Stage, from place: Int = 0, _ job: Job) {
@@ -64,6 +66,10 @@ final class Screening: NodePart {
             SendPreviewRead(send), deadline: job.deadline,
             callback { screening, answer in
                 guard case .success(let preview) = answer else { return job.done(.settled(.rejected(.unavailable))) }
+                // The read does not carry `originalHash`, so such a send must be compared as its sender wrote it.
+                if preview.result == .rejected(.idReused), send.originalHash != job.original.originalHash {
+                    return screening.askLeader(about: job.original, job)
+                }
                 if let result = preview.result { return job.done(.settled(result)) }
                 screening.pass(send, .judge(preview), job)
             })
