@@ -15,6 +15,8 @@ final class Refills: NodePart {
     private let replicas: Replicas
     private let writer: Writer
     private var refills: [PartitionID: Refill] = [:]
+    /// Each refill's last call to its source, which may have been answered.
+    private var calls: [PartitionID: UInt64] = [:]
     private var quietUntil: UInt64 = 0
 
     init(_ life: NodeLife, _ links: Links, _ leaders: LeaderCalls, _ replicas: Replicas, _ writer: Writer) {
@@ -39,10 +41,18 @@ final class Refills: NodePart {
         advance(id)
     }
 
-    func end(_ id: PartitionID) { refills[id] = nil }
+    func end(_ id: PartitionID) { (refills[id], calls[id]) = (nil, nil) }
 
     /// Called every tick, and when a refill has ended.
-    func advance() { for id in partitions { advance(id) } }
+    func advance() {
+        for id in partitions {
+            // A call would wait for a lost source until it times out, and no other source would be asked meanwhile.
+            if let source = refills[id]?.source, !links.isReachable(source), let call = calls.removeValue(forKey: id) {
+                leaders.giveUp([call])
+            }
+            advance(id)
+        }
+    }
 
     private func advance(_ id: PartitionID) {
         guard let partition = replicas[id], !writer.isFull else { return }
@@ -84,7 +94,7 @@ final class Refills: NodePart {
             }
             me.ended(partition) { $0.opened(header, now: $1) }
         }
-        leaders.ask(OpenSnapshotRead(from: index), of: partition.id, at: node, done)
+        calls[partition.id] = leaders.ask(OpenSnapshotRead(from: index), of: partition.id, at: node, done)
     }
 
     /// At most once a minute.
@@ -131,7 +141,7 @@ final class Refills: NodePart {
             case .failure: me.ended(partition) { $0.failed(now: $1) }
             }
         }
-        leaders.ask(read, of: partition.id, at: node, done)
+        calls[partition.id] = leaders.ask(read, of: partition.id, at: node, done)
     }
 
     /// On a reader thread, because a piece has thousands of rows.
