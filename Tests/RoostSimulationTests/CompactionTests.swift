@@ -126,6 +126,28 @@ import Testing
         world.expectWhole()
     }
 
+    /// The source dies with a request for a piece under way, and no majority is left without the half-filled replica.
+    @Test func aSourceThatDiesIsWaitedForNoLongerThanFiveSeconds() throws {
+        let world = try make()
+        let group = try used(world)
+        let behind: NodeID = world.node(3)
+        world.cluster.kill(behind)
+        world.load(group, milliseconds: 1_500)
+        var pieceSource: NodeID?
+        world.cluster.network.onSend = { _, to, frames in
+            for case .read(let calls) in frames
+            where calls.contains(where: { ($0.request.read as? SnapshotPieceRead)?.number == 2 }) {
+                pieceSource = to
+            }
+        }
+        try world.cluster.start(behind)
+        try #require(world.run(10_000) { pieceSource != nil })
+        let source: NodeID = try #require(pieceSource)
+        world.cluster.kill(source)
+        #expect(world.run(7_000) { world.counters(of: behind)?.snapshotsInstalled.value == 1 })
+        try world.write(in: group, by: "ada")
+    }
+
     /// The log is compacted many times over while the snapshot is under way.
     @Test func aSlowSnapshotKeepsUpWithCompaction() throws {
         let world = try make(hold: 1, rate: 65_536)
