@@ -202,6 +202,16 @@ export class Roost implements Live<RoostState> {
    * unless it is given, and at most 50.
    */
   findPeople(name: string, options?: { limit?: number }): Promise<User[]>
+  /**
+   * Everybody who can be found, by name, the user included. `limit` is 50 unless it is given, and at most 100. Rejects
+   * with `people_off` unless the cluster has `auth.list_people`.
+   */
+  listPeople(options?: { cursor?: string | null; limit?: number }): Promise<PeoplePage>
+  /**
+   * Calls the listener at once and whenever somebody's profile, presence or block changes. Presence is known for peers
+   * of direct conversations and members of the chat in focus. Returns what ends it.
+   */
+  watchPerson(userId: string, listener: (person: Person & { readonly blocked: boolean }) => void): () => void
   /** Their direct messages don't arrive any more, and they can't add one to groups. */
   block(userId: string): Promise<void>
   unblock(userId: string): Promise<void>
@@ -212,7 +222,7 @@ export class Roost implements Live<RoostState> {
   // -- the account
 
   /** A `Blob` is a photo: it is uploaded as it is, so scale it down first. Every signed-in user may see it. */
-  updateProfile(profile: { name?: string | null; avatar?: Blob | string | null; meta?: Json }): Promise<Me>
+  updateProfile(profile: ProfileChange): Promise<Me>
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
@@ -884,8 +894,29 @@ export interface User {
   /** What to show: the name they chose, the username, or "Deleted account". */
   readonly name: string
   readonly avatar: string | null
+  /** A few words that they have written about themselves. */
+  readonly about: string | null
+  /** An operator or an API key has marked the account as that of a program. */
+  readonly bot: boolean
   /** They have deleted their account. Nobody can write to them. */
   readonly deleted: boolean
+}
+
+/** What is left out stays, and null removes. */
+export interface ProfileChange {
+  name?: string | null
+  avatar?: Blob | string | null
+  /** At most 256 characters. */
+  about?: string | null
+  meta?: Json
+}
+
+export interface PeoplePage {
+  readonly items: User[]
+  /** For the next page; null at the end. */
+  readonly cursor: string | null
+  /** A part of the cluster is down, so somebody may be missing. */
+  readonly incomplete?: boolean
 }
 
 /** Somebody whose coming and going one sees. */

@@ -28,8 +28,8 @@ extension Feature {
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, PushStore, ReadingStore,
-    RetentionStore, TallyStore, ThreadStore
+package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, PeopleStore, PushStore,
+    ReadingStore, RetentionStore, TallyStore, ThreadStore
 {}
 
 package enum Features {

@@ -10,10 +10,11 @@ extension RoostClient {
 
     @discardableResult
     public func changeProfile(
-        name: String?? = nil, avatar: String?? = nil, meta: JSONValue? = nil, hidesReceipts: Bool? = nil, token: String
+        name: String?? = nil, avatar: String?? = nil, about: String?? = nil, meta: JSONValue? = nil,
+        hidesReceipts: Bool? = nil, token: String
     ) async throws(RoostError) -> Profile {
         let fields = [
-            "name": name.map(Self.text), "avatar": avatar.map(Self.text), "meta": meta,
+            "name": name.map(Self.text), "avatar": avatar.map(Self.text), "about": about.map(Self.text), "meta": meta,
             "hide_receipts": hidesReceipts.map(JSONValue.bool),
         ]
         return try await submit("PUT", "/api/me", fields, token).decoded()
@@ -41,6 +42,12 @@ extension RoostClient {
 
     public func users(startingWith text: String, token: String) async throws(RoostError) -> [User] {
         try await get("/api/users", [("q", text)], token)
+    }
+
+    /// Everybody who can be found, by name. `cursor` is the `nextCursor` of the page before.
+    /// - Throws: `people_off` unless the cluster has `auth.list_people`.
+    public func people(cursor: String? = nil, limit: Int = 50, token: String) async throws(RoostError) -> PeoplePage {
+        try await get("/api/people", [("cursor", cursor), ("limit", String(limit))], token)
     }
 
     public func blockedUsers(token: String) async throws(RoostError) -> [User] {

@@ -13,6 +13,7 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
         public static let unknownMessage = Code(rawValue: "unknown_message")
         public static let unknownFile = Code(rawValue: "unknown_file")
         public static let unknownInvite = Code(rawValue: "unknown_invite")
+        public static let peopleOff: Code = Code(rawValue: "people_off")
         public static let notAllowed = Code(rawValue: "not_allowed")
         public static let notMember = Code(rawValue: "not_member")
         public static let idReused = Code(rawValue: "id_reused")

@@ -29,6 +29,8 @@ package struct AuthConfig: Sendable, Equatable {
 
     package var allowsPasswords = true
     package var isRegistrationOpen = true
+    /// Whether users may list everybody whom they could find by name.
+    package var listsPeople: Bool = false
     package var issuers: [Issuer] = []
 
     package init() {}

@@ -40,6 +40,9 @@ enum Schema {
         }
         migrator.registerMigration("1.2") { db in
             for part in [histories, extensions] { try db.execute(sql: part) }
+            // `names` lacks the keys of the list of people.
+            try db.execute(
+                sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
         return migrator
     }

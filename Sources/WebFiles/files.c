@@ -784,6 +784,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/people.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/person.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/person.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/photo-button.js"
         };
         return (struct web_file){"Web/chat/dialogs/photo-button.js", bytes, sizeof bytes};
@@ -1084,6 +1096,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/people-pages.js"
+        };
+        return (struct web_file){"Web/chat/people-pages.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/people.js"
         };
         return (struct web_file){"Web/chat/people.js", bytes, sizeof bytes};
@@ -1198,6 +1216,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/some-people.js"
+        };
+        return (struct web_file){"Web/chat/some-people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/storage.js"
         };
         return (struct web_file){"Web/chat/storage.js", bytes, sizeof bytes};
@@ -1276,6 +1300,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/person.css"
+        };
+        return (struct web_file){"Web/chat/styles/person.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/polls.css"
         };
         return (struct web_file){"Web/chat/styles/polls.css", bytes, sizeof bytes};
@@ -1297,6 +1327,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/threads.css"
         };
         return (struct web_file){"Web/chat/styles/threads.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/teaser.js"
+        };
+        return (struct web_file){"Web/chat/teaser.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -182,8 +182,9 @@ private struct Visit {
 
     func people() async throws {
         let me = try await served {
-            try await client.changeProfile(name: "Countess", meta: .bool(true), token: ada.token)
+            try await client.changeProfile(name: "Countess", about: "Числа", meta: .bool(true), token: ada.token)
         }
+        #expect(me.user.about == "Числа" && !me.user.isBot)
         #expect(try await served { try await client.profile(token: ada.token) } == me)
         #expect(try await served { try await client.users(startingWith: "coun", token: bob.token) } == [me.user])
         #expect(try await served { try await client.users([me.user.userID], token: bob.token) } == [me.user])

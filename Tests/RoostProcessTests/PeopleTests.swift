@@ -32,6 +32,9 @@ extension ProcessSuite {
                     }
                 }
 
+                #expect(try await users(cluster, "mark-bot", "--username", "bob").output == "marked bob\n")
+                #expect(try await users(cluster, "list").output.contains(#/bob +user, bot +disabled/#))
+
                 #expect(try await users(cluster, "promote", "--username", "ada").output == "promoted ada\n")
                 let token = try await login(cluster, "ada", ProcessCluster.password).json["access_token"].string
                 func look() async throws -> Int {

@@ -75,6 +75,15 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
         #expect(try file(lines).report.lines == [])
     }
 
+    @Test("A user's about and bot are imported and exported, and need an upgraded cluster")
+    func aboutAndBot() throws {
+        let imported: ImportFile = try file([user("ada", #","about":"天気","bot":true"#)])
+        let account: AccountRecord = try #require(imported.accounts.values.first?.record)
+        #expect(account.profile == UserProfile(about: "天気", isBot: true))
+        #expect(imported.hasExtensions && imported.report.lines == [])
+        #expect(try UserLine(account, withPassword: true).account() == account)
+    }
+
     private static let attachment =
         #","attachments":[{"file_id":"\#(id(9))","name":"a\u202egnp.exe","type":"a/b","size":1,"tint":1}]"#
     private static let changes: [([String], String)] = [

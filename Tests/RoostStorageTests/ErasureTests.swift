@@ -63,7 +63,7 @@ import Testing
 
     /// Whatever Ada writes has "mark" in it.
     private mutating func fill() throws {
-        let profile = UserProfile(name: "mark", avatar: "mark", meta: "\"mark\"")
+        let profile = UserProfile(name: "mark", avatar: "mark", meta: "\"mark\"", about: "mark")
         let (phone, lost) = (device("mark-phone"), device("mark-lost"))
         try apply(
             AccountRecord(

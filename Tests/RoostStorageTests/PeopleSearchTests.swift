@@ -57,6 +57,43 @@ import Testing
         #expect(try found() == [[user(1)], []])
     }
 
+    /// The usernames in the list of people, read in pages of two.
+    private func listed(in store: SQLiteStore, for viewer: UserID = user(99)) throws -> [String] {
+        var all: [ListedPerson] = []
+        while case let page = try store.people(partition: 1, for: viewer, after: all.last?.place, limit: 2),
+            !page.isEmpty
+        {
+            all += page
+        }
+        #expect(all.map(\.place) == all.map(\.place).sorted(), "nodes merge pages in the order of the database")
+        return all.map(\.person.username)
+    }
+
+    @Test func theListIsInTheOrderOfTheShownNames() throws {
+        let store: SQLiteStore = try store([
+            ("h", "田中 花子"), ("zoe", nil), ("c", "Émile"), ("g", "محمد"), ("b", "anna"), ("a1", "Ann Lee"),
+            ("a2", "ANN LEE"), ("f", "Яна"), ("dash", "---"), ("d", "eva"),
+        ])
+        #expect(try listed(in: store) == ["dash", "a1", "a2", "b", "c", "d", "zoe", "f", "g", "h"])
+    }
+
+    @Test func theListLeavesOutWhoeverCannotBeFound() throws {
+        let store: SQLiteStore = try store(["a", "b", "c", "d", "e", "f", "g"].map { ($0, nil) })
+        func change(_ number: UInt64, _ body: (inout AccountRecord) -> Void) throws {
+            var account: AccountRecord = try #require(try store.readState(of: 1) { try $0.account(user(number)) })
+            body(&account)
+            try store.commit([PartitionWrite(partition: 1, changes: [.account(account)])])
+        }
+        try change(0) { $0.profile.name = "Zed" }
+        try change(1) { $0.blocked = [user(99)] }
+        try change(2) { $0.blocked = [user(99)] }
+        try change(3) { $0.reachability = .contacts }
+        try change(4) { $0.disabled = true }
+        try change(5) { ($0.disabled, $0.isDeleted) = (true, true) }
+        #expect(try listed(in: store) == ["g", "a"])
+        #expect(try listed(in: store, for: user(6)) == ["b", "c", "g", "a"])
+    }
+
     @Test func namesFiledByOtherRulesAreRenewedInSteps() throws {
         let store = try store((0..<450).map { ("user\($0).smith", nil) })
         try store.writer.write {
@@ -70,5 +107,6 @@ import Testing
             found.append(try store.users(partition: 1, named: "smith", limit: 1_000).count)
         }
         #expect(found == [200, 400, 450, 450])
+        #expect(try store.people(partition: 1, for: user(0), after: nil, limit: 1_000).count == 450)
     }
 }

@@ -4,6 +4,7 @@ import './chat/chat-view.js'
 import './groups/open-groups.js'
 import './sidebar/connection-notice.js'
 import './sidebar/conversation-list.js'
+import './some-people.js'
 import { claimDrafts } from './chat/drafts.js'
 import { preload, show } from './dialogs/show.js'
 import { floatIn } from './dom.js'
@@ -30,6 +31,13 @@ export function showMessenger(frame, route, signal) {
     // A page can show settings of its own instead.
     if (name === 'settings' && !frame.dispatchEvent(new Event(name, { composed: true, cancelable: true }))) return
     if (name) show(name)
+    const person = target.closest('[data-person]')?.dataset.person
+    if (person) show('person', person)
+  })
+  frame.addEventListener('keydown', event => {
+    if (!['Enter', ' '].includes(event.key) || event.target.role !== 'button') return
+    event.preventDefault()
+    event.target.click()
   })
   frame.querySelector('#search').addEventListener('input', () => show('../sidebar/search-results'))
   route.addEventListener('change', () => showThread(frame, route), { signal })

@@ -1,5 +1,6 @@
 import { RoostError } from './errors.js'
 import { newId } from './ids.js'
+import { withProfile } from './people.js'
 
 /**
  * @typedef {import('./wire').UserRecord} UserRecord
@@ -141,7 +142,7 @@ export class Account {
 
   /** @param {UserRecord} change @returns {Promise<UserRecord>} */
   async keepUser(change) {
-    const user = { ...(await this.buffer.get('account', 'user')), ...change }
+    const user = withProfile(await this.buffer.get('account', 'user'), change)
     this.buffer.put('account', 'user', user)
     await this.buffer.flush()
     return user

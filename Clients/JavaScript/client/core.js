@@ -280,9 +280,9 @@ export class Core {
    * So that they have their name without a connection too.
    * @param {import('./people.js').Told} told
    */
-  #keepPerson({ user_id, username, name, avatar, deleted }) {
+  #keepPerson({ user_id, username, name, avatar, about, bot, deleted }) {
     if (!this.tabs.isLeader) return
-    this.buffer.put('people', user_id, { user_id, username, name, avatar, deleted })
+    this.buffer.put('people', user_id, { user_id, username, name, avatar, about, bot, deleted })
     this.buffer.flush()
   }
 }

@@ -1,7 +1,8 @@
 /**
  * @typedef {import('../client').User} User
  * @typedef {{
- *   user_id: string, username?: string, name?: string | null, avatar?: string | null, deleted?: boolean
+ *   user_id: string, username?: string, name?: string | null, avatar?: string | null, about?: string | null,
+ *   bot?: boolean, deleted?: boolean
  * }} Told
  */
 
@@ -36,7 +37,7 @@ export class People {
     const known = this.#users.get(id)
     if (this.#doubted.delete(id)) this.refresh(id)
     if (known) return known
-    const nobody = { id, username: '', name: '', avatar: null, deleted: false }
+    const nobody = userOf({ user_id: id })
     this.#users.set(id, nobody)
     this.refresh(id)
     return nobody
@@ -132,5 +133,11 @@ export class People {
 const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
 /** @param {Told} told @returns {User} */
-const userOf = ({ user_id: id, username = '', name, avatar = null, deleted = false }) =>
-  ({ id, username, name: deleted ? 'Deleted account' : name || username, avatar, deleted })
+const userOf = ({ user_id: id, username = '', name, avatar = null, about = null, bot = false, deleted = false }) =>
+  ({ id, username, name: deleted ? 'Deleted account' : name || username, avatar, about, bot, deleted })
+
+/**
+ * A stored profile after a newer one, in which nodes leave out `about` and `bot` unless they are set.
+ * @template {Partial<Told>} Stored @param {Stored | undefined} stored @param {Stored} told @returns {Stored}
+ */
+export const withProfile = (stored, told) => ({ ...stored, about: null, bot: false, ...told })

@@ -1,3 +1,4 @@
+import { withProfile } from './people.js'
 import { repeatMarks } from './thread-marks.js'
 
 /** After a lost connection, within this time: others have lost theirs too. */
@@ -37,6 +38,6 @@ async function loadProfile(core) {
   if (!known || core.state.user !== known) return
   // A new name may have overtaken the answer.
   if (core.people.get(known.user_id) !== shown) return loadProfile(core)
-  core.tell([{ op: 'me', user: { ...known, ...user } }])
+  core.tell([{ op: 'me', user: withProfile(known, user) }])
   await core.account.keepUser(user)
 }

@@ -28,6 +28,8 @@ export class Roost extends Live {
   #chats = new Map()
   /** @type {Set<{ changed(): void }>} the open lists of threads */
   #threadLists = new Set()
+  /** @type {Set<{ changed(): void }>} */
+  #watchedPeople = new Set()
   /** @type {import('../client').Status} */
   #status = 'idle'
   /** @type {number | null} */
@@ -206,6 +208,27 @@ export class Roost extends Live {
     return this.#people(await this.#core.http.get('/users', { q: name, limit }))
   }
 
+  /** @param {{ cursor?: string | null, limit?: number }} options */
+  async listPeople({ cursor, limit } = {}) {
+    const page = await this.#core.http.get('/people', { cursor, limit })
+    return { items: this.#people(page.users), cursor: page.next_cursor, incomplete: page.incomplete }
+  }
+
+  /** @param {string} id @param {(person: Record<string, any>) => void} listener */
+  watchPerson(id, listener) {
+    const { people, state, views } = this.#core
+    const person = new Live()
+    person.snapshot = () => ({ ...views.person(id), blocked: state.blocked.has(id) })
+    this.#watchedPeople.add(person)
+    // Nodes announce a new profile only to those who share a conversation.
+    people.refresh(id)
+    const stop = person.subscribe(listener)
+    return () => {
+      stop()
+      this.#watchedPeople.delete(person)
+    }
+  }
+
   /** @param {string} userId */
   async block(userId) {
     await this.#core.http.put(`/blocks/${userId}`, {})
@@ -234,7 +257,7 @@ export class Roost extends Live {
 
   // ------------------------------------------------------------------------------------------------- the account
 
-  /** @param {{ name?: string | null, avatar?: Blob | string | null, meta?: import('../client').Json }} profile */
+  /** @param {import('../client').ProfileChange} profile */
   async updateProfile(profile) {
     const avatar = await this.#core.files.avatar(profile.avatar)
     const user = await this.#core.account.keepUser(await this.#core.http.put('/me', { ...profile, avatar }))
@@ -274,7 +297,7 @@ export class Roost extends Live {
   /** @param {string} [conversation] */
   #changed(conversation) {
     for (const [id, chat] of this.#chats) if (!conversation || conversation === id) chat.changed()
-    for (const list of [this.#conversations, ...this.#threadLists]) list.changed()
+    for (const live of [this.#conversations, ...this.#threadLists, ...this.#watchedPeople]) live.changed()
     this.changed()
   }
 

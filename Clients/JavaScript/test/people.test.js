@@ -1,73 +1,67 @@
 import assert from 'node:assert/strict'
-import { suite, test } from 'node:test'
-import { setImmediate as settled } from 'node:timers/promises'
-import { People } from '../client/people.js'
-import { refresh } from '../client/refresh.js'
+import { after, before, describe, test } from 'node:test'
+import { signUp, until } from './support/clients.js'
+import { Cluster, skip } from './support/cluster.js'
 
-const ann = name => ({ user_id: '1', username: 'ann', name })
+describe('people', { skip, timeout: 120_000 }, () => {
+  let cluster
+  const clients = []
 
-/** People, and for each of their look-ups a function that answers it. */
-function start() {
-  const answers = []
-  return { people: new People(() => new Promise(resolve => answers.push(resolve)), () => {}), answers }
-}
-
-suite('a new name', () => {
-  test('is not undone by an answer that it has overtaken', async () => {
-    const { people, answers } = start()
-    people.announce(ann('New'))
-    assert.equal(people.learn(ann('Old')).name, 'New')
-    await settled()
-    answers.shift()([ann('New')])
-    await settled()
-    assert.deepEqual([people.get('1').name, answers], ['New', []])
+  before(async () => {
+    cluster = await Cluster.start(22_110, { nodes: 1, config: { partitions: 4, auth: { list_people: true } } })
+  })
+  after(async () => {
+    await Promise.all(clients.map(client => client.close()))
+    await cluster?.stop()
   })
 
-  test('is not undone by a look-up that it has overtaken', async () => {
-    const { people, answers } = start()
-    people.get('1')
-    await settled()
-    people.announce(ann('New'))
-    answers.shift()([ann('Old')])
-    await settled()
-    assert.equal(people.get('1').name, 'New')
+  async function join(name) {
+    const client = await signUp(cluster.urls, 'user')
+    clients.push(client)
+    await client.connect()
+    await client.updateProfile({ name })
+    return client
+  }
+
+  async function operate(method, { me }, action, body = {}) {
+    const options = { method, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+    assert.equal((await fetch(`${cluster.adminURLs[0]}/admin/users/${me.id}/${action}`, options)).status, 200)
+  }
+
+  async function listedFor(client) {
+    const pages = [await client.listPeople({ limit: 3 })]
+    while (pages.at(-1).cursor) pages.push(await client.listPeople({ limit: 3, cursor: pages.at(-1).cursor }))
+    return pages.flatMap(({ items }) => items.map(({ name }) => name))
+  }
+
+  test('are listed by name across partitions, unless they cannot be found', async () => {
+    const names = ['ada', 'Ann', 'Ann', 'Ärger', 'bob', 'Émile', 'Zoe', 'Яна', 'نور', '田中']
+    const [ada, hidden, , disabled, blocker, deleted] = await Promise.all(names.map(join))
+    assert.deepEqual(await listedFor(ada), names)
+    await Promise.all([
+      hidden.updateSettings({ reachableBy: 'contacts' }), operate('POST', disabled, 'disable'),
+      blocker.block(ada.me.id), deleted.deleteAccount('correct horse battery'),
+    ])
+    assert.deepEqual(await listedFor(ada), ['ada', 'Ann', 'Zoe', 'Яна', 'نور', '田中'])
+    assert.ok((await listedFor(blocker)).includes('bob'))
   })
 
-  test('is not undone by the own profile, which it overtakes while that is being stored', async () => {
-    const { people } = start()
-    const nothing = async () => {}
-    await refresh({
-      people,
-      state: { user: ann('Old'), conversations: new Map() },
-      environment: { pause: nothing, random: () => 0 },
-      listing: { refresh: nothing },
-      blocks: { load: nothing },
-      http: { get: async () => ann('Old') },
-      account: { renewDaily: nothing, keepUser: user => settled().then(() => people.announce(ann('New')) && user) },
-      tell: ([{ user }]) => people.announce(user),
-    }, () => true)
-    assert.equal(people.get('1').name, 'New')
-  })
-
-  test('of somebody whom the list does not name is looked up only when they are shown', async () => {
-    const { people, answers } = start()
-    people.learn(ann('Old'))
-    people.doubtAllBut(new Set())
-    await settled()
-    assert.deepEqual([answers.length, people.get('1').name], [0, 'Old'])
-    await settled()
-    answers.shift()([ann('New')])
-    await settled()
-    assert.deepEqual([people.get('1').name, answers], ['New', []])
-  })
-
-  test('gives way to a newer one whose announcement was missed', async () => {
-    const { people, answers } = start()
-    people.announce(ann('New'))
-    people.learn(ann('Newer'))
-    await settled()
-    answers.shift()([ann('Newer')])
-    await settled()
-    assert.equal(people.get('1').name, 'Newer')
+  test('are watched while their about, their mark and their block come and go', async () => {
+    const [ann, robo] = await Promise.all(['Ann', 'Robo'].map(join))
+    await (await robo.openDirect(ann.me.id)).send('beep')
+    await until(ann.conversations(), ({ items }) => items.length)
+    const shows = wanted => new Promise(resolve => {
+      const stop = ann.watchPerson(robo.me.id, person => {
+        if (Object.keys(wanted).every(key => person[key] === wanted[key])) queueMicrotask(() => resolve(stop()))
+      })
+    })
+    await shows({ about: null, bot: false, online: true, blocked: false })
+    await Promise.all([
+      shows({ about: '天気', bot: true }), until(robo, ({ me }) => me.bot),
+      robo.updateProfile({ about: '天気' }).then(() => operate('PUT', robo, 'bot', { bot: true })),
+    ])
+    await Promise.all([shows({ about: null, bot: true }), robo.updateProfile({ about: null })])
+    assert.equal(robo.me.about, null)
+    await Promise.all([shows({ blocked: true }), ann.block(robo.me.id)])
   })
 })

@@ -13,6 +13,7 @@ class Profile(TypedDict, total=False):
 
     name: str | None
     avatar: str | None
+    about: str | None
     meta: Json
     hide_receipts: bool
 

@@ -107,7 +107,7 @@ class ConversationLeft:
 
 @dataclass(frozen=True)
 class UserChanged:
-    """The user, or somebody who shares a conversation with them, has another name or avatar. It may come twice."""
+    """The user, or somebody who shares a conversation with them, has another profile. It may come twice."""
 
     user: User
 

@@ -1,6 +1,6 @@
 """Other users."""
 
-from collections.abc import Iterable
+from collections.abc import AsyncIterator, Iterable
 
 from .api import Api, segment
 from .records import LastOnline, Message, User
@@ -19,6 +19,11 @@ class People:
     async def find(self, name: str) -> list[User]:
         """By a part of a name, or `@username`. docs/client-protocol.md says what matches."""
         return [User.of(user) for user in await self._api.get("/users", q=name)]
+
+    async def all(self) -> AsyncIterator[User]:
+        """Everybody who can be found, by name. Raises `people_off` unless the cluster has `auth.list_people`."""
+        async for user in self._api.pages("/people", "users", limit=100):
+            yield User.of(user)
 
     async def last_online(self, user_id: str) -> LastOnline:
         (entry, *_) = await self._api.get(f"/presence/{segment(user_id)}")

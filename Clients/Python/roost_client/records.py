@@ -42,6 +42,9 @@ class User(Record):
     username: str
     name: str | None = None
     avatar: str | None = None
+    about: str | None = None
+    bot: bool = False
+    """An operator or an API key has marked the account as that of a program."""
     deleted: bool = False
 
     @property

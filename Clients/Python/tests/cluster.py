@@ -14,7 +14,7 @@ PORT = 19_100
 class Cluster:
     """`roost up` starts the nodes, and starts them again when they are killed."""
 
-    def __init__(self, directory: Path, port: int = PORT, count: int = 3, **auth: str) -> None:
+    def __init__(self, directory: Path, port: int = PORT, count: int = 3, **auth: str | bool) -> None:
         self._directory = directory
         nodes = [
             {

@@ -131,3 +131,14 @@ def test_an_operators_invite_admits_to_a_closed_cluster(tmp_path: Path) -> None:
 
     with Cluster(tmp_path, port=19_130, count=1, registration="closed") as closed:
         run(test())
+
+
+def test_people_are_listed_by_name_with_what_they_say_about_themselves(tmp_path: Path) -> None:
+    async def test() -> None:
+        async with sign_in(listed, "яна") as yana, sign_in(listed, "bob") as bob:
+            await yana.account.update(about="в отпуске")
+            people = [(user.username, user.about, user.bot) async for user in bob.people.all()]
+            assert people == [("bob", None, False), ("яна", "в отпуске", False)]
+
+    with Cluster(tmp_path, port=22_120, count=1, list_people=True) as listed:
+        run(test())

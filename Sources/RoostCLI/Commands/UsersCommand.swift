@@ -9,7 +9,7 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, ResetPassword.self, InviteCommand.self,
+            EnableUser.self, MarkBot.self, ResetPassword.self, InviteCommand.self,
         ])
 }
 
@@ -58,8 +58,9 @@ private struct CreateUser: AsyncParsableCommand {
 private let accountHeader = ["USERNAME", "ROLE", "STATUS", "USER ID"]
 
 private func accountRow(_ user: JSONValue) -> [String] {
-    [
-        user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
+    let role: String = user["role"]?.stringValue ?? "-"
+    return [
+        user["username"]?.stringValue ?? "?", user["bot"] == .bool(true) ? "\(role), bot" : role,
         user["disabled"] == .bool(true) ? "disabled" : "active", user["user_id"]?.stringValue ?? "?",
     ]
 }
@@ -159,6 +160,22 @@ private struct EnableUser: AsyncParsableCommand {
 
     func run() async throws {
         try await account.change("enabled", options) { try await $0.post($1 + "/enable", [:]) }
+    }
+}
+
+private struct MarkBot: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "mark-bot", abstract: "Show an account to everybody as a bot.")
+
+    @OptionGroup var account: NamedAccount
+    @Flag(help: "Take the mark away.")
+    var remove: Bool = false
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        try await account.change(remove ? "unmarked" : "marked", options) {
+            try await $0.put($1 + "/bot", ["bot": !remove])
+        }
     }
 }
 

@@ -43,7 +43,7 @@ package struct AdminClient {
         try await call("POST", target, body: Array(JSONEncoder().encode(body)))
     }
 
-    func put(_ target: String, _ body: [String: String]) async throws -> JSONValue {
+    func put(_ target: String, _ body: [String: some Encodable]) async throws -> JSONValue {
         try await call("PUT", target, body: Array(JSONEncoder().encode(body)))
     }
 

@@ -11,11 +11,30 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     package var avatar: String?
     /// One JSON value for the user's own clients, as it was written.
     package var meta: String?
-    package init(name: String? = nil, avatar: String? = nil, meta: String? = nil) {
-        (self.name, self.avatar, self.meta) = (name, avatar, meta)
+    /// A few words that everybody can read.
+    package var about: String?
+    /// A program uses the account. Only an API key or an operator may say so.
+    package var isBot: Bool
+    package init(
+        name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
+    ) {
+        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
     }
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
+    /// The version of the peer protocol that can carry it.
+    package var neededVersion: UInt16 { about != nil || isBot ? 3 : 1 }
+
+    package func changed(by change: ProfileChange) -> Self {
+        Self(
+            name: change.name ?? name, avatar: change.avatar ?? avatar, meta: change.meta ?? meta,
+            about: change.about ?? about, isBot: change.isBot ?? isBot)
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ (Widened($0.name, $0.about), Widened($0.avatar, $0.isBot ? true : nil), $0.meta) }) {
+            Self(name: $0.first, avatar: $1.first, meta: $2, about: $0.second, isBot: $1.second == true)
+        }
+    }
 }
 
 /// A nil field is kept. An inner nil removes the value.
@@ -23,11 +42,25 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
     package var name: String??
     package var avatar: String??
     package var meta: String??
-    package init(name: String?? = nil, avatar: String?? = nil, meta: String?? = nil) {
-        (self.name, self.avatar, self.meta) = (name, avatar, meta)
+    package var about: String??
+    package var isBot: Bool?
+    package init(
+        name: String?? = nil, avatar: String?? = nil, meta: String?? = nil, about: String?? = nil, isBot: Bool? = nil
+    ) {
+        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
     }
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
+    var neededVersion: UInt16 { about != nil || isBot != nil ? 3 : 1 }
+    /// Whether it concerns what other users see.
+    var isPublic: Bool { name != nil || avatar != nil || about != nil || isBot != nil }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({
+            (Widened<String?, String?>($0.name, $0.about), Widened<String?, Bool>($0.avatar, $0.isBot), $0.meta)
+        }) {
+            Self(name: $0.first, avatar: $1.first, meta: $2, about: $0.second, isBot: $1.second)
+        }
+    }
 }
 
 /// Who may write to somebody first, or put them into a group.
@@ -70,7 +103,13 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package static let tag = CommandTag(3, "changeAccount")
     package static var needsIdentity: Bool { true }
-    package var neededVersion: UInt16 { if case .mayStream = change { 2 } else { 1 } }
+    package var neededVersion: UInt16 {
+        switch change {
+        case .mayStream: 2
+        case .profile(let change): change.neededVersion
+        default: 1
+        }
+    }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
 
@@ -95,9 +134,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
         case .hidesReceipts(let hides): record.hidesReceipts = hides
         case .reachability(let reachability): record.reachability = reachability
         case .profile(let change):
-            if let name = change.name { record.profile.name = name }
-            if let avatar = change.avatar { record.profile.avatar = avatar }
-            if let meta = change.meta { record.profile.meta = meta }
+            record.profile = record.profile.changed(by: change)
             guard state.limits.allow(record.profile) else { return .rejected(.invalid) }
         case .passwordHash(let hash, let expected):
             guard expected == nil || expected == record.passwordHash else { return .rejected(.tokenRevoked) }

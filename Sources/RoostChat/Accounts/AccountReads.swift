@@ -197,20 +197,24 @@ extension Person: WireValue {
             user: account.user, username: account.shownUsername, name: account.profile.name,
             avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
+        (about, isBot) = (account.profile.about, account.profile.isBot)
     }
 
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeID(user)
         buffer.writeText(username)
-        buffer.writeOptional(name)
-        buffer.writeOptional(avatar)
+        Widened(name, about).encode(into: &buffer)
+        Widened(avatar, isBot ? true : nil).encode(into: &buffer)
         buffer.writeFlag(isDeleted)
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        try self.init(
-            user: buffer.read(), username: buffer.read(), name: buffer.read(), avatar: buffer.read(),
-            isDeleted: buffer.read())
+        try self.init(user: buffer.read(), username: buffer.read())
+        let nameAndAbout: Widened<String, String> = try buffer.read()
+        let avatarAndBot: Widened<String, Bool> = try buffer.read()
+        (name, about) = (nameAndAbout.first, nameAndAbout.second)
+        (avatar, isBot) = (avatarAndBot.first, avatarAndBot.second == true)
+        isDeleted = try buffer.read()
     }
 }

@@ -51,7 +51,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     }
 
     package static let tag = CommandTag(2, "createAccount")
-    package var neededVersion: UInt16 { mayStream ? 2 : 1 }
+    package var neededVersion: UInt16 { max(mayStream ? 2 : 1, profile.neededVersion) }
     package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {

@@ -8,7 +8,7 @@ enum AccountsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ContactsRead.self,
         LeftoversRead.self, SignaturesRead.self, LastKnownPeopleRead.self, LastKnownAccountRead.self,
-        FindAccountsRead.self, DeletionsRead.self,
+        FindAccountsRead.self, DeletionsRead.self, ListPeopleRead.self,
     ]
     static let tables: [CheckedTable] = [.accounts, .names]
     static var reconciliation: ReconciliationStep? { RepeatedDeletion.all }

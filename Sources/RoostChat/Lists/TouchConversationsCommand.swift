@@ -5,7 +5,7 @@ internal import RoostProtocol
 /// partition holds. It changes nothing but the `ChangeJournal`.
 package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, WireRecord {
     package enum Cause: UInt8, Sendable, CaseIterable, WireTag {
-        /// The user has a new name or avatar, or hides or shows their receipts. All members see that.
+        /// The user has a new public profile, or hides or shows their receipts. All members see that.
         case profile = 1
         /// The user has blocked or unblocked somebody, which changes their own counts of mentions.
         case blocks = 2
@@ -13,7 +13,7 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
         /// Nil if no list shows the change.
         package init?(_ change: AccountChange) {
             switch change {
-            case .profile(let profile) where profile.name != nil || profile.avatar != nil: self = .profile
+            case .profile(let profile) where profile.isPublic: self = .profile
             case .deleted: self = .profile
             case .block, .unblock: self = .blocks
             default: return nil

@@ -109,7 +109,7 @@ extension SessionNews.Kind: WireValue {
 /// A user's new name or avatar, on its way from the account's leader to the leaders of their conversations.
 extension Person: FrameItem {
     static var tag: UInt8 { 0x4b }
-    var since: UInt16 { 2 }
+    var since: UInt16 { about != nil || isBot ? 3 : 2 }
     static func frame(_ items: [Self]) -> PeerFrame { .profiles(items) }
 }
 

@@ -20,6 +20,8 @@ package struct StateLimits: Sendable, Equatable {
     /// UTF-8 bytes of an avatar, and of what a user's clients keep in the profile.
     package static let avatarBytes = 1_024
     package static let metaBytes = 4_096
+    /// UTF-8 bytes of a user's `about`.
+    package static let aboutBytes: Int = 1_024
     /// Messages of one conversation that a member may delete for themselves.
     package static let hiddenMessages = 1_000
     /// Whom one user may block.
@@ -67,7 +69,7 @@ package struct StateLimits: Sendable, Equatable {
 
     package func allow(_ profile: UserProfile) -> Bool {
         (profile.name?.utf8.count ?? 0) <= nameBytes && (profile.avatar?.utf8.count ?? 0) <= Self.avatarBytes
-            && (profile.meta?.utf8.count ?? 0) <= Self.metaBytes
+            && (profile.meta?.utf8.count ?? 0) <= Self.metaBytes && (profile.about?.utf8.count ?? 0) <= Self.aboutBytes
     }
 
     /// These limits, overridden by those that the leader recorded.

@@ -62,6 +62,7 @@ package struct AccountState: Sendable, Cacheable {
         guard let record else { return 0 }
         let texts = [
             record.username, record.passwordHash, record.profile.name, record.profile.avatar, record.profile.meta,
+            record.profile.about,
         ]
         let revocations = record.revocations.tokens.count + record.revocations.devices.count
         let own = texts.reduce(0) { $0 + ($1?.heapBytes ?? 0) } + record.blocked.count * 16 + revocations * 96

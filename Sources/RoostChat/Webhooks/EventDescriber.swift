@@ -87,6 +87,8 @@ package struct EventDescriber {
             $0.field("username", account.shownUsername)
             $0.field("name", account.profile.name)
             $0.field("avatar", account.profile.avatar)
+            if let about = account.profile.about { $0.field("about", about) }
+            if account.profile.isBot { $0.field("bot", true) }
         }
     }
 

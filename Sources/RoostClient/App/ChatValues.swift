@@ -8,6 +8,8 @@ public struct ChatUser: Identifiable, Equatable, Sendable {
     /// The chosen name, or else the username.
     public let name: String
     public let avatar: String?
+    public let about: String?
+    public let isBot: Bool
     public let isDeleted: Bool
     /// Nil if it is unknown, as it is without a connection.
     public let presence: PresenceStatus?

@@ -33,8 +33,10 @@ public struct User: Sendable, Equatable, Decodable {
     /// The name to show, if the user has chosen one.
     public let name: String?
     public let avatar: String?
+    public let about: String?
+    @OrEmpty public var isBot: Bool
 
-    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar }
+    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar, about, isBot = "bot" }
 }
 
 public struct Conversation: Sendable, Equatable, Decodable {
@@ -45,10 +47,12 @@ public struct Conversation: Sendable, Equatable, Decodable {
         public let role: String
         public let name: String?
         public let avatar: String?
+        public let about: String?
+        @OrEmpty public var isBot: Bool
         @OrEmpty public var readSeq: UInt64
 
         private enum CodingKeys: String, CodingKey {
-            case userID = "user_id", username, role, name, avatar, readSeq = "read_seq"
+            case userID = "user_id", username, role, name, avatar, about, isBot = "bot", readSeq = "read_seq"
         }
     }
     public let id: ConversationID

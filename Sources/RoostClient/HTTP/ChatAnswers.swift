@@ -15,6 +15,17 @@ public struct Profile: Sendable, Equatable, Decodable {
     }
 }
 
+/// A part of the list of people.
+public struct PeoplePage: Sendable, Equatable, Decodable {
+    public let users: [User]
+    /// Nil on the last page.
+    public let nextCursor: String?
+    /// Some people could not be read just now.
+    @OrEmpty public var isIncomplete: Bool
+
+    private enum CodingKeys: String, CodingKey { case users, nextCursor = "next_cursor", isIncomplete = "incomplete" }
+}
+
 /// One user's reactions to a message.
 public struct Reaction: Sendable, Equatable, Decodable {
     public let user: User

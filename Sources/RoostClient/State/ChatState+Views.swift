@@ -7,7 +7,7 @@ extension ChatState {
         let known = people[id]
         return ChatUser(
             id: id, username: known?.username ?? "", name: known?.name ?? known?.username ?? "", avatar: known?.avatar,
-            isDeleted: known?.deleted == true, presence: presence[id])
+            about: known?.about, isBot: known?.bot == true, isDeleted: known?.deleted == true, presence: presence[id])
     }
 
     /// Those that are loaded, then those that are on their way.

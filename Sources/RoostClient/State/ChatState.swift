@@ -208,7 +208,8 @@ struct ChatState: Sendable {
 
     mutating func learn(_ told: PersonRecord) {
         let person = PersonRecord(
-            id: told.id, username: told.username, name: told.name, avatar: told.avatar, deleted: told.deleted)
+            id: told.id, username: told.username, name: told.name, avatar: told.avatar, about: told.about,
+            bot: told.bot, deleted: told.deleted)
         guard told.username != nil, people.updateValue(person, forKey: told.id) != person else { return }
         effects.writes.append(.person(person))
         effects.changed.formUnion(conversations.keys)

@@ -6,6 +6,8 @@ struct PersonRecord: Codable, Equatable, Sendable {
     var username: String?
     var name: String?
     var avatar: String?
+    var about: String?
+    var bot: Bool?
     var deleted: Bool?
     var role: String?
     var deliveredSeq: UInt64?
@@ -22,7 +24,7 @@ struct PersonRecord: Codable, Equatable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case id = "user_id", username, name, avatar, deleted, role, deliveredSeq = "delivered_seq", readSeq = "read_seq"
-        case missed
+        case about, bot, missed
     }
 }
 

@@ -88,7 +88,7 @@ package final class DataClient: Sendable {
         guard try await !isUpgraded(to: Self.extendedVersion, attempts: 20) else { return }
         throw NodeRunError(
             .unavailable,
-            "the cluster has nodes of version 1.1, which do not know all kinds of message in this export: finish the "
+            "the cluster has nodes of version 1.1, which do not know everything in this export: finish the "
                 + "upgrade; nothing was imported")
     }
 

@@ -18,6 +18,8 @@ struct UserLine: ExportLine, Equatable {
     var username: String
     var name: String?
     var avatar: String?
+    var about: String?
+    var bot: Bool?
     var meta: String?
     var role: String?
     var createdAt: Double?
@@ -34,6 +36,8 @@ struct UserLine: ExportLine, Equatable {
     init(naming account: AccountRecord) {
         (userId, username) = (account.user.description, account.username)
         (name, avatar, deleted) = (account.profile.name, account.profile.avatar, account.isDeleted)
+        about = account.profile.about
+        if account.profile.isBot { bot = true }
     }
 
     init(_ account: AccountRecord, withPassword: Bool) {
@@ -59,7 +63,9 @@ struct UserLine: ExportLine, Equatable {
             let value = JSONBody.raw("meta", in: ByteBuffer(string: #"{"meta":\#(meta)}"#))
             try require(value == ByteBuffer(string: meta), "meta is not valid")
         }
-        let profile = UserProfile(name: name.flatMap(DisplayName.cleaned(_:)), avatar: avatar, meta: meta)
+        let profile = UserProfile(
+            name: name.flatMap(DisplayName.cleaned(_:)), avatar: avatar, meta: meta,
+            about: try about.flatMap(About.checked), isBot: bot == true)
         let limits = StateLimits()
         try require(limits.allow(profile), "avatar or meta is too long")
         try require((blocked ?? []).count <= limits.blockedUsers, "blocked is too long")

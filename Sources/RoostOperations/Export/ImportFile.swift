@@ -30,7 +30,7 @@ package struct ImportFile: Sendable {
     private(set) var signUpInvites: [Invite] = []
     /// Members and senders.
     private(set) var users: [UserID: Mention] = [:]
-    /// Whether any line needs a message extension.
+    /// Whether any line needs a message extension, or something else that version 1.1 lacks.
     private(set) var hasExtensions: Bool = false
     package private(set) var report: ImportReport
 
@@ -175,6 +175,7 @@ package struct ImportFile: Sendable {
                 "user \(name) is merged with \(other)" + (isSame ? "" : ", whose password and profile count"))
         }
         accounts[account.user] = (account, (line, given.username))
+        if account.profile.neededVersion > 1 { hasExtensions = true }
         noteChange(.usernames, "username", from: given.username, to: account.username, line: line)
         noteChange(.names, "name", from: given.name, to: account.profile.name, line: line)
         if AccountRecord.isExternal(account.username), !account.passwordHash.isEmpty {

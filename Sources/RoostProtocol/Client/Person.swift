@@ -7,6 +7,8 @@ package struct Person: Sendable, Equatable {
     package var name: String?
     package var avatar: String?
     package var isDeleted: Bool
+    package var about: String?
+    package var isBot: Bool = false
     package init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
         self.user = user
         self.username = username
@@ -23,6 +25,8 @@ extension Person: JSONRecord {
         json.field("username", username)
         json.field("name", name)
         json.field("avatar", avatar)
+        if let about { json.field("about", about) }
+        if isBot { json.field("bot", true) }
         if isDeleted { json.field("deleted", true) }
     }
 }

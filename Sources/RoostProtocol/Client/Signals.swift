@@ -120,6 +120,8 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
     public var username: String { person.username }
     public var name: String? { person.name }
     public var avatar: String? { person.avatar }
+    public var about: String? { person.about }
+    public var isBot: Bool { person.isBot }
     public var isDeleted: Bool { person.isDeleted }
 
     package var op: String { "user" }
@@ -129,6 +131,8 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
         person = try Person(
             user: fields.required("user_id"), username: fields.required("username"), name: fields["name"]?.string,
             avatar: fields["avatar"]?.string, isDeleted: fields.optional("deleted") ?? false)
+        person.about = fields["about"]?.string
+        person.isBot = try fields.optional("bot") ?? false
     }
 
     package func writeFields(to json: inout JSONText) { json.field("user", person) }

@@ -9,7 +9,7 @@ extension ServerFeature {
     static let accounts = ServerFeature(
         parts: [
             AccountRoutes.self, ProfileRoutes.self, PasswordRoutes.self, UserRoutes.self, ServerUserRoutes.self,
-            AdminUserRoutes.self,
+            AdminUserRoutes.self, PeopleListRoute.self,
         ], readKeys: AuthKeys.read)
 }
 
@@ -40,6 +40,7 @@ struct AccountRoutes: FeaturePart {
         return .object {
             $0.field("passwords", auth.allowsPasswords)
             $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
+            $0.field("list_people", auth.listsPeople)
             $0.field("previews", node.configuration.features.previews.isEnabled)
             $0.objects("issuers", auth.issuers) { json, issuer in
                 json.field("name", issuer.name)

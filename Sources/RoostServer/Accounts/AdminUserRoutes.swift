@@ -25,6 +25,7 @@ struct AdminUserRoutes: FeaturePart {
         table.post("/admin/users/:id/enable", .admin) { try await set($0.id("id"), disabled: false) }
         table.post("/admin/users/:id/logout", .admin) { try await logout($0.id("id")) }
         table.put("/admin/users/:id/role", .admin) { try await setRole(of: $0.user("id"), $0) }
+        table.put("/admin/users/:id/bot", .admin) { try await setBot(of: $0.user("id"), $0) }
         table.post("/admin/users/:id/password", .admin) {
             guard let account = try await node.ask(AccountRead($0.user("id"))) else { throw Problem(.unknownUser) }
             return try await services.accounts.resetPassword(of: account, $0)
@@ -65,9 +66,14 @@ struct AdminUserRoutes: FeaturePart {
     private func create(_ request: Request) async throws -> Response {
         let credentials = try AccountRoutes.Credentials(request.json())
         request.audit.set("username=\(credentials.username) role=\(credentials.role ?? .user)")
-        let account = try await services.accounts.create(
+        let isBot: Bool = try request.json().optional("bot") ?? false
+        var account = try await services.accounts.create(
             username: credentials.username, password: credentials.password,
             role: credentials.role ?? .user, from: request.address, byOperator: true)
+        if isBot {
+            try await node.changeAccount(of: account.user, .profile(ProfileChange(isBot: true)))
+            account.profile.isBot = true
+        }
         return .object { $0.fields(of: account) }
     }
 
@@ -82,6 +88,13 @@ struct AdminUserRoutes: FeaturePart {
         request.audit.set("role=\(role.name)")
         try await node.apply(SetRoleCommand(user, role))
         services.gate.forget(user)
+        return .object { $0.field("status", "updated") }
+    }
+
+    private func setBot(of user: UserID, _ request: Request) async throws -> Response {
+        let isBot: Bool = try request.json().required("bot")
+        request.audit.set("bot=\(isBot)")
+        try await node.changeAccount(of: user, .profile(ProfileChange(isBot: isBot)))
         return .object { $0.field("status", "updated") }
     }
 
@@ -154,6 +167,8 @@ extension JSONText {
         field("user_id", account.user.description)
         field("username", account.shownUsername)
         field("name", account.profile.name)
+        field("about", account.profile.about)
+        field("bot", account.profile.isBot)
         field("role", account.role.name)
         field("disabled", account.disabled)
         field("deleted", account.isDeleted)

@@ -40,6 +40,12 @@ struct ProfileRoutes: FeaturePart {
         let hides: Bool? = try body.optional("hide_receipts")
         let caller = try request.caller(calls: hides == nil ? 1 : node.callsOfAll)
         let change = try body.profileChange()
+        // A client may send back the profile as it got it.
+        if let isBot: Bool = try body.optional("bot"),
+            try await node.ask(AccountRead(caller.user))?.profile.isBot != isBot
+        {
+            throw Problem.forbidden("only an API key or an operator can change bot")
+        }
         if let hides { try await hideReceipts(hides, of: caller.user) }
         try await node.changing(avatar: change.avatar, of: .user(caller.user), by: caller.user) {
             try await node.changeAccount(of: caller.user, .profile(change))
@@ -67,11 +73,13 @@ struct ProfileRoutes: FeaturePart {
 }
 
 extension JSONBody {
-    /// `name`, `avatar` and `meta` of the body.
+    /// `name`, `avatar`, `meta` and `about` of the body.
     func profileChange() throws -> ProfileChange {
         let meta: ByteBuffer?? = try changed("meta")
+        let about: String?? = try changed("about")
         return try ProfileChange(
-            name: changedName(), avatar: changed("avatar"), meta: meta.map { $0.map { String(buffer: $0) } })
+            name: changedName(), avatar: changed("avatar"), meta: meta.map { $0.map { String(buffer: $0) } },
+            about: about.map { try $0.flatMap(About.checked) })
     }
 }
 

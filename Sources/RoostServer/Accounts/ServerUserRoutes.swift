@@ -36,12 +36,14 @@ struct ServerUserRoutes: FeaturePart {
             throw Problem(.notFound, "unknown_user", "the account was deleted, and its name cannot be used again")
         }
         let body = try request.json(mayBeEmpty: true)
-        let profile = try body.profileChange()
+        var profile = try body.profileChange()
+        profile.isBot = try body.optional("bot")
         let disabled: Bool? = try body.optional("disabled")
         let username = try former?.username ?? newUsername(request)
         var changes: [AccountChange] = []
         let shown = former?.profile ?? UserProfile(name: profile.name ?? nil)
-        if profile.changes(shown) { changes.append(.profile(profile)) }
+        if shown.changed(by: profile) != shown { changes.append(.profile(profile)) }
+        if let isBot = profile.isBot, isBot != shown.isBot { request.audit.set("bot=\(isBot)") }
         if let password: String = try body.optional("password") {
             request.audit.set("password")
             try services.accounts.requirePasswords(for: username)
@@ -101,11 +103,5 @@ struct ServerUserRoutes: FeaturePart {
         guard !account.disabled else { throw Problem.forbidden("the account is disabled") }
         let issued = try await services.tokens.issue(to: account, role: account.role, device: device)
         return .json { $0.token(issued, of: user) }
-    }
-}
-
-extension ProfileChange {
-    fileprivate func changes(_ profile: UserProfile) -> Bool {
-        profile != UserProfile(name: name ?? profile.name, avatar: avatar ?? profile.avatar, meta: meta ?? profile.meta)
     }
 }

@@ -15,6 +15,7 @@ enum AuthKeys {
         auth.allowsPasswords = try section.take("passwords")?.bool() ?? true
         let isOpen = try section.take("registration")?.equals("open", or: "closed") ?? true
         auth.isRegistrationOpen = isOpen && auth.allowsPasswords
+        auth.listsPeople = try section.take("list_people")?.bool() ?? false
         if let issuers = section.take("issuers") {
             guard let values = issuers.elements else { throw issuers.failure("must be an array") }
             for value in values { auth.issuers.append(try issuer(value.section(), besides: auth.issuers)) }

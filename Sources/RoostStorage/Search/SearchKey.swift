@@ -13,7 +13,7 @@ enum SearchKey {
     static func keys(of account: AccountRecord) -> Set<String> {
         guard !account.isDeleted else { return [] }
         let keys = [account.username, account.profile.name].compactMap(\.self).flatMap(keys(of:))
-        return Set(keys.map { shelf(disabled: account.disabled) + $0 })
+        return Set(keys.map { shelf(disabled: account.disabled) + $0 } + [listKey(of: account)].compactMap(\.self))
     }
 
     /// What stands before each key. Disabled accounts are filed apart, so that they crowd nobody out of a search.

@@ -60,6 +60,30 @@ import Testing
         #expect(machine.state.account(user(1))?.profile.name == "Ada")
     }
 
+    @Test func aboutAndBotAreKeptUntilTheAccountIsDeleted() {
+        var machine: Machine = Machine()
+        machine.apply(Command(account(1)))
+        func change(_ change: AccountChange) -> CommandResult? {
+            machine.apply(Command(ChangeAccountCommand(user(1), change)))
+        }
+        #expect(change(.profile(.init(about: "天気", isBot: true))) == .done)
+        #expect(machine.last.profiles.map(\.about) == ["天気"] && machine.last.profiles.map(\.isBot) == [true])
+        #expect(change(.profile(.init(name: "Ada"))) == .done)
+        #expect(change(.profile(.init(about: String(repeating: "a", count: 1_025)))) == .rejected(.invalid))
+        machine.restart()
+        #expect(machine.state.account(user(1))?.profile == UserProfile(name: "Ada", about: "天気", isBot: true))
+        #expect(change(.deleted(.keepMessages)) == .done)
+        #expect(machine.state.account(user(1))?.profile == UserProfile())
+    }
+
+    @Test func aboutAndBotWaitForTheUpgrade() {
+        let changes: [ProfileChange] = [.init(name: "Ada"), .init(about: .some(nil)), .init(isBot: false)]
+        #expect(changes.map { ChangeAccountCommand(user(1), .profile($0)).neededVersion } == [1, 3, 3])
+        var record: AccountRecord = account(1)
+        record.profile.isBot = true
+        #expect(record.neededVersion == 3)
+    }
+
     @Test func aNewPasswordEndsAllTokens() {
         var machine = Machine()
         machine.apply(Command(account(1)))

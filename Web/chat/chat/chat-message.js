@@ -5,6 +5,7 @@ import { arrange, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
+import { writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
@@ -57,7 +58,9 @@ export class ChatMessage extends HTMLElement {
     this.#parts.avatar.hidden = this.#parts.sender.hidden = !introduced
     if (introduced) {
       this.#parts.avatar.show(message.sender)
-      write(this.#parts.sender, nameOf(message.sender))
+      this.#parts.avatar.ariaLabel = nameOf(message.sender)
+      this.#parts.avatar.dataset.person = this.#parts.sender.dataset.person = message.sender.id
+      writeName(this.#parts.sender, nameOf(message.sender), message.sender)
       this.#parts.sender.style.setProperty('--hue', hueOf(message.sender.id))
     }
     if (drawn.message !== message || drawn.names !== names) this.#drawMessage(message, drawn, names)

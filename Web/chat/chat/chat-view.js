@@ -7,6 +7,7 @@ import { inviteIn } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
+import { writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { howMany, leads, titleOf, typists } from '../text/summary.js'
@@ -148,7 +149,7 @@ export class ChatView extends Follower {
   #draw() {
     const { conversation } = this.#chat
     this.#parts.avatar.show(conversation)
-    write(this.#parts.title, titleOf(conversation))
+    writeName(this.#parts.title, titleOf(conversation), conversation.peer)
     write(this.#parts.status, statusOf(conversation))
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()

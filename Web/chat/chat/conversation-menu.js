@@ -45,7 +45,7 @@ async function clear(list, id) {
   if (answer) await attempt(list.clear(id))
 }
 
-async function block({ id, name }) {
+export async function block({ id, name }) {
   const answer = await ask(t('Block {name}? Their messages will not reach you any more.', { name }), [t('Block')])
   if (answer) await attempt(roost.block(id))
 }

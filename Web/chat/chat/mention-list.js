@@ -1,4 +1,5 @@
 import { element } from '../dom.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { spelling } from '../text/mentions.js'
 import { lastSign, searchable } from '../text/names.js'
@@ -26,7 +27,8 @@ export class MentionList {
     const found = sign < 0 ? [] : this.#find(before.slice(sign + 1))
     this.#list.replaceChildren(...found.map((person, index) =>
       element('li', { id: `${this.#list.id}-${index}`, role: 'option', person, ariaSelected: index === 0 },
-        element('bdi', {}, person.name), person.name === person.username ? '' : element('small', {}, person.username))))
+        element('bdi', {}, person.name), person.name === person.username ? '' : element('small', {}, person.username),
+        person.bot ? element('small', { className: 'bot' }, t('Bot')) : '')))
     this.#list.hidden = !found.length
     this.#tell()
   }

@@ -4,6 +4,7 @@ import { attempt } from '../errors.js'
 import { direction } from '../language.js'
 import { placeOf } from '../menu.js'
 import { routeOf, threadOf } from '../route.js'
+import { mentionsIn } from '../text/mentions.js'
 import { messageMenu } from './message-menu.js'
 
 const cannotHover = matchMedia('(hover: none)')
@@ -16,6 +17,11 @@ export function listenTo(items, list) {
     const target = seq === message.thread ? message : quoted
     if (target?.thread && target.thread !== list.chat.rootSeq) openThread(target)
     else attempt(list.jumpTo(seq, quoted?.id))
+  }
+  const showMentioned = (message, text) => {
+    const [id] = mentionsIn(text, list.chat.members.filter(({ id }) => message.mentions.includes(id)))
+    // A mention of everybody leads to the members.
+    return id ? show('person', id) : show('details', list.chat)
   }
   const menu = (message, event) => {
     const { classList } = event.target.closest('roost-message')
@@ -35,8 +41,10 @@ export function listenTo(items, list) {
     const message = messageOf(event)
     const button = event.target.closest('button')
     const file = button?.closest('roost-file')?.file
+    const mention = event.target.closest('mark:not(a *)')
     if (!message || button?.closest('roost-voice')) return
     if (file) show('file', file, list.chat, message)
+    else if (mention) showMentioned(message, mention.textContent)
     else if (button?.value) attempt(list.chat.react(message, button.value))
     else if (button?.classList.contains('quote')) showQuoted(message)
     else if (button?.dataset.do === 'thread') openThread(message)
@@ -73,11 +81,12 @@ const messageOf = event => event.target.closest('roost-message')?.message
 /** Without a mouse there is nothing to hover: a tap on the message opens its menu. */
 const isTap = (target, pointerType) =>
   (pointerType !== 'mouse' || (cannotHover.matches && !String(getSelection()))) &&
-  target.closest('.bubble') && !target.closest('a, button, input, label')
+  target.closest('.bubble') && !target.closest('a, button, input, label, [data-person]')
 
 /** Left and right go through what is to press in a message. */
 function moveInside(item, event) {
-  const stops = [item, ...item.querySelectorAll('button, input')].filter(stop => stop.offsetParent)
+  const stops = [item, ...item.querySelectorAll('button, input'), ...item.querySelectorAll('[role=button]')]
+    .filter(stop => stop.offsetParent)
   const isOnward = (event.key === 'ArrowRight') === (direction() === 'ltr')
   event.preventDefault()
   stops[stops.indexOf(event.target) + (isOnward ? 1 : -1)]?.focus()

@@ -6,11 +6,10 @@ import { restrictions, rules } from '../groups/rules.js'
 import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
 import { note } from '../notes.js'
-import { personRow } from '../people.js'
+import { personRow, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { handleOf, howMany, leads, mayRestrict, nameOf } from '../text/summary.js'
-import { lastSeen } from '../text/time.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from './dialog.js'
 import { photoButton } from './photo-button.js'
 import { show as showDialog } from './show.js'
@@ -64,19 +63,9 @@ export function show(chat) {
 }
 
 function showPerson(chat) {
-  const { peer, title, role } = chat.conversation
+  const { peer, role } = chat.conversation
   // Without a role there is no conversation yet, and nothing to set.
-  const dialog = openDialog(title, onePerson(peer ?? roost.me), ...(role ? [disappearing(chat)] : []))
-  if (!role) return
-  dialog.addEventListener('close', chat.on('change', () => {
-    write(dialog.querySelector('h2'), chat.conversation.title)
-    dialog.querySelector('ul').replaceWith(onePerson(chat.conversation.peer ?? roost.me))
-  }))
-}
-
-function onePerson(person) {
-  const seen = person.online ? t('online') : person.lastSeen ? lastSeen(person.lastSeen, roost.now()) : ''
-  return element('ul', {}, personRow(person, [handleOf(person), seen].filter(Boolean).join(' · ')))
+  showDialog('person', (peer ?? roost.me).id, ...(role ? [disappearing(chat)] : []))
 }
 
 /** What members should know before they write. */
@@ -135,7 +124,7 @@ function drawMember(chat, row, member) {
   if (row.member === member) return
   row.member = member
   avatar.show(member)
-  write(name, nameOf(member))
+  writeName(name, nameOf(member), member)
   write(about, [handleOf(member), ROLES[member.role]].filter(Boolean).join(' · '))
   button.firstChild.setAttribute('aria-label', t('Manage {name}', { name: member.name }))
 }

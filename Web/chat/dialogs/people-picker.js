@@ -1,7 +1,8 @@
-import { element, write } from '../dom.js'
+import { arrange, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { MAX_SHOWN, findPeople } from '../find-people.js'
 import { t } from '../language.js'
+import { PeoplePages } from '../people-pages.js'
 import { personRow } from '../people.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
@@ -16,6 +17,11 @@ export class PeoplePicker extends HTMLElement {
   action = t('Add')
   /** @type {import('/client.js').Chat | null} The members of this group are not offered. */
   group = null
+  /** Those one writes with already come before the list of people. */
+  suggestsPeers = true
+  #everybody = new PeoplePages()
+  #more = element('button', { type: 'button', className: 'link', hidden: true, onclick: () => this.#loadMore() },
+    t('Show more'))
   #chosenList = element('ul', { className: 'chosen', ariaLabel: t('Chosen people') })
   #field = searchField(t('Find people'), () => this.#find())
   #found = element('ul', { ariaLabel: t('People found') })
@@ -24,13 +30,14 @@ export class PeoplePicker extends HTMLElement {
   #foundFor = ''
 
   connectedCallback() {
-    this.append(this.#chosenList, this.#field, element('div', {}, this.#found, this.#remark))
+    this.append(this.#chosenList, this.#field, element('div', {}, this.#found, this.#more, this.#remark))
     this.#field.addEventListener('keydown', event => {
       if (event.key !== 'Enter') return
       event.preventDefault()
       if (this.#foundFor && this.#foundFor === this.#field.value.trim()) this.#found.querySelector('button')?.click()
     })
     this.#suggest()
+    this.#loadMore()
   }
 
   /** Looks again, after the group's members have changed. */
@@ -43,10 +50,21 @@ export class PeoplePicker extends HTMLElement {
     this.#suggest()
   }
 
-  /** Those one writes with already. */
   #suggest() {
-    const peers = roost.conversations().items.map(({ peer }) => peer).filter(Boolean)
-    this.#show({ people: peers.filter(person => this.#isOffered(person)).slice(0, MAX_SHOWN), more: '' })
+    const { items, hasMore, problem } = this.#everybody
+    const peers = this.suggestsPeers ? roost.conversations().items.map(({ peer }) => peer).filter(Boolean) : []
+    const offered = list => list.filter(person => this.#isOffered(person))
+    // A peer is in the list too, and somebody who has changed their name meanwhile can be on two pages.
+    const people = new Map([...offered(peers).slice(0, MAX_SHOWN), ...offered(items)].map(each => [each.id, each]))
+    this.#show({ people: [...people.values()], more: problem }, hasMore)
+  }
+
+  async #loadMore() {
+    await this.#everybody.loadMore()
+    if (this.#field.value.trim()) return
+    const [wasAsked, count] = [this.#more.matches(':focus'), this.#found.children.length]
+    this.#suggest()
+    if (wasAsked) this.#found.children[count]?.querySelector('[role=button]').focus()
   }
 
   async #find() {
@@ -60,14 +78,18 @@ export class PeoplePicker extends HTMLElement {
     return id !== roost.me.id && !deleted && !this.chosen.has(id) && !this.group?.members.some(each => each.id === id)
   }
 
-  #show({ people, more }) {
+  #show({ people, more }, hasNextPage = false) {
     // The second click of a double click would hit whoever has moved up.
     const choose = (person, { detail }) => detail > 1 || (this.pick ? this.pick(person) : this.#take(person))
     this.#foundFor = this.#field.value.trim()
-    this.#found.replaceChildren(...people.map(person => personRow(person, handleOf(person),
-      element('button', { type: 'button', onclick: event => choose(person, event) }, this.action))))
+    // Rows stay when a page arrives, or they would lose the focus or a click.
+    arrange(this.#found, people, person => personRow(person, handleOf(person),
+      element('button', { type: 'button', onclick: event => choose(person, event) }, this.action)), () => {})
+    this.#more.hidden = !hasNextPage
     const nobody = this.group ? t('Nobody was found who is not a member yet.') : t('Nothing found.')
-    const why = this.#field.value.trim().length > 1 ? nobody : t('Type a name to find somebody.')
+    const isEverybody = this.#everybody.isWhole && !this.#foundFor
+    const hint = isEverybody ? t('There is nobody else.') : t('Type a name to find somebody.')
+    const why = this.#foundFor.length > 1 ? nobody : hint
     write(this.#remark, more || (people.length ? '' : why))
   }
 

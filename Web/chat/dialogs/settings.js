@@ -16,14 +16,21 @@ export function show(...more) {
     profile(), section(t('Privacy'), privacy), section(t('Devices'), devices), ...more)
 }
 
-/** The photo and the name that others see. */
+/** The photo, the name and the few words that others see. */
 function profile() {
   const { name } = roost.me
   const label = t('Your name ({username})', { username: handleOf(roost.me) })
   const input = field(label, { name: 'name', value: name, maxLength: 256, autocomplete: 'name' })
   const photo = photoButton(() => roost.me, avatar => roost.updateProfile({ avatar }))
-  return form({ className: 'line' }, [photo, input], t('Save'), async values => {
-    if (await attempt(roost.updateProfile({ name: values.name.trim() || null }))) note(t('Saved'))
+  const about = field(t('About'), { name: 'about', value: roost.me.about ?? '', maxLength: 256, autocomplete: 'off' })
+  let saved = about.lastChild.value
+  const fields = [element('div', { className: 'line' }, photo, input), about]
+  return form({ className: 'own' }, fields, t('Save'), async values => {
+    // The field drops the line breaks that another app may have written, so only a change is saved.
+    const change = { name: values.name.trim() || null, about: values.about === saved ? undefined : values.about }
+    if (!await attempt(roost.updateProfile(change))) return
+    saved = values.about
+    note(t('Saved'))
   })
 }
 

@@ -29,7 +29,7 @@ const MAKERS = {
   italic: () => element('i'),
   struck: () => element('s'),
   code: () => element('code', { dir: 'ltr' }),
-  mention: () => element('mark', { dir: 'auto' }),
+  mention: () => element('mark', { dir: 'auto', role: 'button', tabIndex: -1 }),
   // A label can say anything, so the title tells where the link leads.
   link: href => element('a', { href, title: href, target: '_blank', rel: 'noopener noreferrer' }),
 }

@@ -6,25 +6,30 @@ import { conversationMenu } from '../chat/conversation-menu.js'
 import { followUnreadMarks, markedUnread } from '../chat/unread-marks.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
+import { listsPeople } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { drawThreadCount } from '../threads/count.js'
 
 const NEAR_END = 600
 
-/** All conversations, the latest first. Threads and the archived ones are each behind a line at the top. */
+/** All conversations, the latest first. People, threads and archived chats are each behind a line at the top. */
 export class ConversationList extends Follower {
   #threads = element('button', { type: 'button', className: 'threads', onclick: () => show('../threads/list', this) },
     icon('thread'), t('Threads'), element('b', { className: 'thread-count', role: 'img' }))
+  #people = element('button', { type: 'button', className: 'people', hidden: true, onclick: () => show('people') },
+    icon('person'), t('People'))
   #archive = element('button', { type: 'button', className: 'link', hidden: true })
   #rows = element('div', { role: 'list' })
   #empty = this.querySelector('div')
   #archived = false
 
   connectedCallback() {
-    this.prepend(this.#threads, this.#archive, this.#rows)
+    this.prepend(this.#people, this.#threads, this.#archive, this.#rows)
     const draw = () => this.draw()
     this.untilRemoved(roost.conversations().subscribe(draw), routeOf(this).follow(draw), ...followUnreadMarks(draw))
+    this.#offerPeople()
+    this.untilRemoved(roost.on('status', status => status === 'online' && this.#offerPeople()))
     this.addEventListener('scroll', () => this.#loadMore(), { passive: true })
     this.#rows.addEventListener('keydown', event => arrowKeys(event, this.#links))
     this.addEventListener('contextmenu', event => this.#menu(event))
@@ -63,6 +68,8 @@ export class ConversationList extends Follower {
   }
 
   get #links() { return [...this.#rows.querySelectorAll('a')] }
+
+  async #offerPeople() { this.#people.hidden = !await listsPeople() }
 
   #loadMore() {
     const rest = this.scrollHeight - this.scrollTop - this.clientHeight

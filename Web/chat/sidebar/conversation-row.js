@@ -1,6 +1,7 @@
 import { element, icon, parts, write } from '../dom.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
+import { writeName } from '../people.js'
 import { lastWords, titleOf, typists, wordsReady } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { roost } from '../roost.js'
@@ -23,7 +24,7 @@ export class ConversationRow extends HTMLElement {
     const { avatar, title, time, last, timer, muted, pinned, unread } = this.#parts
     this.link.href = addressOf(conversation.id)
     avatar.show(conversation)
-    write(title, titleOf(conversation))
+    writeName(title, titleOf(conversation), conversation.peer)
     write(time, brief(conversation.activeAt, roost.now()))
     this.#writeLast()
     last.classList.toggle('typing', conversation.typing.length > 0)

@@ -4,6 +4,7 @@ import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
+import { writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
 import { searchable } from '../text/names.js'
@@ -188,7 +189,7 @@ export function fill(button, { who, by, words, isReply = false, time = '', open 
   const [avatar, title, when, detail] = button.children
   button.onclick = () => open(routeOf(button), button.closest('#frame'))
   avatar.show(who)
-  write(title, who.title ?? who.name)
+  writeName(title, who.title ?? who.name, who.peer ?? who)
   write(when, time)
   writeLine(detail, { by, words, isReply })
 }

@@ -7,7 +7,7 @@ const draw = {
   text: text => text,
   code: text => element('code', {}, text),
   block: text => element('pre', { dir: 'ltr' }, element('code', {}, text)),
-  mention: text => element('mark', { dir: 'auto' }, text),
+  mention: text => element('mark', { dir: 'auto', role: 'button', tabIndex: -1 }, text),
   link: text => element('a', { href: targetOf(text), target: '_blank', rel: 'noopener noreferrer', dir: 'ltr' }, text),
 }
 

@@ -88,6 +88,15 @@ export const demote = (id, name) => ({
   carryOut: (admin) => admin.put(`/admin/users/${id}/role`, { role: 'user' }),
 })
 
+/** @param {string} id @param {string} name @param {boolean} bot @returns {Change} */
+export const markAsBot = (id, name, bot) => ({
+  title: bot ? `Mark ${name} as a bot?` : `Stop marking ${name} as a bot?`,
+  button: bot ? 'Mark as bot' : 'Unmark as bot',
+  done: bot ? `${name} is marked as a bot.` : `${name} is no longer marked as a bot.`,
+  what: 'Everybody sees the mark beside the name. It changes nothing that the account may do.',
+  carryOut: (admin) => admin.put(`/admin/users/${id}/bot`, { bot }),
+})
+
 /** @param {string} id @param {string} name @returns {Change} */
 export const resetPassword = (id, name) => ({
   title: `Reset the password of ${name}?`,

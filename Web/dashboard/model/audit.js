@@ -36,6 +36,7 @@ const deeds = {
     [user],
     role ? `made ${role === 'admin' ? 'an admin' : 'a plain user'}` : 'given another role',
   ],
+  'PUT /admin/users/*/bot': (user, { bot }) => [[user], bot === 'false' ? 'unmarked as a bot' : 'marked as a bot'],
   'POST /admin/invites': () => ['An invite', 'created'],
   'DELETE /admin/invites/*': () => ['An invite', 'revoked'],
   'POST /admin/conversations/*/members': (_, { action = '', users }) => [

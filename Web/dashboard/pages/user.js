@@ -1,4 +1,4 @@
-import { logOut } from '../model/actions.js'
+import { logOut, markAsBot } from '../model/actions.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
 import { accountButtons } from '../parts/account.js'
@@ -36,18 +36,20 @@ export const user = {
   draw({ change }, loaded, id) {
     if (!loaded) return null
     const { account, list, pushes } = loaded
-    const { username, name, role, disabled, deleted, devices } = account
+    const { username, name, about, bot, role, disabled, deleted, devices } = account
     const state = deleted ? 'deleted' : disabled ? 'disabled' : presence(devices)
     return [
       h1({ class: 'title' }, bdi(username), span({ class: 'word' }, state)),
       p(
         name && [bdi(name), '. '],
         role === 'admin' ? 'Admin' : 'User',
+        bot && ', marked as a bot',
         ', signed up ',
         time(account.created_at),
         '. ',
         code({ class: 'id' }, id),
       ),
+      Boolean(about) && p('About: ', bdi(about)),
       section(h2('Devices'), devices.length ? devicesTable(devices, pushes) : p('They have never connected a device.')),
       list.length > 0 && section(h2('Conversations'), conversationsTable(list, username)),
       !deleted &&
@@ -55,6 +57,10 @@ export const user = {
           { class: 'actions' },
           h2('Change'),
           button({ type: 'button', onclick: () => change(logOut(id, username)) }, 'Log out…'),
+          button(
+            { type: 'button', onclick: () => change(markAsBot(id, username, !bot)) },
+            bot ? 'Unmark as bot…' : 'Mark as bot…',
+          ),
           accountButtons(account, change),
         ),
     ]

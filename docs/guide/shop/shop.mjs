@@ -12,7 +12,7 @@ const loggedIn = request => users.find(({ id }) => request.headers.cookie?.split
 // Customers can write to Support before anybody has signed in as Support.
 const support = await call('PUT', '/api/server/users/shop:support', { name: 'Support' })
 // An answer in Support's name would mark the customer's question as read.
-const bot = await call('PUT', '/api/server/users/shop:bot', { name: 'Order bot' })
+const bot = await call('PUT', '/api/server/users/shop:bot', { name: 'Order bot', bot: true })
 
 async function handle({ id, type, data }) {
   if (type === 'push.message') {

@@ -1,0 +1,59 @@
+package import RoostCore
+internal import RoostModel
+package import RoostProtocol
+
+/// Where somebody stands in the list of people.
+package struct PeoplePlace: Sendable, Equatable, Comparable, WireRecord, BinaryCodable {
+    /// The beginning of the shown name, without case and accents.
+    package var key: String
+    package var user: UserID
+
+    package init(key: String, user: UserID) { (self.key, self.user) = (key, user) }
+
+    /// Keys are compared by their bytes, as the database does. `String` would normalise them first.
+    package static func < (a: Self, b: Self) -> Bool {
+        a.key.utf8.elementsEqual(b.key.utf8) ? a.user < b.user : a.key.utf8.lexicographicallyPrecedes(b.key.utf8)
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.user) }, Self.init) }
+}
+
+package struct ListedPerson: Sendable, Equatable, WireRecord {
+    /// That of their place.
+    package var key: String
+    package var person: Person
+
+    package init(key: String, person: Person) { (self.key, self.person) = (key, person) }
+
+    package var place: PeoplePlace { PeoplePlace(key: key, user: person.user) }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.person) }, Self.init) }
+}
+
+package protocol PeopleStore {
+    /// Those whom `viewer` can find, in the order of their places.
+    func people(partition: PartitionID, for viewer: UserID, after: PeoplePlace?, limit: Int) throws(StoreError)
+        -> [ListedPerson]
+}
+
+/// The partition's share of a page of the list of people.
+package struct ListPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var viewer: UserID
+    package var after: PeoplePlace?
+    package var limit: UInt32
+
+    package init(for viewer: UserID, after: PeoplePlace?, limit: UInt32) {
+        (self.viewer, self.after, self.limit) = (viewer, after, limit)
+    }
+
+    static var tag: UInt8 { 212 }
+    static var since: UInt16 { 3 }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.viewer, $0.after, $0.limit) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ListedPerson]> {
+        let (partition, limit): (PartitionID, Int) = (replica.partition, min(Int(limit), ReadLimits.accounts))
+        return .lookUp(for: viewer, .messages(in: [])) {
+            try $0.people(partition: partition, for: viewer, after: after, limit: limit)
+        }
+    }
+}

@@ -1,0 +1,59 @@
+import { block } from '../chat/conversation-menu.js'
+import { addressFor } from '../chat/unstarted-chat.js'
+import { element, write } from '../dom.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { writeName } from '../people.js'
+import { roost } from '../roost.js'
+import { routeOf } from '../route.js'
+import { handleOf, nameOf } from '../text/summary.js'
+import { lastSeen } from '../text/time.js'
+import { openDialog, wideButton } from './dialog.js'
+
+/** @typedef {import('/client.js').Person & { blocked: boolean }} Person */
+
+export const styles = 'person'
+
+/**
+ * Somebody's card, which stays up to date while it is open.
+ * @param {string} id @param {Node[]} more goes below it
+ */
+export function show(id, ...more) {
+  /** @type {Person} */
+  let person
+  const avatar = document.createElement('roost-avatar')
+  const name = element('strong')
+  const [handle, presence] = [element('small'), element('small')]
+  const about = element('p', { dir: 'auto' })
+  const message = wideButton('write', t('Message'), () => routeOf(dialog).go(addressFor(person)))
+  message.classList.add('primary')
+  const blocking = element('button', {
+    type: 'button', onclick: () => person.blocked ? attempt(roost.unblock(id)) : block(person),
+  })
+  const actions = element('div', { className: 'actions' }, message, blocking)
+  const card = element('div', { className: 'profile' }, avatar, name, handle, presence, about, actions)
+  const dialog = openDialog(t('Profile'), card, ...more)
+
+  dialog.addEventListener('close', roost.watchPerson(id, latest => {
+    person = latest
+    dialog.ariaLabel = nameOf(person) || t('Profile')
+    avatar.show(person)
+    writeName(name, nameOf(person), person)
+    write(handle, person.username && !person.deleted ? handleOf(person) : '')
+    write(presence, presenceOf(person))
+    write(about, person.about ?? '')
+    actions.hidden = person.deleted || !person.username
+    // A page that has chosen the conversation shows no other.
+    message.hidden = routeOf(dialog).isFixed
+    blocking.hidden = id === roost.me?.id
+    blocking.classList.toggle('danger', !person.blocked)
+    write(blocking, person.blocked ? t('Unblock') : t('Block'))
+  }))
+}
+
+/** @param {Person} person */
+function presenceOf({ blocked, online, lastSeen: seen }) {
+  if (blocked) return t('Blocked')
+  if (online) return t('online')
+  return seen ? lastSeen(seen, roost.now()) : ''
+}
