@@ -808,6 +808,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/people.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/person.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/person.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/photo-button.js"
         };
         return (struct web_file){"Web/chat/dialogs/photo-button.js", bytes, sizeof bytes};
@@ -1114,6 +1126,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/people-pages.js"
+        };
+        return (struct web_file){"Web/chat/people-pages.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/people.js"
         };
         return (struct web_file){"Web/chat/people.js", bytes, sizeof bytes};
@@ -1228,6 +1246,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/some-people.js"
+        };
+        return (struct web_file){"Web/chat/some-people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/sound.js"
         };
         return (struct web_file){"Web/chat/sound.js", bytes, sizeof bytes};
@@ -1312,6 +1336,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/person.css"
+        };
+        return (struct web_file){"Web/chat/styles/person.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/picker.css"
         };
         return (struct web_file){"Web/chat/styles/picker.css", bytes, sizeof bytes};
@@ -1351,6 +1381,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/voice.css"
         };
         return (struct web_file){"Web/chat/styles/voice.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/teaser.js"
+        };
+        return (struct web_file){"Web/chat/teaser.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

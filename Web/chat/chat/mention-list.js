@@ -32,7 +32,7 @@ export class MentionList {
     const sign = lastSign(before)
     const found = sign < 0 ? [] : this.#find(before.slice(sign + 1))
     this.#offer(t('People to mention'), before, sign, found.map(person => ({
-      label: person.name, detail: person.name === person.username ? '' : person.username,
+      label: person.name, detail: person.name === person.username ? '' : person.username, bot: person.bot,
       take: () => `@${spelling(person, this.#people())} `,
     })))
   }
@@ -49,9 +49,10 @@ export class MentionList {
   #offer(title, before, start, choices) {
     this.#offered = before
     this.#list.ariaLabel = title
-    this.#list.replaceChildren(...choices.map(({ label, detail, take }, index) =>
+    this.#list.replaceChildren(...choices.map(({ label, detail, bot, take }, index) =>
       element('li', { id: `${this.#list.id}-${index}`, role: 'option', start, take, ariaSelected: index === 0 },
-        element('bdi', {}, label), detail && element('small', {}, detail))))
+        element('bdi', {}, label), detail && element('small', {}, detail),
+        bot ? element('small', { className: 'bot' }, t('Bot')) : '')))
     this.#list.hidden = !choices.length
     this.#tell()
   }
