@@ -107,6 +107,8 @@ export class Roost implements Live<RoostState> {
   on(event: 'gone', listener: (gone: Gone) => void): () => void
   /** A message was edited. This too is for copies: change those whose `editedAt` is earlier. */
   on(event: 'edited', listener: (edited: Edited) => void): () => void
+  /** A message was pinned or unpinned, whether it is loaded or not. */
+  on(event: 'pinned', listener: (pinned: Pinned) => void): () => void
 
   /** The cluster's time, in place of `Date.now()`: compare `sentAt` and `expiresAt` with this. */
   now(): number
@@ -237,6 +239,12 @@ export interface Gone {
   readonly to: number
 }
 
+export interface Pinned {
+  readonly conversationId: string
+  readonly seq: number
+  readonly pinned: boolean
+}
+
 /** What a message says after an edit. */
 export interface Edited extends Pick<Message, 'conversationId' | 'type' | 'content' | 'text'> {
   readonly seq: number
@@ -270,8 +278,20 @@ export interface PageOptions {
   cursor?: number | null
 }
 
+export interface MentionOptions extends PageOptions {
+  /** Only those after this `seq`, and oldest first. With `readSeq`, they are the unread ones. */
+  after?: number
+}
+
+export interface PinChangePage {
+  /** Newest first. */
+  changes: PinChange[]
+  /** Null at the end. */
+  cursor: number | null
+}
+
 export interface MessagePage {
-  /** Newest first. They are copies, like the results of a search. */
+  /** Newest first, unless asked for with `after`. They are copies, like the results of a search. */
   messages: Message[]
   /** Null at the end. */
   cursor: number | null
@@ -448,6 +468,14 @@ export interface MembersChanged extends Happening {
   readonly roles: { readonly user: User; readonly role: Role }[]
 }
 
+/** Somebody has pinned or unpinned the message whose `seq` is `target`. It is not part of a `timeline`. */
+export interface PinChange extends Happening {
+  readonly kind: 'pin'
+  readonly sender: User
+  readonly target: number
+  readonly pinned: boolean
+}
+
 export interface ConversationChanged extends Happening {
   readonly kind: 'conversation'
   /**
@@ -562,6 +590,8 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
   /** Shows the messages around this one, such as a hit of a search or what a reply answers. It need not exist. */
   jumpTo(seq: number): Promise<void>
   jumpToLatest(): Promise<void>
+  /** The messages here in which others mention the user or everybody, loaded or not. */
+  mentions(options?: MentionOptions): Promise<MessagePage>
 
   loadMembers(): Promise<Member[]>
   /** Call it when it is not on screen any more. Closing a chat closes its threads. */
@@ -583,6 +613,8 @@ export class Chat extends MessageList<ChatState> {
   /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */
   markRead(upTo?: Message | { threads: boolean }): void
   pinned(options?: PageOptions): Promise<MessagePage>
+  /** Who has last pinned or unpinned each message. */
+  pinChanges(options?: PageOptions): Promise<PinChangePage>
   withFiles(options?: PageOptions): Promise<MessagePage>
 
   // -- the conversation

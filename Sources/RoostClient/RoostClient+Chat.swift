@@ -131,6 +131,27 @@ extension RoostClient {
         }
     }
 
+    /// Up to 100 messages in which others mention the user or everybody, also in threads. They are newest first, or
+    /// oldest first with `after`.
+    public func mentions(
+        in id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
+    ) async throws(RoostError) -> [StoredMessage] {
+        let place: [(String, String?)] = [("before", before?.description), ("after", after?.description)]
+        let found: [StoredMessage] = try await page(of: id, place + [("mentions", "true")], size, token)
+        // Nodes before version 1.2 answer with all messages.
+        guard found.allSatisfy({ !$0.mentions.isEmpty }) else {
+            throw RoostError(.unsupported, "the list of mentions needs nodes of version 1.2: upgrade the cluster")
+        }
+        return found
+    }
+
+    /// Who has last pinned or unpinned each message: up to 100 changes, newest first. It needs nodes of version 1.2.
+    public func pinChanges(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
+        async throws(RoostError) -> [PinChange]
+    {
+        try await page(of: id, [("pin_changes", "true"), ("before", before?.description)], size, token)
+    }
+
     /// A node of version 1.0 ignores what is asked for, and answers with all messages.
     private static func selected(_ page: [StoredMessage], by isWanted: (StoredMessage) -> Bool) throws(RoostError)
         -> [StoredMessage]

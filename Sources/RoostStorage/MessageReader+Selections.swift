@@ -41,6 +41,27 @@ extension MessageReader {
         return page
     }
 
+    /// Imported pins are left out, because an export does not say who made them.
+    func pinChanges(_ query: MessageQuery) throws -> MessagePage {
+        let sql: String = """
+            SELECT seq, target FROM message_changes INDEXED BY pin_changes
+            WHERE \(Schema.isPinChange) AND conversation = ? AND seq > ? AND seq < ?
+            ORDER BY seq \(query.descending ? "DESC" : "ASC")
+            """
+        var single: MessageQuery = query
+        single.wanted = .everything
+        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        let rows: RowCursor = try db.rows(sql, key, query.after, query.before)
+        while page.isWhole, let row = try rows.next() {
+            let (seq, target): (UInt64, UInt64) = try (row.bits(0), row.bits(1))
+            guard query.readable.contains(where: { $0.contains(target) }), !query.hidden.contains(target),
+                try command(seq).0.importedTime == nil
+            else { continue }
+            try read(single, seq, seq, &bytes, into: &page)
+        }
+        return page
+    }
+
     /// Version 1.0 had no table `attachments`. What is damaged is left to the scrubber, whose repair fills the gap.
     static func indexAttachments(_ db: Database) throws {
         let keys = try db.rows("SELECT key, partition FROM conversation_keys")

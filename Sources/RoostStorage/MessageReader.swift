@@ -287,7 +287,7 @@ struct MessageReader {
     }
 
     /// An event by its seq, and when it was sent.
-    private func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
+    func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
         // Needs a separate statement, because the page's cursor is still open.
         let rows = try db.rows(LogRow.selectMessages + " AND m.seq = ?3", LogPosition(partition, 0), key, seq)
         guard let row = try rows.next() else {

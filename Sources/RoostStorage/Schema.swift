@@ -178,6 +178,7 @@ enum Schema {
         """
 
     private static let extensions: String = """
+        CREATE INDEX pin_changes ON message_changes (conversation, seq) WHERE \(isPinChange);
         CREATE TABLE votes (
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, options TEXT NOT NULL,
             crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, user)) WITHOUT ROWID;
@@ -202,6 +203,8 @@ enum Schema {
     static let isNaming = "kind IN (8, 9) AND value IS NOT NULL"
     /// Likewise: it is a change of the conversation itself.
     static let isAnnouncement = "kind BETWEEN 7 AND 10"
+    /// Likewise: it has pinned or unpinned its message.
+    static let isPinChange: String = "kind = 3"
     /// Likewise: its message is pinned. The value ends with that flag.
     static let isPin = "kind = 3 AND substr(value, -1) = x'01'"
 

@@ -1030,6 +1030,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/jump.js"
+        };
+        return (struct web_file){"Web/chat/mentions/jump.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/unseen.js"
+        };
+        return (struct web_file){"Web/chat/mentions/unseen.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/menu.js"
         };
         return (struct web_file){"Web/chat/menu.js", bytes, sizeof bytes};
@@ -1087,6 +1099,24 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/people.js"
         };
         return (struct web_file){"Web/chat/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/bar.js"
+        };
+        return (struct web_file){"Web/chat/pins/bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/follow.js"
+        };
+        return (struct web_file){"Web/chat/pins/follow.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/lines.js"
+        };
+        return (struct web_file){"Web/chat/pins/lines.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1252,6 +1282,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/mentions.css"
+        };
+        return (struct web_file){"Web/chat/styles/mentions.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/menus.css"
         };
         return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
@@ -1273,6 +1309,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/page.css"
         };
         return (struct web_file){"Web/chat/styles/page.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/pins.css"
+        };
+        return (struct web_file){"Web/chat/styles/pins.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -76,6 +76,8 @@ private struct Club {
         _ = try await session.submit(.pin(true), of: copy.seq, in: id).accepted()
         let pinned = try await client.pinnedMessages(in: id, token: ada.token)
         #expect(pinned.map(\.isForwarded) == [true] && pinned.first?.attachments == [voice])
+        let pin = try #require(try await client.pinChanges(in: id, token: ada.token).first)
+        #expect(pin.target == copy.seq && pin.isPinned && pin.sender == bob.userID)
 
         let photo = try await client.upload([3], name: "pot.png", type: "image/png", token: ada.token)
         let changed = try await client.changeConversation(id, avatar: photo.avatar, history: .all, token: ada.token)
@@ -87,6 +89,11 @@ private struct Club {
             }
         }
         #expect(lines == [["avatar", "history"], ["listen"], ["listen"], ["\(bob.userID)"]])
+
+        let details: MessageDetails = MessageDetails(mentions: [ada.userID])
+        let call = try await session.submit(content: ByteBuffer(string: "1"), to: .conversation(id), details: details)
+            .accepted()
+        #expect(try await client.mentions(in: id, token: ada.token).map(\.seq) == [call.seq])
     }
 
     func slowMode() async throws {

@@ -1,5 +1,7 @@
 import { layer } from './dom.js'
 import { hidePopover } from './popover.js'
+import { roost } from './roost.js'
+import { HERE } from './storage.js'
 
 /** By the frames of the elements that show chats. */
 const routes = new Map()
@@ -16,12 +18,24 @@ export const addressOf = conversationId => `#${conversationId}`
 /** What `go` takes to open the thread of a message. A reply's thread opens at that reply. */
 export const threadOf = ({ conversationId, thread, seq }) => [conversationId, thread, seq].filter(Boolean).join('/')
 
+/**
+ * What `go` takes to show a message. A reply is shown in its thread.
+ * @param {{ conversationId: string, thread?: number | null, seq: number | null }} message
+ */
+export const placeOfMessage = ({ conversationId, thread, seq }) => `${conversationId}/${thread ?? 0}/${seq}`
+
+/**
+ * The address of a message in the built-in chat.
+ * @param {import('/client.js').Message} message
+ */
+export const linkTo = message => HERE + addressOf(placeOfMessage(message))
+
 /** Where one element is: which conversation and thread are open, and which dialogs lie on top. Tells by `change`. */
 export class Route extends EventTarget {
   open = null
   /** The `seq` of the open thread's root, or 0. */
   thread = 0
-  /** The `seq` of a reply that the open thread has yet to jump to, or 0. */
+  /** The `seq` of a message that the open thread, or else the chat, has yet to jump to, or 0. */
   reply = 0
   /** The sidebar shows the threads that the user follows instead of the chats. */
   listsThreads = false
@@ -63,7 +77,10 @@ export class Route extends EventTarget {
     this.go(this.#fixed)
   }
 
-  /** `place` is null for the list, or `conversation`, `conversation/root` or `conversation/root/reply`. */
+  /**
+   * `place` is null for the list, or `conversation`, `conversation/root` or `conversation/root/reply`. With a root
+   * of 0, the last is a message of the chat itself.
+   */
   go(place, dialogsKept = 0) {
     const [conversationId, ...seqs] = place?.split('/') ?? [null]
     const [thread = 0, reply = 0] = seqs.map(seq => /^\d{1,15}$/.test(seq) ? Number(seq) : 0)
@@ -113,9 +130,17 @@ export class Route extends EventTarget {
   }
 
   #followLink(event) {
-    const link = event.target.closest('a[href^="#"]')
+    const link = event.target.closest('a[href]')
     if (!link || (this.isInAddress && (event.ctrlKey || event.metaKey || event.shiftKey))) return
+    if (!link.getAttribute('href').startsWith('#') && !this.#leadsHere(link)) return
     event.preventDefault()
-    this.go(link.getAttribute('href').slice(1) || null)
+    this.go(link.hash.slice(1) || null)
+  }
+
+  /** Whether somebody has pasted a link to a chat that this element can show. It may name another node. */
+  #leadsHere({ href, hash }) {
+    const id = /^#([\da-f-]{36})(\/\d+){0,2}$/.exec(hash)?.[1]
+    if (this.isFixed) return id === this.open
+    return id && (href === HERE + hash || roost.conversations().get(id))
   }
 }

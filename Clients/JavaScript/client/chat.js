@@ -3,7 +3,7 @@ import { RoostError, unsupported } from './errors.js'
 import { Invites } from './invites.js'
 import { Members } from './members.js'
 import { countsAfter, MessageList } from './message-list.js'
-import { selected } from './search.js'
+import { pinChanges, selected } from './search.js'
 import { forgetMarks, markThread } from './thread-marks.js'
 import { reading } from './unread.js'
 
@@ -52,6 +52,9 @@ export class Chat extends MessageList {
 
   /** @param {import('../client').PageOptions} [options] */
   pinned(options) { return selected(this.#core, this.id, 'pinned', options) }
+
+  /** @param {import('../client').PageOptions} [options] */
+  pinChanges(options) { return pinChanges(this.#core, this.id, options) }
 
   /** @param {import('../client').PageOptions} [options] */
   withFiles(options) { return selected(this.#core, this.id, 'files', options) }

@@ -29,7 +29,7 @@ import { WriteBuffer } from './write-buffer.js'
  * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
- * @property {(event: 'gone' | 'edited', what: object) => void} outdated copies that the application may hold
+ * @property {(event: 'gone' | 'edited' | 'pinned', what: object) => void} outdated copies that the application may hold
  */
 
 /** Those who type are forgotten after this time without news. */
@@ -71,7 +71,7 @@ export class Core {
     this.state = new State(this.clock.date, gone => {
       this.files.forget()
       owner.outdated('gone', gone)
-    }, edit => owner.outdated('edited', this.views.edit(edit)))
+    }, edit => owner.outdated('edited', this.views.edit(edit)), pinned => owner.outdated('pinned', pinned))
     this.state.hasEvents = options.events ?? false
     this.state.hasThreads = options.threads ?? false
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed(), user => this.#keepPerson(user))

@@ -6,6 +6,7 @@ import { Members } from './members.js'
 import { qualified } from './message-changes.js'
 import { votesOf } from './polls.js'
 import { receiptsOf } from './receipts.js'
+import { mentioning } from './search.js'
 import { Typing } from './typing.js'
 
 /**
@@ -105,6 +106,9 @@ export class MessageList extends Live {
   jumpToLatest() {
     return this.#history.jumpToLatest().then(() => this.changed())
   }
+
+  /** @param {import('../client').MentionOptions} [options] */
+  mentions(options) { return mentioning(this.#core, this.id, this.#timeline.root, options) }
 
   async loadMembers() {
     await this.#members.load()

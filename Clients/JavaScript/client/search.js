@@ -38,6 +38,41 @@ export async function selected({ catalog, state, views }, id, which, { cursor, l
 }
 
 /**
+ * One page of the messages in which others mention the user: newest first, or oldest first with `after`.
+ * @param {import('./core.js').Core} core @param {string} id @param {number | undefined} thread
+ * @param {import('../client').MentionOptions} options @returns {Promise<import('../client').MessagePage>}
+ */
+export async function mentioning({ catalog, state, views }, id, thread, { after, cursor, limit = 50 } = {}) {
+  const size = Math.min(limit, 100)
+  const place = { [after === undefined ? 'before' : 'after']: cursor ?? after ?? null }
+  const line = { thread: thread ?? null, main: state.hasThreads && !thread ? 'true' : null }
+  const page = await catalog.messages(id, { mentions: 'true', ...place, ...line, size })
+  // A change may have overtaken the answer, and nodes before version 1.2 answer with all messages.
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.message(each))
+  return { messages: messages.filter(each => each.mentionsMe && !each.mine), cursor: page[size - 1]?.seq ?? null }
+}
+
+/**
+ * One page of who has last pinned or unpinned each message, newest first.
+ * @param {import('./core.js').Core} core @param {string} id @param {import('../client').PageOptions} options
+ * @returns {Promise<import('../client').PinChangePage>}
+ */
+export async function pinChanges({ http, people }, id, { cursor, limit = 50 } = {}) {
+  const size = Math.min(limit, 100)
+  /** @type {Record<string, any>[]} */
+  const page = await http.get(`/conversations/${id}/messages`, { pin_changes: 'true', before: cursor, size })
+  // Nodes before version 1.2 answer with messages.
+  const records = page.filter(({ kind }) => kind === 'pin')
+  const strangers = [...new Set(records.map(record => record.sender_id))].filter(id => !people.get(id).username)
+  if (strangers.length > 0) for (const told of await people.lookUp(strangers)) people.learn(told)
+  const changes = records.map(record => ({
+    id: record.id, conversationId: id, seq: record.seq, sender: people.get(record.sender_id), kind: record.kind,
+    sentAt: Math.round(record.sent_at * 1_000), target: record.target, pinned: record.pinned,
+  }))
+  return { changes, cursor: changes[size - 1]?.seq ?? null }
+}
+
+/**
  * As many pages as it takes to find `limit` messages.
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options
  */

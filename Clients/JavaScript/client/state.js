@@ -66,8 +66,10 @@ export class State {
    * @param {() => number} date the device's clock, in milliseconds
    * @param {(gone: import('../client').Gone) => void} onGone messages were deleted or cleared
    * @param {(edit: Change) => void} onEdited
+   * @param {(pinned: import('../client').Pinned) => void} onPinned
    */
-  constructor(date = () => 0, onGone = () => {}, onEdited = () => {}) {
+  constructor(date = () => 0, onGone = () => {}, onEdited = () => {}, onPinned = () => {}) {
+    this.onPinned = onPinned
     this.onGone = onGone
     this.onEdited = onEdited
     this.date = date
@@ -144,6 +146,8 @@ export class State {
     if (!message) return told.conversation_id
     if (isDelivered) this.recent.addMessage(message)
     const { conversation_id: id, sender_id: sender } = message
+    // A session that catches up brings a message already pinned, and no change follows.
+    if (message.pinned) this.onPinned({ conversationId: id, seq: message.seq, pinned: true })
     this.timelines.get(id)?.add(message)
     this.#changeRoot(message)
     if (this.typing.has(id)) this.typing.set(id, (this.typing.get(id) ?? []).filter(user => user !== sender))
@@ -155,6 +159,7 @@ export class State {
     const { kind, conversation_id: id, target } = change
     if (kind === 'delete') this.onGone({ conversationId: id, from: target, to: target })
     if (kind === 'edit') this.onEdited(change)
+    if (kind === 'pin') this.onPinned({ conversationId: id, seq: target, pinned: change.pinned })
     this.recent.addChange(change)
     if (target) this.timelines.get(id)?.update(target, message => withChange(message, change, this.me))
     this.#changeRoot(change)

@@ -272,6 +272,25 @@ suite('groups of a real cluster', { skip }, () => {
     assert.equal(await (await fetch(await eve.roost.fileURL(file))).text(), 'la la')
   })
 
+  test('list the messages that mention the user, and who pinned what', async () => {
+    const { bob, hers, his } = await group()
+    const first = await hers.send({ text: 'you', mentions: [bob.id] })
+    await hers.send('nobody')
+    await hers.send({ text: 'everybody', mentions: ['all'] })
+    assert.deepEqual([texts(await his.mentions()), texts(await hers.mentions())], [['everybody', 'you'], []])
+    const oldest = await his.mentions({ after: 0, limit: 1 })
+    const rest = await his.mentions({ after: 0, cursor: oldest.cursor })
+    assert.deepEqual([texts(oldest), texts(rest), rest.cursor], [['you'], ['everybody'], null])
+
+    await shows(his, 'you', 'nobody', 'everybody')
+    const told = new Promise(resolve => bob.roost.on('pinned', resolve))
+    await hers.pin(first)
+    assert.deepEqual(await told, { conversationId: hers.id, seq: first.seq, pinned: true })
+    await his.pin(first, false)
+    const { changes } = await hers.pinChanges()
+    assert.deepEqual(changes.map(each => [each.sender.id, each.target, each.pinned]), [[bob.id, first.seq, false]])
+  })
+
   test('have photos, as people do', async () => {
     const { ann, hers } = await group()
     const eve = await device('eve')

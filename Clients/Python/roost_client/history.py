@@ -51,6 +51,21 @@ class History:
             if message.get("attachments"):
                 yield Message.of(message)
 
+    async def mentions(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
+        """Like `newest`, only those in which others mention the user or everybody, also in threads."""
+        me = (await self._api.get("/me"))["user_id"]
+        async for message in self._backwards(conversation_id, before, "mentions"):
+            # Nodes before version 1.2 give all messages.
+            if message["sender_id"] != me and {me, "all"}.intersection(message.get("mentions", [])):
+                yield Message.of(message)
+
+    async def pin_changes(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Change]:
+        """Who has last pinned or unpinned each message, newest first. Nodes before version 1.2 give none."""
+        async for entry in self._backwards(conversation_id, before, "pin_changes"):
+            if entry.get("kind") != "pin":
+                return
+            yield Change.of(entry)
+
     async def timeline(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message | Change]:
         """Like `newest`, with the changes of the kinds `members` and `conversation` between the messages.
 

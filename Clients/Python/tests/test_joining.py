@@ -97,6 +97,21 @@ def test_slow_mode_holds_back_only_the_messages_of_its_conversation(cluster: Clu
     run(test())
 
 
+def test_mentions_and_pins_are_listed(cluster: Cluster) -> None:
+    async def test() -> None:
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
+            group = await ann.conversations.create("Team", [bob.user_id])
+            first = await ann.send(group.id, "you", mentions=[bob.user_id])
+            await ann.send(group.id, "nobody")
+            await ann.send(group.id, "everybody", mentions=["all"])
+            assert [each.text for each in await every(bob.history.mentions(group.id))] == ["everybody", "you"]
+            await ann.pin(first)
+            (change,) = await every(bob.history.pin_changes(group.id))
+            assert (change.target, change.sender_id, change.pinned) == (first.seq, ann.user_id, True)
+
+    run(test())
+
+
 def test_a_voice_note_is_forwarded_and_a_photo_is_seen_by_all(cluster: Cluster) -> None:
     async def test() -> None:
         async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:

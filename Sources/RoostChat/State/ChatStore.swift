@@ -16,6 +16,11 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
     /// The last entry that the partition's tables reflect.
     func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64
     func page(_ query: MessageQuery) throws(StoreError) -> MessagePage
+    /// The messages that mention the user or everybody, are not deleted, and are wanted.
+    func page(_ query: MessageQuery, mentioning user: UserID, where isWanted: (Message) -> Bool) throws(StoreError)
+        -> MessagePage
+    /// The latest pin or unpin of each message that the query's reader can read.
+    func pinChanges(_ query: MessageQuery) throws(StoreError) -> MessagePage
     /// Nil if there is no such message.
     func seq(of id: MessageID, by sender: UserID, in conversation: ConversationID, partition: PartitionID)
         throws(StoreError) -> UInt64?

@@ -18,10 +18,10 @@ struct HistoryRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/api/conversations/:id/messages", .user, .light) {
-            let selection = try $0.selection()
-            let filter: ThreadFilter? = try ThreadFilter($0, besides: selection)
+            let only: HistoryFilter? = try HistoryFilter($0)
+            let filter: ThreadFilter? = try ThreadFilter($0, besides: only)
             if let seqs = $0.query("seqs") { return try await some(seqs, $0.id("id"), $0) }
-            return try await page($0, $0.id("id"), $0.caller(), selection, filter)
+            return try await page($0, $0.id("id"), $0.caller(), only, filter)
         }
         table.delete("/api/conversations/:id/messages/:seq", .user) {
             try await hide($0, $0.seq("seq"), $0.id("id"), $0.caller())
@@ -83,13 +83,15 @@ struct HistoryRoutes: FeaturePart {
     }
 
     private func page(
-        _ request: Request, _ id: ConversationID, _ caller: Caller, _ selection: MessageSelection?,
-        _ filter: ThreadFilter?
+        _ request: Request, _ id: ConversationID, _ caller: Caller, _ only: HistoryFilter?, _ filter: ThreadFilter?
     ) async throws -> Response {
+        let blocked: [UserID] = only == .mentions ? try await node.ask(AccountRead(caller.user))?.blocked ?? [] : []
         func read(before: UInt64?, after: UInt64?, skip: UInt32 = 0, limit: UInt32) async throws -> [Message] {
             let read: HistoryRead = HistoryRead(
                 of: id, for: caller.user, before: before, after: after, skip: skip, limit: limit,
-                selection: selection)
+                selection: only?.selection)
+            if only == .mentions { return try await node.ask(MentionsRead(read, line: filter?.line, blocked: blocked)) }
+            if only == .pinChanges { return try await node.ask(PinChangesRead(read)) }
             if let filter { return try await filter.page(read, at: node) }
             return try await node.ask(read)
         }
@@ -136,18 +138,5 @@ extension Message {
     var estimatedJSONBytes: Int {
         let extras: Int = details.map { ($0.meta?.readableBytes ?? 0) + 40 * $0.mentions.count } ?? 0
         return 280 + payloadBytes + extras + 128 * attachments.count + 48 * (state?.reactions.count ?? 0)
-    }
-}
-
-extension Request {
-    fileprivate func selection() throws -> MessageSelection? {
-        let all: KeyValuePairs<String, MessageSelection> = [
-            "pinned": .pinned, "files": .withAttachments, "events": .events,
-        ]
-        let chosen = try all.filter { try flag($0.key) }
-        guard chosen.isEmpty || chosen.count == 1 && query("page") ?? "1" == "1" && query("seqs") == nil else {
-            throw Problem.invalid("pinned, files and events cannot be combined with each other, page or seqs")
-        }
-        return chosen.first?.value
     }
 }

@@ -8,18 +8,21 @@ struct ThreadFilter: Sendable {
     private let root: UInt64?
 
     /// Nil if the request asks for neither.
-    init?(_ request: Request, besides selection: MessageSelection?) throws {
+    init?(_ request: Request, besides only: HistoryFilter?) throws {
         root = try request.query("thread", in: Message.seqs)
         let isMain: Bool = try request.flag("main")
         guard isMain || root != nil else { return nil }
         guard !isMain || root == nil, request.query("page") ?? "1" == "1", request.query("seqs") == nil,
-            selection == nil || isMain && selection == .events
+            only == nil || only == .mentions || isMain && only == .events
         else {
             throw Problem.invalid(
-                "thread and main cannot be combined with each other, page, seqs, pinned or files, nor thread with events"
-            )
+                "thread and main cannot be combined with each other, page, seqs, pinned, files or pin_changes, "
+                    + "nor thread with events")
         }
     }
+
+    /// The root, or 0 for the main line.
+    var line: UInt64 { root ?? 0 }
 
     func page(_ read: HistoryRead, at node: any NodeService) async throws -> [Message] {
         do {

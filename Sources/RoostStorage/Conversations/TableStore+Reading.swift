@@ -12,6 +12,16 @@ extension TableStore {
         try read(query) { try $0.mentions(of: user, query, blocked: blocked) } ?? 0
     }
 
+    package func page(_ query: MessageQuery, mentioning user: UserID, where isWanted: (Message) -> Bool)
+        throws(StoreError) -> MessagePage
+    {
+        try read(query) { try $0.page(query, mentioning: user, where: isWanted) } ?? MessagePage()
+    }
+
+    package func pinChanges(_ query: MessageQuery) throws(StoreError) -> MessagePage {
+        try read(query) { try $0.pinChanges(query) } ?? MessagePage()
+    }
+
     package func isPlain(_ query: MessageQuery) throws(StoreError) -> Bool {
         let sql: String = """
             SELECT 1 WHERE EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1)
@@ -61,23 +71,5 @@ extension MessageReader {
             ORDER BY seq DESC LIMIT 1
             """
         return try db.firstInteger(sql, key, query.after, query.before, query.time).map { UInt64(bitPattern: $0) }
-    }
-
-    /// Only the log says who sent a message, so just the newest mentions are looked at.
-    fileprivate func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws -> UInt64 {
-        let sql: String = """
-            SELECT seq FROM mentions WHERE conversation = ?1 AND user = ?2 AND seq > ?4 AND seq < ?5
-            UNION SELECT seq FROM mentions WHERE conversation = ?1 AND user = ?3 AND seq > ?4 AND seq < ?5
-            ORDER BY 1 DESC LIMIT ?6
-            """
-        let rows = try db.rows(sql, key, user, UserID.everybody, query.after, query.before, SQLiteStore.maxMentions)
-        var count: UInt64 = 0
-        while let seq = try rows.next()?.bits(0) {
-            var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
-            try read(query, seq, seq, &bytes, into: &page)
-            guard let message = page.messages.first?.message, message.state?.isDeleted != true else { continue }
-            if message.isInMainLine, !blocked.contains(message.sender) { count += 1 }
-        }
-        return count
     }
 }

@@ -1,15 +1,18 @@
 import { element } from '../dom.js'
 import { roost } from '../roost.js'
+import { addressOf, placeOfMessage } from '../route.js'
 import { sentencesOf } from '../text/events.js'
 import { day, exact, sameDay } from '../text/time.js'
 
+/** @typedef {import('/client.js').ConversationEvent | import('/client.js').PinChange} Happening */
+
 /** A line between the messages: who joined or left, or changed what. */
 export class ChatEvent extends HTMLElement {
-  /** @type {import('/client.js').ConversationEvent | undefined} */
+  /** @type {Happening | undefined} */
   #event
   #beginsDay = false
 
-  /** @param {import('/client.js').ConversationEvent} event @param {{ before: { sentAt: number } | null }} place */
+  /** @param {Happening} event @param {{ before: { sentAt: number } | null }} place */
   show(event, { before }) {
     const beginsDay = !before || !sameDay(before.sentAt, event.sentAt)
     if (event === this.#event && beginsDay === this.#beginsDay) return
@@ -18,8 +21,15 @@ export class ChatEvent extends HTMLElement {
     this.#beginsDay = beginsDay
     this.replaceChildren(
       element('p', { className: 'day', hidden: !beginsDay }, day(event.sentAt, roost.now())),
-      ...sentencesOf(event).map(sentence => element('p', { title: exact(event.sentAt) }, sentence)))
+      ...sentencesOf(event).map(sentence => element('p', { title: exact(event.sentAt) }, linked(event, sentence))))
   }
 }
+
+/**
+ * A line about a message leads to it.
+ * @param {Happening} event @param {string} sentence
+ */
+const linked = (event, sentence) => event.kind !== 'pin' ? sentence
+  : element('a', { href: addressOf(placeOfMessage({ ...event, seq: event.target })) }, sentence)
 
 customElements.define('roost-event', ChatEvent)

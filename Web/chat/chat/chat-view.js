@@ -1,12 +1,13 @@
 import './message-composer.js'
 import './message-list.js'
 import { show } from '../dialogs/show.js'
-import { Follower, parts, write } from '../dom.js'
+import { Follower, listen, parts, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { inviteIn } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
+import { followPins } from '../pins/follow.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { howMany, leads, titleOf, typists } from '../text/summary.js'
@@ -30,6 +31,7 @@ export class ChatView extends Follower {
   #route
   #chat
   #leave
+  #leavePins
   /** The conversation that is to be seen, and when it is. */
   #wanted
   #opening
@@ -59,16 +61,26 @@ export class ChatView extends Follower {
       roost.on('status', status => status === 'online' && this.#retry()),
       () => this.#replace(this.#wanted = null))
     // Once the list and the field are in the page too.
-    queueMicrotask(() => this.isConnected && this.untilRemoved(this.#route.follow(id => this.#show(id))))
+    queueMicrotask(() => this.isConnected && this.#followRoute())
     loadDrafts().then(() => this.#composer.restore())
   }
 
   async jumpTo(conversationId, seq) {
     this.#isJumping = true
     this.#route.go(conversationId)
-    await this.#opening
+    await this.#show(conversationId)
     this.#isJumping = false
     if (this.#chat?.id === conversationId) await attempt(this.#list.jumpTo(seq))
+  }
+
+  #followRoute() {
+    const jump = () => {
+      const { open, thread, reply } = this.#route
+      if (reply && !thread) this.jumpTo(open, reply)
+    }
+    // The jump comes first, or the chat would open at its unread messages and mark them as read.
+    jump()
+    this.untilRemoved(listen(this.#route, 'change', jump), this.#route.follow(id => this.#show(id)))
   }
 
   #show(id) {
@@ -91,7 +103,9 @@ export class ChatView extends Follower {
       return show('invitation', this.#route, inviteIn(id))
     }
     const chat = id && await this.#get(id).catch(error => {
-      if (id === this.#wanted) this.#problem = explain(error)
+      // Somebody who follows a link may never have been a member.
+      const isStranger = this.#isJumping && error.code === 'not_member'
+      if (id === this.#wanted) this.#problem = explain(isStranger ? { code: 'unknown_conversation' } : error)
       return null
     })
     if (chat && chat === this.#chat) return
@@ -114,6 +128,7 @@ export class ChatView extends Follower {
 
   #replace(chat) {
     this.#leave?.()
+    this.#leavePins?.()
     release(this.#chat)
     this.#chat = chat
     if (!this.isConnected) return
@@ -128,6 +143,7 @@ export class ChatView extends Follower {
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping)
     this.#composer.show(chat, mayFocus && !this.#route.thread)
+    this.#leavePins = chat && !isUnstarted ? followPins(chat, this.#list) : null
     if (chat) markUnread(chat.id, false)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())

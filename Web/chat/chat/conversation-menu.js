@@ -4,7 +4,7 @@ import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
-import { markUnread, markedUnread } from './unread-marks.js'
+import { dismissMentions, markUnread, markedUnread, passedMentions } from './unread-marks.js'
 
 const HOUR = 3_600_000
 
@@ -13,7 +13,7 @@ export function conversationMenu(conversation, place, more = []) {
   const { id, muted, pinned, archived, unread, threadUnread, lastMessage } = conversation
   const list = roost.conversations()
   const hasList = !routeOf().isFixed
-  const isUnread = unread + threadUnread > 0 || markedUnread().includes(id)
+  const isUnread = unread + threadUnread + passedMentions(id).length > 0 || markedUnread().includes(id)
   openMenu(conversation.title, [
     ...more,
     lastMessage?.thread && ['thread', t('Show the last reply'), () => routeOf().go(threadOf(lastMessage))],
@@ -30,6 +30,7 @@ export function conversationMenu(conversation, place, more = []) {
 }
 
 function markRead(list, id) {
+  dismissMentions(id)
   list.markRead(id, { threads: true })
   markUnread(id, false)
 }
@@ -42,7 +43,7 @@ function leaveUnread(id) {
 
 async function clear(list, id) {
   const answer = await ask(t('Remove all messages of this chat, for you alone?'), [t('Clear history')])
-  if (answer) await attempt(list.clear(id))
+  if (answer) await attempt(list.clear(id).then(() => dismissMentions(id)))
 }
 
 async function block({ id, name }) {

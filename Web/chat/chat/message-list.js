@@ -1,7 +1,7 @@
 import './chat-event.js'
 import './chat-message.js'
 import { enterAt } from '../arrow-keys.js'
-import { show } from '../dialogs/show.js'
+import { show, withModule } from '../dialogs/show.js'
 import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -10,6 +10,7 @@ import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
 import { ReadMark, firstUnread } from './read-mark.js'
 import { ScrollAnchor } from './scroll-anchor.js'
+import { passedMentions } from './unread-marks.js'
 
 const PAUSE_AFTER_FAILURE_MS = 3000
 
@@ -35,6 +36,12 @@ export class MessageList extends Follower {
   #liveSince = 0
   /** Up to here, messages have been checked for being missed. */
   #checkedSeq = 0
+  /** Adds lines to the chat's timeline. */
+  #withLines
+  /** The button that leads to the mentions, once there has been one. */
+  #mentions
+  /** The read mark when the first mention was noticed, until that button is there. */
+  #mentionedAfter
   #leave
   #frame
   #loading
@@ -67,6 +74,10 @@ export class MessageList extends Follower {
   /** Null: none. With `isJumping`, nothing is read before `jumpTo` has arrived. */
   show(chat, isJumping = false) {
     this.#leave?.()
+    if (chat !== this.chat) {
+      this.#mentions?.remove()
+      this.#mentions = this.#mentionedAfter = this.#withLines = undefined
+    }
     this.chat = chat
     this.#items.replaceChildren()
     this.#readMark.show(isJumping ? null : chat)
@@ -76,13 +87,23 @@ export class MessageList extends Follower {
     this.#checkedSeq = newestSeq(chat)
     this.#window = new MessageWindow()
     this.#anchor.toEnd()
+    this.#noticeMentions()
     this.#draw()
     this.#moved()
     this.#leave = chat.on('change', () => {
+      this.#noticeMentions()
       this.#noticeMissed()
       this.#schedule()
     })
   }
+
+  /** `withLines` takes the chat's timeline, and returns it with the lines that belong into it. */
+  addLines(withLines) {
+    this.#withLines = withLines
+    this.#schedule()
+  }
+
+  get #timeline() { return this.#withLines?.(this.chat.timeline) ?? this.chat.timeline }
 
   /** Shows a message, loaded or not, and marks it for a moment. One that is not sent yet has only its id. */
   async jumpTo(seq, id) {
@@ -97,7 +118,7 @@ export class MessageList extends Follower {
     this.#missed = null
     const message = find()
     if (!message) return show('../threads/locate', this, seq)
-    this.#window.around(this.chat.timeline, message.id)
+    this.#window.around(this.#timeline, message.id)
     this.#draw()
     const shown = this.#elementOf(message)
     this.#anchor.to(shown)
@@ -113,7 +134,7 @@ export class MessageList extends Follower {
     this.#missed = null
     this.#checkedSeq = newestSeq(chat)
     this.#readMark.maySkip = true
-    this.#window.latest(this.chat.timeline)
+    this.#window.latest(this.#timeline)
     this.#draw()
     this.#anchor.toEnd()
     this.#moved()
@@ -138,13 +159,25 @@ export class MessageList extends Follower {
     else if (!this.#missed) this.#unread = this.#missed = arrived[0]
   }
 
+  #noticeMentions() {
+    const { chat } = this
+    const { mentions, unread, readSeq } = chat.conversation
+    // A thread does not count its mentions.
+    if (this.#mentions || !((chat.rootSeq ? unread : mentions) || passedMentions(chat.id).length)) return
+    this.#mentionedAfter ??= readSeq
+    withModule('../mentions/jump', ({ MentionJump }) => {
+      if (chat !== this.chat) return
+      this.#mentions ??= this.insertBefore(new MentionJump(this, this.#readMark, this.#mentionedAfter), this.#latest)
+    })
+  }
+
   #draw() {
     const wasAtEnd = this.#anchor.atEnd
     this.#arrange()
     if (!wasAtEnd || !this.chat.messages.some(({ id }) => id === this.#missed?.id)) return void (this.#missed = null)
     const top = this.#elementOf(this.#missed)?.getBoundingClientRect().top ?? -Infinity
     if (top >= this.#view.getBoundingClientRect().top && !this.chat.hasNewer) return
-    this.#window.around(this.chat.timeline, this.#missed.id)
+    this.#window.around(this.#timeline, this.#missed.id)
     this.#arrange()
     // One that was in view already stops at the top, so that nothing that has been read is pushed out below.
     this.#anchor.to(this.#elementOf(this.#missed), this.#missed.seq <= this.chat.conversation.readSeq ? 1 : 0.9)
@@ -152,7 +185,8 @@ export class MessageList extends Follower {
   }
 
   #arrange() {
-    const { timeline, conversation, hasOlder, hasNewer } = this.chat
+    const { conversation, hasOlder, hasNewer } = this.chat
+    const timeline = this.#timeline
     const { start, end } = this.#window.of(timeline, this.#anchor.atEnd)
     const group = conversation.type !== 'direct' && conversation.type !== 'self'
     const names = message => this.#namesIn(message)
@@ -180,6 +214,7 @@ export class MessageList extends Follower {
   #moved() {
     if (!this.chat) return
     this.#latest.hidden = this.#anchor.atEnd
+    this.#mentions?.update()
     this.#readMark.update()
     this.#extend()
   }
@@ -187,7 +222,8 @@ export class MessageList extends Follower {
   /** Keeps a view's height of messages ready on either side. */
   #extend() {
     const { scrollTop, scrollHeight, clientHeight } = this.#view
-    const { timeline, hasOlder, hasNewer } = this.chat
+    const { hasOlder, hasNewer } = this.chat
+    const timeline = this.#timeline
     const { start, end } = this.#window.of(timeline, this.#anchor.atEnd)
     if (scrollTop < clientHeight) {
       if (start > 0) return this.#grow('older')
@@ -200,7 +236,7 @@ export class MessageList extends Follower {
   }
 
   #grow(direction) {
-    this.#window[direction](this.chat.timeline)
+    this.#window[direction](this.#timeline)
     this.#schedule()
   }
 

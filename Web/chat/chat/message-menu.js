@@ -5,7 +5,7 @@ import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
-import { routeOf } from '../route.js'
+import { linkTo, routeOf } from '../route.js'
 import { sameEmoji } from '../text/parse.js'
 import { isText, kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
 import { closeWith } from './close-with.js'
@@ -53,6 +53,7 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
+    there && ['link', t('Copy link'), () => copyText(linkTo(message))],
     isWhole && message.mine && isText(message) && chat.conversation.canSend && ['edit', t('Edit'), edit],
     there && !silencedUntil &&
       ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],

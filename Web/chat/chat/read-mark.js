@@ -1,5 +1,5 @@
 /** So much of a message must be in view: its first line. */
-const SEEN_PIXELS = 28
+export const SEEN_PIXELS = 28
 /** No event tells that the page around has uncovered the chat. */
 const LOOK_EVERY_MS = 500
 
@@ -40,6 +40,9 @@ export class ReadMark {
     const middle = (from, to, size) => (Math.max(from, 0) + Math.min(to, size)) / 2
     return root.contains(root.elementFromPoint(middle(left, right, innerWidth), middle(top, bottom, innerHeight)))
   }
+
+  /** What is in view counts as seen: it is watched, and no jump is on its way. */
+  get isReading() { return Boolean(this.#chat) && this.isWatched }
 
   show(chat) {
     this.#chat = chat

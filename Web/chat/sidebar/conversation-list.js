@@ -3,7 +3,7 @@ import { arrowKeys, enterAt } from '../arrow-keys.js'
 import { show } from '../dialogs/show.js'
 import { Follower, arrange, element, icon, write } from '../dom.js'
 import { conversationMenu } from '../chat/conversation-menu.js'
-import { followUnreadMarks, markedUnread } from '../chat/unread-marks.js'
+import { followUnreadMarks, markedUnread, withPassedMentions } from '../chat/unread-marks.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
@@ -11,24 +11,35 @@ import { routeOf } from '../route.js'
 import { drawThreadCount } from '../threads/count.js'
 
 const NEAR_END = 600
+const PAUSE_AFTER_FAILURE_MS = 3000
 
 /** All conversations, the latest first. Threads and the archived ones are each behind a line at the top. */
 export class ConversationList extends Follower {
   #threads = element('button', { type: 'button', className: 'threads', onclick: () => show('../threads/list', this) },
     icon('thread'), t('Threads'), element('b', { className: 'thread-count', role: 'img' }))
+  #filter = element('button', { type: 'button', className: 'filter' }, icon('unread'), t('Unread'))
+  #remark = element('p', { className: 'empty', role: 'status', hidden: true })
   #archive = element('button', { type: 'button', className: 'link', hidden: true })
   #rows = element('div', { role: 'list' })
   #empty = this.querySelector('div')
   #archived = false
+  #onlyUnread = false
+  #isLoading = false
 
   connectedCallback() {
-    this.prepend(this.#threads, this.#archive, this.#rows)
+    this.prepend(this.#filter, this.#threads, this.#archive, this.#rows, this.#remark)
     const draw = () => this.draw()
     this.untilRemoved(roost.conversations().subscribe(draw), routeOf(this).follow(draw), ...followUnreadMarks(draw))
     this.addEventListener('scroll', () => this.#loadMore(), { passive: true })
     this.#rows.addEventListener('keydown', event => arrowKeys(event, this.#links))
     this.addEventListener('contextmenu', event => this.#menu(event))
     this.addEventListener('click', event => event.target.closest('.more') && this.#menu(event))
+    this.#filter.addEventListener('click', () => {
+      this.#onlyUnread = !this.#onlyUnread
+      // The open chat stays in the filtered list only if it was unread.
+      this.#rows.replaceChildren()
+      this.draw()
+    })
     this.#archive.addEventListener('click', () => {
       this.#archived = !this.#archived
       this.draw()
@@ -39,15 +50,24 @@ export class ConversationList extends Follower {
     const route = routeOf(this)
     // Without a list to see, nothing ends the loading of more.
     if (!route || route.isFixed) return
-    const { items, loaded, threadUnread } = roost.conversations()
+    const { items, loaded, hasMore, threadUnread } = roost.conversations()
     const archived = items.filter(conversation => conversation.archived)
     if (!archived.length) this.#archived = false
-    const shown = this.#archived ? archived : items.filter(conversation => !conversation.archived)
-    const marked = new Set(markedUnread())
-    arrange(this.#rows, shown, () => document.createElement('roost-conversation'),
-      (row, conversation) => row.show(conversation, conversation.id === route.open, marked.has(conversation.id)))
+    const [marked, mentioned] = [new Set(markedUnread()), new Set(withPassedMentions())]
+    // A chat that is being read keeps its row until another one is opened.
+    const isUnread = ({ id, unread, threadUnread }) => unread + threadUnread > 0 || marked.has(id) ||
+      mentioned.has(id) || (id === route.open && [...this.#rows.children].some(row => row.itemId === id))
+    const listed = this.#archived ? archived : items.filter(conversation => !conversation.archived)
+    const shown = this.#onlyUnread ? listed.filter(isUnread) : listed
+    arrange(this.#rows, shown, () => document.createElement('roost-conversation'), (row, conversation) => {
+      const { id } = conversation
+      row.show(conversation, id === route.open, marked.has(id), mentioned.has(id))
+    })
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
-    this.#threads.hidden = !items.length
+    this.#threads.hidden = this.#filter.hidden = !items.length
+    this.#filter.ariaPressed = String(this.#onlyUnread)
+    this.#remark.hidden = !this.#onlyUnread || shown.length > 0
+    write(this.#remark, this.#remark.hidden ? '' : hasMore ? t('Looking for unread chats…') : t('No unread chats'))
     drawThreadCount(this.#threads.lastChild, threadUnread)
     this.#archive.hidden = !archived.length
     write(this.#archive, this.#archived ? t('Back to all chats') : t('Archived ({count})', { count: archived.length }))
@@ -64,9 +84,15 @@ export class ConversationList extends Follower {
 
   get #links() { return [...this.#rows.querySelectorAll('a')] }
 
-  #loadMore() {
+  /** A filtered list is short, so this goes on through the pages until it has filled the view. */
+  async #loadMore() {
     const rest = this.scrollHeight - this.scrollTop - this.clientHeight
-    if (rest < NEAR_END && roost.conversations().hasMore) roost.conversations().loadMore().catch(() => {})
+    if (this.#isLoading || rest >= NEAR_END || !roost.conversations().hasMore) return
+    this.#isLoading = true
+    await roost.conversations().loadMore()
+      .catch(() => new Promise(resolve => setTimeout(resolve, PAUSE_AFTER_FAILURE_MS)))
+    this.#isLoading = false
+    if (this.isConnected) this.draw()
   }
 
   #menu(event) {

@@ -11,16 +11,18 @@ import { drawThreadCount } from '../threads/count.js'
 export class ConversationRow extends HTMLElement {
   #parts
   #shown
+  #hasPassedMention
 
-  show(conversation, open, isMarked) {
+  show(conversation, open, isMarked, hasPassedMention) {
     this.#parts ??= this.#build()
     this.link.ariaCurrent = open ? 'page' : null
     this.#parts.marked.hidden = !isMarked || conversation.unread > 0
     this.toggleAttribute('unread', isMarked || conversation.unread > 0)
-    if (conversation === this.#shown) return
+    if (conversation === this.#shown && hasPassedMention === this.#hasPassedMention) return
     this.#shown = conversation
+    this.#hasPassedMention = hasPassedMention
 
-    const { avatar, title, time, last, timer, muted, pinned, unread } = this.#parts
+    const { avatar, title, time, last, timer, muted, pinned } = this.#parts
     this.link.href = addressOf(conversation.id)
     avatar.show(conversation)
     write(title, titleOf(conversation))
@@ -31,17 +33,22 @@ export class ConversationRow extends HTMLElement {
     muted.toggleAttribute('hidden', !conversation.muted)
     pinned.toggleAttribute('hidden', !conversation.pinned)
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
-    unread.hidden = !conversation.unread
-    write(unread, `${conversation.mentions ? '@ ' : ''}${conversation.unread > 999 ? '999+' : conversation.unread}`)
-    const count = conversation.unread
-    unread.ariaLabel = conversation.mentions ? t('{count} unread, you are mentioned', { count })
-      : t('{count} unread', { count })
+    this.#drawCount(conversation.unread, hasPassedMention || conversation.mentions > 0)
     this.toggleAttribute('muted', conversation.muted)
   }
 
   get conversation() { return this.#shown }
 
   get link() { return this.querySelector('a') }
+
+  #drawCount(count, isMentioned) {
+    const { unread } = this.#parts
+    const text = !count && isMentioned ? '@' : `${isMentioned ? '@ ' : ''}${count > 999 ? '999+' : count}`
+    unread.hidden = !count && !isMentioned
+    write(unread, text)
+    if (!isMentioned) unread.ariaLabel = t('{count} unread', { count })
+    else unread.ariaLabel = count ? t('{count} unread, you are mentioned', { count }) : t('You are mentioned')
+  }
 
   #writeLast() {
     const shown = this.#shown

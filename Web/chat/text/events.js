@@ -3,10 +3,13 @@ import { lifetime, nameOf, names, slowMode } from './summary.js'
 
 /**
  * What has happened to a conversation, a sentence for each change.
- * @param {import('/client.js').ConversationEvent} event @returns {string[]}
+ * @param {import('/client.js').ConversationEvent | import('/client.js').PinChange} event @returns {string[]}
  */
 export function sentencesOf(event) {
   const name = event.sender ? nameOf(event.sender) : t('The operator')
+  if (event.kind === 'pin') {
+    return [event.pinned ? t('{name} pinned a message', { name }) : t('{name} unpinned a message', { name })]
+  }
   const sentences = event.kind === 'members' ? ofMembers(event, name) : ofSettings(event.changed, name)
   const said = sentences.flatMap(sentence => sentence || [])
   return said.length ? said : [t('{name} changed the group', { name })]

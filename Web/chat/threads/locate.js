@@ -1,6 +1,7 @@
-import { attempt } from '../errors.js'
+import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
+import { roost } from '../roost.js'
 import { isOpen, routeOf } from '../route.js'
 
 /**
@@ -10,7 +11,10 @@ import { isOpen, routeOf } from '../route.js'
 export async function show(list, seq) {
   /** @type {import('/client.js').Chat & { rootSeq?: number }} */
   const chat = list.chat
-  const thread = chat && await attempt(chat.thread(seq, { history: 1 }))
+  const thread = chat && await chat.thread(seq, { history: 1 }).catch(error => {
+    const isEarlier = error.code === 'unknown_message' && seq < joinedAt(chat)
+    note(isEarlier ? t('That message was sent before you joined.') : explain(error))
+  })
   if (!thread) return
   // From a thread, a message of the chat itself opens as a root.
   const isElsewhere = chat.rootSeq ? thread.seq !== chat.rootSeq : thread.seq !== seq || thread.replies
@@ -18,6 +22,15 @@ export async function show(list, seq) {
   if (chat !== list.chat) return
   if (isElsewhere) routeOf(list).go(`${thread.id}/${thread.seq}/${thread.seq === seq ? 0 : seq}`)
   else note(t('That message is not there any more.'))
+}
+
+/**
+ * The seq at which the user was added, if the chat's history begins there. Otherwise 0.
+ * @param {import('/client.js').Chat} chat
+ */
+function joinedAt({ hasOlder, timeline: [first] }) {
+  if (hasOlder || !first || !('added' in first)) return 0
+  return first.added.some(({ id }) => id === roost.me?.id) ? first.seq : 0
 }
 
 /**

@@ -1,0 +1,33 @@
+package import RoostCore
+package import RoostModel
+
+/// A page of history that has only the messages in which others mention the user, or everybody.
+package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var history: HistoryRead
+    /// Narrows it to one side line, or with 0 to the main line.
+    package var line: UInt64?
+    /// Mentions by these users are left out.
+    package var blocked: [UserID]
+
+    package init(_ history: HistoryRead, line: UInt64?, blocked: [UserID]) {
+        (self.history, self.line, self.blocked) = (history, line, blocked)
+    }
+
+    static var tag: UInt8 { 220 }
+    static var since: UInt16 { 3 }
+    var home: HomePartition { history.home }
+    var needs: StateNeeds { history.needs }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.line, $0.blocked) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
+        let ignored: Set<UserID> = Set(blocked + [history.user])
+        return history.answer(in: replica) { store, query in
+            try store.page(query, mentioning: history.user) { !ignored.contains($0.sender) && isInLine($0) }
+        }
+    }
+
+    private func isInLine(_ message: Message) -> Bool {
+        guard let line else { return true }
+        return line == 0 ? message.isInMainLine : message.details?.sideLine?.id == line
+    }
+}

@@ -1,0 +1,19 @@
+package import RoostCore
+package import RoostModel
+
+/// A page of the changes that have pinned or unpinned a message. Only the latest one of each message is stored.
+package struct PinChangesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var history: HistoryRead
+
+    package init(_ history: HistoryRead) { self.history = history }
+
+    static var tag: UInt8 { 221 }
+    static var since: UInt16 { 3 }
+    var home: HomePartition { history.home }
+    var needs: StateNeeds { history.needs }
+    package static var fields: some WireFields<Self> { FieldList({ $0.history }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
+        history.answer(in: replica) { try $0.pinChanges($1) }
+    }
+}
