@@ -121,6 +121,11 @@ export class Roost implements Live<RoostState> {
   /** Signs in. The token is kept in the store: after a reload `connect` is enough. */
   login(username: string, password: string): Promise<Me>
   /**
+   * Signs in at the end of a login at an identity provider, as the built-in chat does. `ticket` is from
+   * `POST /api/login/begin`, and `url` is where the browser has come back.
+   */
+  finishLogin(login: { ticket: string, url: string, invite?: string }): Promise<Me>
+  /**
    * Ends the token, and removes what is stored on this device. `everywhere`: ends all of the user's tokens. Rejects
    * with `storage` if the store can not be emptied now: the user is signed out anyway, and it is tried again.
    */

@@ -6,6 +6,8 @@ package struct AuthConfig: Sendable, Equatable {
             case jwks(url: String)
             /// More than one while a secret is being rotated.
             case secrets([String])
+            /// At the `jwks_uri` of the discovery document.
+            case discovered
         }
 
         /// Part of its users' ids, so it never changes.
@@ -17,6 +19,7 @@ package struct AuthConfig: Sendable, Equatable {
         package var algorithms: [String]
         package var userClaim = "sub"
         package var nameClaim = "name"
+        package var login: Login?
 
         package init(name: String, issuer: String, audiences: [String], keys: Keys, algorithms: [String]) {
             self.name = name
@@ -24,6 +27,23 @@ package struct AuthConfig: Sendable, Equatable {
             self.audiences = audiences
             self.keys = keys
             self.algorithms = algorithms
+        }
+    }
+
+    /// How the built-in chat and the dashboard sign in at an issuer, as its OpenID Connect client.
+    package struct Login: Sendable, Equatable {
+        /// The provider's name on the button.
+        package var label: String
+        package var clientID: String
+        /// Nil for a public client.
+        package var clientSecret: String?
+        package var scopes: [String] = ["openid", "profile", "email"]
+        /// For each claim of the ID token, the values that make somebody an operator.
+        package var operators: [String: [String]] = [:]
+
+        package init(label: String, clientID: String) {
+            self.label = label
+            self.clientID = clientID
         }
     }
 

@@ -1138,6 +1138,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/provider-login.js"
+        };
+        return (struct web_file){"Web/chat/provider-login.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/recover.js"
         };
         return (struct web_file){"Web/chat/recover.js", bytes, sizeof bytes};
@@ -1285,6 +1291,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/previews.css"
         };
         return (struct web_file){"Web/chat/styles/previews.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/provider-login.css"
+        };
+        return (struct web_file){"Web/chat/styles/provider-login.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1513,6 +1525,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/model/log.js"
         };
         return (struct web_file){"Web/dashboard/model/log.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/login.js"
+        };
+        return (struct web_file){"Web/dashboard/model/login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -58,6 +58,9 @@ import Testing
                     "Sources/RoostServer/SignIn/IdentityProvider.swift", "Task {",
                     because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
+                    "Sources/RoostServer/SignIn/ProviderDiscovery.swift", "Task {",
+                    because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
+                Allowed(
                     "Sources/RoostServer/Keys/APIKeyCheck.swift", "Task {",
                     because: "one read at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(

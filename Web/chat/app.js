@@ -14,6 +14,11 @@ const waiting = document.getElementById('waiting')
 
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
+  // The browser has come back from an identity provider.
+  if (/[?&](code|error)=/.test(location.search)) {
+    await (await import('./provider-login.js')).finish()
+    await signIn.readInvite()
+  }
   try {
     await roost.connect()
   } catch (error) {

@@ -38,18 +38,22 @@ export class SignIn extends HTMLElement {
   }
 
   async show() {
-    const [{ passwords = true, registration }, invite] = await Promise.all([admission(), inviteInAddress()])
-    const { code, group, error } = this.#invite = invite
+    const [{ passwords = true, registration, issuers }, invite] = await Promise.all([admission(), this.readInvite()])
+    const { code, group, error } = invite
+    const hasProvider = issuers?.some(({ login }) => login)
+    if (hasProvider) await (await import('./provider-login.js')).offer(this.#form, issuers, passwords)
     const mayRegister = passwords && (registration !== 'closed' || group === null || Boolean(error?.retryable))
     this.#parts.other.parentElement.hidden = !mayRegister
-    this.#parts.closed.hidden = mayRegister || !passwords || Boolean(group)
-    this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister))
+    this.#parts.closed.hidden = mayRegister || !passwords || hasProvider || Boolean(group)
+    this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister || hasProvider))
     this.#take(mayRegister && code && !error ? 'register' : 'login')
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
-    this.querySelector('input').focus()
+    this.querySelector('.providers button, input').focus()
   }
+
+  async readInvite() { return this.#invite = await inviteInAddress() }
 
   /** Once signed in, joins the group that the form has shown. After a refusal the link stays, and the chat says why. */
   async followInvite() {

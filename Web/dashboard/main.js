@@ -1,4 +1,5 @@
 import { Admin } from './model/admin.js'
+import { Login } from './model/login.js'
 import { People } from './model/people.js'
 import { Watch } from './model/watch.js'
 import { draw } from './draw/draw.js'
@@ -29,6 +30,7 @@ const pages = {
 
 const place = /** @type {HTMLElement} */ (document.querySelector('main'))
 const admin = new Admin()
+const login = new Login(admin, show)
 const names = new People(admin)
 const watch = new Watch(admin, names, show)
 const context = { admin, people: names, watch, change }
@@ -45,11 +47,13 @@ function show() {
   const needsToken = trouble?.status === 401
   const found = look && !trouble ? look.findings : []
   header(watch, found, visit.page.title(visit.name))
-  if (needsToken)
+  if (needsToken) {
+    login.learnProviders()
     return draw(
       place,
-      signIn(admin, () => watch.lookNow()),
+      signIn(admin, login, () => watch.lookNow()),
     )
+  }
   visit.refresh()
   draw(
     place,
@@ -81,4 +85,8 @@ addEventListener('hashchange', () => {
   scrollTo(0, 0)
   place.focus({ preventScroll: true })
 })
-watch.start()
+login.resume().then(() => {
+  // A login has put back the address at which it was begun.
+  visit = open()
+  watch.start()
+})

@@ -101,11 +101,18 @@ export class Account {
   // ---------------------------------------------------------------------------------------------------- people
 
   /** @param {Http} http @param {string} username @param {string} password */
-  async login(http, username, password) {
+  login(http, username, password) {
+    return this.enter(http, '/login', { username, password })
+  }
+
+  /**
+   * Signs in by a call that answers with a token.
+   * @param {Http} http @param {string} path @param {Record<string, string | undefined>} credentials
+   */
+  async enter(http, path, credentials) {
     const device = await this.deviceId()
-    const { access_token: token, user_id } = await http.post('/login', {
-      username,
-      password,
+    const { access_token: token, user_id, username = credentials.username } = await http.post(path, {
+      ...credentials,
       // It is for this device alone, and ends with it.
       device_id: device,
     }, {

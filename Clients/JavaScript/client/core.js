@@ -140,9 +140,9 @@ export class Core {
 
   // -------------------------------------------------------------------------------------------------- signing in
 
-  /** @param {string} username @param {string} password */
-  async login(username, password) {
-    const user = await this.account.login(this.http, username, password)
+  /** @param {Promise<import('./wire').UserRecord>} entering a login of `account` */
+  async login(entering) {
+    const user = await entering
     this.tabs.ask('stop')
     this.tell([{ op: 'cleared' }, { op: 'me', user }])
   }

@@ -81,7 +81,13 @@ export class Roost extends Live {
 
   /** @param {string} username @param {string} password */
   async login(username, password) {
-    await this.#core.login(username, password)
+    await this.#core.login(this.#core.account.login(this.#core.http, username, password))
+    return /** @type {import('../client').Me} */ (this.me)
+  }
+
+  /** @param {{ ticket: string, url: string, invite?: string }} login */
+  async finishLogin(login) {
+    await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login))
     return /** @type {import('../client').Me} */ (this.me)
   }
 

@@ -47,6 +47,8 @@ struct DoctorCommand: AsyncParsableCommand {
             Finding($0.finding).warn(if: $0.remedy != nil, $0.remedy ?? "").fail(if: $0.isFailure, $0.remedy ?? "")
         }
         if !keys.isEmpty { sections.append(("push", keys)) }
+        let logins = await LoginCheck.run(file).map { Finding($0.finding).fail(if: $0.remedy != nil, $0.remedy ?? "") }
+        if !logins.isEmpty { sections.append(("sign-in", logins)) }
         sections.append(("cluster \(file.cluster)", cluster))
 
         let texts = sections.map { title, findings in ([title] + findings.map(\.lines)).joined(separator: "\n") }

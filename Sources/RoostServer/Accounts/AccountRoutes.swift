@@ -9,7 +9,7 @@ extension ServerFeature {
     static let accounts = ServerFeature(
         parts: [
             AccountRoutes.self, ProfileRoutes.self, PasswordRoutes.self, UserRoutes.self, ServerUserRoutes.self,
-            AdminUserRoutes.self,
+            AdminUserRoutes.self, LoginRoutes.self,
         ], readKeys: AuthKeys.read)
 }
 
@@ -41,10 +41,7 @@ struct AccountRoutes: FeaturePart {
             $0.field("passwords", auth.allowsPasswords)
             $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
             $0.field("previews", node.configuration.features.previews.isEnabled)
-            $0.objects("issuers", auth.issuers) { json, issuer in
-                json.field("name", issuer.name)
-                json.field("issuer", issuer.issuer)
-            }
+            $0.issuers(of: auth)
         }
     }
 
@@ -120,12 +117,13 @@ struct AccountRoutes: FeaturePart {
 }
 
 extension JSONText {
-    mutating func token(_ issued: TokenAuthority.Issued, of user: UserID) {
+    mutating func token(_ issued: TokenAuthority.Issued, of user: UserID, username: String? = nil) {
         object {
             $0.field("access_token", issued.token)
             $0.field("token_type", "bearer")
             $0.field("expires_in", issued.expiresIn)
             $0.field("user_id", user.description)
+            $0.field("username", ifPresent: username)
         }
     }
 }

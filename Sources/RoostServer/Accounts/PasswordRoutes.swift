@@ -15,6 +15,7 @@ struct PasswordRoutes: FeaturePart {
     private func renew(_ caller: Caller) async throws -> Response {
         // Otherwise a token of minutes would buy access that the provider can never end.
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
+        guard caller.isRenewable else { throw Problem.forbidden("sign in at your identity provider again") }
         return try await token(for: services.gate.confirm(caller), caller)
     }
 

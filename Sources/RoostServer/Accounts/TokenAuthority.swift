@@ -48,7 +48,10 @@ final class TokenAuthority: Sendable {
     /// - Parameters:
     ///   - account: read from the leader, so that its generation is current.
     ///   - device: restricts the token to one device.
-    func issue(to account: AccountRecord, role: AccountRole, device: DeviceID? = nil) async throws -> Issued {
+    ///   - isRenewable: false if an identity provider must vouch for the user again when the token expires.
+    func issue(
+        to account: AccountRecord, role: AccountRole, device: DeviceID? = nil, isRenewable: Bool = true
+    ) async throws -> Issued {
         await sync(always: true)
         if signingKeyID == nil { _ = await refresh() }
         guard let kid = signingKeyID, let authenticator = authenticator(kid) else {
@@ -58,7 +61,7 @@ final class TokenAuthority: Sendable {
         let claims = TokenClaims(
             iss: Self.issuer, aud: audience, sub: account.user.description, iat: now, exp: now + lifetimeSeconds,
             jti: await node.makeUUID().description, gen: account.revocations.generation, role: role.name,
-            device: device?.text)
+            device: device?.text, isRenewable: isRenewable)
         let token: String = ServiceKey.jwt(header: TokenHeader.text(kid: kid), claims: claims.text) { signed in
             signed.withUnsafeBytes { Data(authenticator.code(for: $0)) }
         }
@@ -118,7 +121,8 @@ final class TokenAuthority: Sendable {
         else { throw .unauthorized("the token's claims are malformed") }
         return Caller(
             user: user, role: role, device: device,
-            token: TokenStamp(id: id, generation: claims.gen, expires: Int64(claims.exp)), issued: Double(claims.iat))
+            token: TokenStamp(id: id, generation: claims.gen, expires: Int64(claims.exp)), issued: Double(claims.iat),
+            isRenewable: claims.isRenewable)
     }
 
     // MARK: Keys

@@ -19,6 +19,7 @@ struct TokenClaims: Equatable {
     var role: String
     /// If set, the token is valid only for this device.
     var device: String?
+    var isRenewable: Bool = true
 }
 
 extension TokenClaims {
@@ -28,7 +29,8 @@ extension TokenClaims {
             try TokenClaims(
                 iss: json.required("iss"), aud: json.required("aud"), sub: json.required("sub"),
                 iat: json.required("iat"), exp: json.required("exp"), jti: json.required("jti"),
-                gen: json.required("gen"), role: json.required("role"), device: json.optional("device_id"))
+                gen: json.required("gen"), role: json.required("role"), device: json.optional("device_id"),
+                isRenewable: json.optional("renewable") ?? true)
         }
         guard let claims else { return nil }
         self = claims
@@ -45,6 +47,7 @@ extension TokenClaims {
             $0.field("gen", gen)
             $0.field("role", role)
             $0.field("device_id", ifPresent: device)
+            if !isRenewable { $0.field("renewable", false) }
         }
     }
 }

@@ -12,11 +12,15 @@ package struct AdminAPI: HTTPService {
         let isOpen = ConfigFile.isLoopback(security.adminHost)
         let tokens =
             security.adminTokens.map { ($0.name, $0.token) } + (security.adminToken.map { [("admin", $0)] } ?? [])
+        let pages = PageGuard(node.configuration, isOpen: isOpen)
         let admission = AdminMiddleware(
-            tokens: AdminTokens(tokens, isOpen: isOpen), pages: PageGuard(node.configuration, isOpen: isOpen),
-            audit: AuditLog(node: node))
+            node: node, tokens: AdminTokens(tokens, isOpen: isOpen, hasOperators: node.configuration.auth.hasOperators),
+            pages: pages, audit: AuditLog(node: node))
         let memory = MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)
-        router = Router(routes, behind: [.probe: [], .admin: [admission, memory]], logger: services.logger)
+        let middleware: [Route.Access: [any Middleware]] = [
+            .probe: [], .visitor: [pages, MemoryMiddleware(node: node, maxBytes: 8_192)], .admin: [admission, memory],
+        ]
+        router = Router(routes, behind: middleware, logger: services.logger)
         dashboard = .dashboard(web)
     }
 
@@ -28,6 +32,7 @@ package struct AdminAPI: HTTPService {
 
 /// Who may use the admin port.
 struct AdminMiddleware: Middleware {
+    let node: any NodeService
     let tokens: AdminTokens
     let pages: PageGuard
     let audit: AuditLog
@@ -35,6 +40,7 @@ struct AdminMiddleware: Middleware {
     func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
         let name = try await audit.admitting(request) {
             try pages.check(request.head)
+            if let name = await node.operatorName(of: request.bearerToken) { return name }
             guard let name = tokens.name(of: request.bearerToken, isForwarded: request.head.isForwarded) else {
                 throw Problem.unauthorized(
                     request.bearerToken == nil ? "the admin token is needed" : "the admin token is wrong")
@@ -51,10 +57,13 @@ struct AdminTokens: Sendable {
     private let digests: [(name: String, digest: [UInt8])]
     /// The port is on loopback, where programs of this machine need none.
     private let isOpen: Bool
+    /// Operators sign in at an identity provider, which closes the port as a token does.
+    private let hasOperators: Bool
 
-    init(_ tokens: [(name: String, token: String)], isOpen: Bool) {
+    init(_ tokens: [(name: String, token: String)], isOpen: Bool, hasOperators: Bool = false) {
         digests = tokens.map { ($0.name, ConstantTime.digest($0.token)) }
         self.isOpen = isOpen
+        self.hasOperators = hasOperators
     }
 
     /// The token owner's name, or nil if access is denied. Runs in constant time.
@@ -62,7 +71,7 @@ struct AdminTokens: Sendable {
         let digest = ConstantTime.digest(given ?? "")
         var found: String?
         for (name, expected) in digests where ConstantTime.equal(digest, expected) { found = name }
-        let needsNone = isOpen && (digests.isEmpty || given == nil && !isForwarded)
+        let needsNone = isOpen && (digests.isEmpty && !hasOperators || given == nil && !isForwarded)
         return found ?? (needsNone ? "loopback" : nil)
     }
 }

@@ -57,12 +57,16 @@ final class CallLimits: Sendable {
     /// - Returns: nanoseconds to wait before checking the password, or nil if a failure still has to be counted.
     /// - Throws: 429, before any hashing.
     func admitLogin(of guesser: Guesser) throws(Problem) -> UInt64? {
+        try admitLogin(from: guesser.address)
+        return try admitGuess(of: guesser, at: "passwords")
+    }
+
+    /// The part of `admitLogin` that also holds without a password.
+    func admitLogin(from address: ClientAddress) throws(Problem) {
         let now = node.now()
-        if isLimited(guesser.address), let wait = tables.withLockedValue({ $0.logins.take(guesser.address, now: now) })
-        {
+        if isLimited(address), let wait = tables.withLockedValue({ $0.logins.take(address, now: now) }) {
             throw .rateLimited("too many logins", wait)
         }
-        return try admitGuess(of: guesser, at: "passwords")
     }
 
     /// The part of `admitLogin` that holds for any secret.

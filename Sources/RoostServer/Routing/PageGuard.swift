@@ -3,12 +3,17 @@ internal import RoostNode
 
 /// Keeps web pages out of the admin port. Any page that an operator looks at can have their browser call this port: such a
 /// call must change nothing, and tell the page nothing.
-struct PageGuard: Sendable {
+struct PageGuard: Middleware {
     /// Accepted host names besides loopback. Nil if every call needs a token, which a hostile page lacks.
     private let hosts: Set<HostName>?
 
     init(_ config: ClusterConfig, isOpen: Bool) {
         hosts = isOpen ? Set((config.security.adminHosts + config.nodes.map(\.host)).map { HostName($0) }) : nil
+    }
+
+    func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
+        try check(request.head)
+        return try await next(request)
     }
 
     /// - Throws: 421, 403 or 415 for a request that another site's page could have caused.

@@ -68,6 +68,8 @@ struct Caller: Sendable, Equatable {
     /// UNIX seconds.
     var issued: Double
     var credential: Credential = .own
+    /// False for the token that ends a login at an identity provider.
+    var isRenewable: Bool = true
     /// UNIX seconds.
     var expires: Double { Double(token.expires) }
 }

@@ -15,6 +15,8 @@ package struct Route: Sendable {
         case apiKey
         /// On the admin port, without a token.
         case probe
+        /// On the admin port, without a token, but not from another site's page: the dashboard's sign-in.
+        case visitor
         /// An operator.
         case admin
     }

@@ -1,3 +1,4 @@
+internal import RoostHTTP
 internal import RoostNode
 
 /// The keys of `auth`.
@@ -32,8 +33,13 @@ enum AuthKeys {
         guard !iss.isEmpty, iss != TokenAuthority.issuer, !others.contains(where: { $0.issuer == iss }) else {
             throw section.failure("issuer", "must be the iss of its tokens: not \"roost\", nor that of another issuer")
         }
-        let audiences = try section.require("audience").list()
-        let keys = try keys(section)
+        let login: AuthConfig.Login? = try section.take("login").map(Self.login)
+        if login != nil, HTTPURL(iss) == nil || iss.contains("/.well-known/") {
+            throw section.failure("issuer", "must be the provider's URL for a login, without /.well-known/…")
+        }
+        // Without an audience, the issuer's tokens count only at the end of a login.
+        let audiences = try (login == nil ? section.require("audience") : section.take("audience"))?.list() ?? []
+        let keys = try keys(section, canDiscover: login != nil)
         var algorithms = try section.take("algorithms")?.list() ?? ["RS256", "ES256", "EdDSA"]
         let hasSecret = if case .secrets = keys { true } else { false }
         let possible = hasSecret ? [ProviderKey.secretAlgorithm] : ProviderKey.publicAlgorithms
@@ -45,11 +51,31 @@ enum AuthKeys {
             name: name, issuer: iss, audiences: audiences, keys: keys, algorithms: algorithms)
         issuer.userClaim = try section.take("user_claim")?.string() ?? issuer.userClaim
         issuer.nameClaim = try section.take("name_claim")?.string() ?? issuer.nameClaim
+        issuer.login = login
         try section.finish()
         return issuer
     }
 
-    private static func keys(_ section: ConfigSection) throws(ConfigError) -> AuthConfig.Issuer.Keys {
+    private static func login(_ value: ConfigValue) throws(ConfigError) -> AuthConfig.Login {
+        let section = try value.section()
+        let notEmpty = "must not be empty"
+        var login = AuthConfig.Login(
+            label: try section.require("label").string("must be one line of 1 to 64 characters") {
+                $0.count <= 64 && DisplayName.isAllowed($0)
+            }, clientID: try section.require("client_id").string(notEmpty) { !$0.isEmpty })
+        login.clientSecret = try section.take("client_secret")?.string(notEmpty, isSecret: true) { !$0.isEmpty }
+        if let scopes = try section.take("scopes")?.list() {
+            login.scopes = ["openid"] + scopes.filter { $0 != "openid" }
+        }
+        if let operators = try section.take("operators")?.section() {
+            for claim in operators.keys { login.operators[claim] = try operators.require(claim).list() }
+        }
+        try section.finish()
+        return login
+    }
+
+    private static func keys(_ section: ConfigSection, canDiscover: Bool) throws(ConfigError) -> AuthConfig.Issuer.Keys
+    {
         switch (section.take("jwks_url"), try section.take("secret")?.list(isSecret: true)) {
         case (let url?, nil): return .jwks(url: try url.url())
         case (nil, let secrets?):
@@ -62,6 +88,7 @@ enum AuthKeys {
                 throw section.failure("secret", "must be a shared secret, not a PEM key: use jwks_url for public keys")
             }
             return .secrets(secrets)
+        case (nil, nil) where canDiscover: return .discovered
         default: throw ConfigError(path: section.path, reason: "needs either jwks_url or secret")
         }
     }

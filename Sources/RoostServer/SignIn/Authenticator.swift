@@ -10,10 +10,10 @@ struct Authenticator: Sendable {
     private static let keySessionSeconds: Int64 = 3_600
 
     let apiKeys: APIKeyCache
+    let providers: [IdentityProvider]
     private let node: any NodeService
     private let tokens: TokenAuthority
     private let accounts: AccountGate
-    private let providers: [IdentityProvider]
 
     init(
         node: any NodeService, tokens: TokenAuthority, accounts: AccountGate, outbound: any OutboundHTTP, logger: Logger

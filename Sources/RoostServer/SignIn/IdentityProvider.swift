@@ -13,6 +13,7 @@ actor IdentityProvider {
     private static let fetchRate = RateLimit(1, perSeconds: 5, atOnce: 3)
 
     nonisolated let issuer: AuthConfig.Issuer
+    nonisolated let discovery: ProviderDiscovery
     private let node: any NodeService
     private let outbound: any OutboundHTTP
     private let logger: Logger
@@ -27,6 +28,7 @@ actor IdentityProvider {
         self.node = node
         self.outbound = outbound
         self.logger = logger
+        discovery = ProviderDiscovery(issuer, node: node, outbound: outbound, logger: logger)
     }
 
     /// - Throws: 401; 503 if the token may be signed with a key that cannot be fetched now.
@@ -62,24 +64,36 @@ actor IdentityProvider {
     }
 
     private func fetch() async throws -> [ProviderKey] {
+        let timeout: Int = node.configuration.providerTimeoutMilliseconds
+        return try await Self.keys(of: issuer, by: outbound, timeoutMilliseconds: timeout) { [discovery] in
+            try await discovery.recent()
+        }
+    }
+
+    static func keys(
+        of issuer: AuthConfig.Issuer, by outbound: any OutboundHTTP, timeoutMilliseconds: Int,
+        metadata: @Sendable () async throws -> ProviderMetadata
+    ) async throws -> [ProviderKey] {
+        let url: String?
         switch issuer.keys {
         case .secrets(let secrets): return try await ProviderKey.keys(secrets: secrets)
-        case .jwks(let url):
-            // The operator chose the address, and providers often live in the same private network.
-            let response = try await outbound.send(
-                OutboundRequest(
-                    method: .GET, url: url, timeoutMilliseconds: node.configuration.timing.httpTimeoutMilliseconds / 2,
-                    maxResponseBytes: 262_144, allowPrivate: true, acceptsPartialBody: true))
-            guard response.isSuccess else { throw OutboundError.failed("jwks_url answers \(response.status)") }
-            guard response.headers[canonicalForm: "content-encoding"].allSatisfy({ $0.lowercased() == "identity" })
-            else {
-                throw OutboundError.failed("the answer of jwks_url is compressed despite Accept-Encoding: identity")
-            }
-            let json = Data(response.body.readableBytesView)
-            guard let keys = try? await ProviderKey.keys(set: json, algorithms: issuer.algorithms) else {
-                throw OutboundError.failed("the answer of jwks_url is not a JWK Set")
-            }
-            return keys
+        case .jwks(let configured): url = configured
+        case .discovered: url = try await metadata().keysURL
         }
+        guard let url else { throw OutboundError.failed("the discovery document has no jwks_uri") }
+        // The operator chose the address, and providers often live in the same private network.
+        let response = try await outbound.send(
+            OutboundRequest(
+                method: .GET, url: url, timeoutMilliseconds: timeoutMilliseconds, maxResponseBytes: 262_144,
+                allowPrivate: true, acceptsPartialBody: true))
+        guard response.isSuccess else { throw OutboundError.failed("jwks_url answers \(response.status)") }
+        guard response.headers[canonicalForm: "content-encoding"].allSatisfy({ $0.lowercased() == "identity" }) else {
+            throw OutboundError.failed("the answer of jwks_url is compressed despite Accept-Encoding: identity")
+        }
+        let json = Data(response.body.readableBytesView)
+        guard let keys = try? await ProviderKey.keys(set: json, algorithms: issuer.algorithms) else {
+            throw OutboundError.failed("the answer of jwks_url is not a JWK Set")
+        }
+        return keys
     }
 }

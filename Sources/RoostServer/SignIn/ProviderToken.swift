@@ -14,6 +14,9 @@ struct ProviderToken: Sendable {
     /// Other types, such as `logout+jwt`, are signed by the same keys for other purposes (RFC 8725, section 3.11).
     private static let types = ["jwt", "at+jwt", "application/jwt", "application/at+jwt"]
 
+    static let expired: Problem = .unauthorized("the token has expired")
+    static let notValidYet: Problem = .unauthorized("the token is not valid yet")
+
     private let header: JSONBody
     private let claims: JSONBody
     let signed: [UInt8]
@@ -23,6 +26,13 @@ struct ProviderToken: Sendable {
     var algorithm: String? { header["alg"] }
     /// Only ever compared with the ids in the configured key set. `jku`, `jwk`, `x5u` and `x5c` are never read.
     var keyID: String? { header["kid"] }
+    /// Nil if the provider does not say. Some write it as a string.
+    var isEmailVerified: Bool? { claims["email_verified"] as Bool? ?? Bool(texts(of: "email_verified").joined()) }
+
+    /// The value of a claim that is a string or an array of strings. Empty for any other.
+    func texts(of claim: String) -> [String] {
+        claims[claim] as [String]? ?? (claims[claim] as String?).map { [$0] } ?? []
+    }
 
     /// Nil for anything but three parts of canonical Base64, the first two strict JSON without duplicate fields.
     init?(_ text: String) {
@@ -59,14 +69,13 @@ struct ProviderToken: Sendable {
         }
         guard Self.types.contains((header["typ"] ?? "jwt").lowercased()), !header.has("crit"), !claims.has("events")
         else { throw .unauthorized("this kind of token does not sign anybody in") }
-        let audiences = claims["aud"] as [String]? ?? (claims["aud"] as String?).map { [$0] }
-        guard audiences?.contains(where: issuer.audiences.contains) == true else {
+        guard texts(of: "aud").contains(where: issuer.audiences.contains) else {
             throw .unauthorized("the token's aud is missing, or is not the audience configured for its issuer")
         }
         guard let expires = try time("exp") else { throw .unauthorized("the token has no exp") }
-        guard expires > now else { throw .unauthorized("the token has expired") }
+        guard expires > now else { throw Self.expired }
         let (issued, notBefore) = (try time("iat") ?? now, try time("nbf") ?? now)
-        guard max(issued, notBefore) <= now + Self.maxAhead else { throw .unauthorized("the token is not valid yet") }
+        guard max(issued, notBefore) <= now + Self.maxAhead else { throw Self.notValidYet }
 
         let subject: String? = integer(issuer.userClaim).map { String($0) } ?? claims[issuer.userClaim]
         let username = "\(issuer.name):\(subject ?? "")"

@@ -13,10 +13,11 @@ import { show as showDialog } from './show.js'
 
 /** The settings of the built-in chat. A page that has the element signs its users in, and notifies them, by itself. */
 export function show() {
+  // An identity provider's user, named `issuer:subject`, has no password here, and leaves through the operator.
+  const hasPassword = !roost.me?.username.includes(':')
   showDialog('settings',
     section(t('Notifications'), notifications),
-    section(t('Password'), password),
-    section(t('Delete account'), deletion),
+    ...hasPassword ? [section(t('Password'), password), section(t('Delete account'), deletion)] : [],
     element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
 }
 

@@ -13,7 +13,7 @@ export const inviteIn = place => /^invite=([\w-]+)/.exec(place ?? '')?.[1]
 
 /**
  * Who can get an account here. Empty if the node does not answer.
- * @returns {Promise<{ passwords?: boolean, registration?: string }>}
+ * @returns {Promise<{ passwords?: boolean, registration?: string, issuers?: import('../provider-login.js').Issuer[] }>}
  */
 export function admission() {
   const signal = /** @type {any} */ (AbortSignal).timeout(5000)

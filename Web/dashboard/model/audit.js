@@ -23,6 +23,8 @@ const memberActions = {
  * @type {Record<string, (name: string, what: Fields) => Deed>}
  */
 const deeds = {
+  'POST /admin/login/begin': () => ['A sign-in', 'begun'],
+  'POST /admin/login/finish': () => ['The dashboard', 'opened'],
   'POST /admin/users': (_, { username = 'An account', role }) => [
     username,
     role === 'admin' ? 'created as an admin' : 'created',

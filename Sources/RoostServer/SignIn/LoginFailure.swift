@@ -1,0 +1,50 @@
+internal import Logging
+internal import NIOHTTP1
+internal import RoostNode
+
+/// Why a login at an identity provider signs nobody in. Anybody may see its text, so that holds no secret.
+enum LoginFailure: Error, Equatable, CustomStringConvertible {
+    case expired
+    case wrongState
+    case wrongReturnAddress(String)
+    /// The provider sent the browser back with an error instead of a code.
+    case refused(String)
+    case codeRefused
+    case invalidToken(String)
+    case unreachable(String)
+    case misconfigured(String)
+
+    var description: String {
+        switch self {
+        case .expired: "the login has expired, or was not begun here: begin again"
+        case .wrongState: "the state is not that of this login: begin again"
+        case .codeRefused: "the provider refuses the code, which may be used or expired: begin again"
+        case .wrongReturnAddress(let detail), .invalidToken(let detail), .misconfigured(let detail): detail
+        case .refused(let reason): "the provider says: \(reason)"
+        case .unreachable(let reason): "the provider cannot be reached: \(reason)"
+        }
+    }
+
+    /// A provider's failure is a 424, because clients repeat a 5xx at other nodes and proxies replace its body.
+    var problem: Problem {
+        switch self {
+        case .expired: Problem(.badRequest, "login_expired", description)
+        case .wrongState: Problem(.badRequest, "wrong_state", description)
+        case .wrongReturnAddress: Problem(.badRequest, "wrong_return_address", description)
+        case .refused: Problem(.forbidden, "login_refused", description)
+        case .codeRefused: Problem(.forbidden, "code_refused", description)
+        case .invalidToken: Problem(.forbidden, "invalid_id_token", description)
+        case .unreachable: Problem(.failedDependency, "provider_unreachable", description)
+        case .misconfigured: Problem(.failedDependency, "provider_misconfigured", description)
+        }
+    }
+
+    /// Logs what an operator has to mend.
+    func log(of issuer: AuthConfig.Issuer, to logger: Logger) {
+        switch self {
+        case .invalidToken, .unreachable, .misconfigured:
+            logger.warning("a login with the issuer \(issuer.name) failed: \(description)")
+        case .expired, .wrongState, .wrongReturnAddress, .refused, .codeRefused: break
+        }
+    }
+}

@@ -1,0 +1,70 @@
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostHTTP
+internal import RoostProtocol
+
+/// What a login needs of a provider's discovery document (OpenID Connect Discovery 1.0, section 3).
+struct ProviderMetadata: Sendable, Equatable {
+    let authorizationURL: String
+    let tokenURL: String
+    let keysURL: String?
+    /// The ways in which a client may present its secret.
+    let authenticationMethods: [String]
+    /// Whether the provider adds `iss` to the return address (RFC 9207).
+    let namesItself: Bool
+
+    /// Some issuers end in a slash, which the document's address does not repeat.
+    static func address(of issuer: String) -> String {
+        String(issuer.hasSuffix("/") ? issuer.dropLast() : issuer[...]) + "/.well-known/openid-configuration"
+    }
+
+    static func fetch(
+        of issuer: String, by outbound: any OutboundHTTP, timeoutMilliseconds: Int
+    ) async throws(LoginFailure) -> ProviderMetadata {
+        let request = OutboundRequest(method: .GET, url: address(of: issuer), timeoutMilliseconds: timeoutMilliseconds)
+        let response: OutboundResponse = try await outbound.askProvider(request)
+        guard response.isSuccess else {
+            throw .misconfigured("\(request.url) answers \(response.status): check the setting issuer")
+        }
+        return try ProviderMetadata(response.body, issuer: issuer)
+    }
+
+    init(_ text: ByteBuffer, issuer: String) throws(LoginFailure) {
+        guard let document = try? JSONBody(text), let named: String = document["issuer"] else {
+            throw .misconfigured("\(Self.address(of: issuer)) is not a discovery document: check the setting issuer")
+        }
+        guard named == issuer else {
+            throw .misconfigured("the provider calls itself \(named.prefix(256)): set issuer to exactly that")
+        }
+        // The browser goes to one of these addresses, and the secret to another.
+        let needsTLS: Bool = HTTPURL(issuer)?.origin.isSecure ?? true
+        func url(_ field: String) throws(LoginFailure) -> String {
+            guard let text: String = document[field], let url = HTTPURL(text), url.origin.isSecure || !needsTLS else {
+                throw .misconfigured("the discovery document's \(field) must be an \(needsTLS ? "https" : "http") URL")
+            }
+            return text
+        }
+        authorizationURL = try url("authorization_endpoint")
+        tokenURL = try url("token_endpoint")
+        keysURL = document.has("jwks_uri") ? try url("jwks_uri") : nil
+        authenticationMethods = document["token_endpoint_auth_methods_supported"] ?? ["client_secret_basic"]
+        namesItself = document["authorization_response_iss_parameter_supported"] ?? false
+    }
+}
+
+extension OutboundHTTP {
+    /// Calls an identity provider for JSON. The operator chose it, so it may have a private address.
+    func askProvider(_ request: OutboundRequest) async throws(LoginFailure) -> OutboundResponse {
+        var request: OutboundRequest = request
+        request.headers.add(name: "accept", value: "application/json")
+        request.maxResponseBytes = 262_144
+        request.allowPrivate = true
+        request.acceptsPartialBody = true
+        let response: OutboundResponse
+        do { response = try await send(request) } catch { throw .unreachable("\(request.url): \(error)") }
+        guard response.status < 500, response.status != 429 else {
+            throw .unreachable("\(request.url) answers \(response.status)")
+        }
+        return response
+    }
+}

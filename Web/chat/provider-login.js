@@ -1,0 +1,99 @@
+// "Sign in with…". The node does all of OpenID Connect. This tab holds its ticket while the user is at the provider.
+import { element, write } from './dom.js'
+import { explain } from './errors.js'
+import { inviteIn } from './groups/invitation.js'
+import { t } from './language.js'
+import { roost } from './roost.js'
+import { HERE, own } from './storage.js'
+
+/** @typedef {{ name: string, login?: { label: string } }} Issuer */
+/** @typedef {{ ticket: string, label: string, place: string }} Pending */
+/** @typedef {{ code?: string, message?: string }} Failure */
+
+const PENDING = own('roost.login')
+
+/** Why the last login has signed nobody in. */
+const problem = element('p', { className: 'error', role: 'alert' })
+const styled = new Promise(resolve => document.head.append(
+  element('link', { rel: 'stylesheet', href: 'styles/provider-login.css', onload: resolve, onerror: resolve })))
+
+/**
+ * Puts a button for each provider below the form's title. Without passwords, the rest of the form is hidden.
+ * @param {HTMLFormElement} form @param {Issuer[]} issuers @param {boolean} hasPasswords
+ */
+export async function offer(form, issuers, hasPasswords) {
+  await styled
+  const buttons = issuers.flatMap(({ name, login }) => login ? element('button', {
+    type: 'button', className: 'primary', onclick: () => begin(name, login.label),
+  }, t('Sign in with {name}', { name: login.label })) : [])
+  form.querySelector('.providers')?.remove()
+  form.querySelector('h1').after(element('div', { className: 'providers' }, ...buttons, problem))
+  form.classList.toggle('without-passwords', !hasPasswords)
+}
+
+/** @param {string} issuer @param {string} label */
+async function begin(issuer, label) {
+  write(problem, '')
+  try {
+    const { url, ticket } = await post('api/login/begin', { issuer, redirect_uri: HERE })
+    hold({ ticket, label, place: location.hash })
+    location.assign(url)
+  } catch (error) {
+    report(error, label)
+  }
+}
+
+/** Signs in with what the provider has put into the address, and goes back to the place that the user came for. */
+export async function finish() {
+  const url = location.href
+  const { ticket, label = '', place = '' } = take()
+  history.replaceState(null, '', location.pathname + place)
+  // A tab that has begun no login takes none, so nobody can plant theirs by a link.
+  if (!ticket) return report({ code: 'wrong_state' }, label)
+  await roost.finishLogin({ ticket, url, invite: inviteIn(place.slice(1)) }).catch(error => report(error, label))
+}
+
+/** @param {Pending} pending */
+function hold(pending) {
+  try {
+    sessionStorage.setItem(PENDING, JSON.stringify(pending))
+  } catch {
+    throw Object.assign(new Error(), { code: 'no_storage' })
+  }
+}
+
+/** @returns {Partial<Pending>} */
+function take() {
+  try {
+    const pending = JSON.parse(sessionStorage.getItem(PENDING) ?? '{}')
+    sessionStorage.removeItem(PENDING)
+    return pending
+  } catch {
+    return {}
+  }
+}
+
+/** @param {string} path @param {object} body */
+async function post(path, body) {
+  const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+  const answer = await fetch(HERE + path, options).catch(() => null)
+  const { code = 'unreachable', detail, ...fields } = await answer?.json().catch(() => null) ?? {}
+  if (!fields.ticket) throw Object.assign(new Error(detail), { code })
+  return fields
+}
+
+/** The node's own words follow, for whoever is asked to help. @param {Failure} error @param {string} name */
+function report(error, name) {
+  const again = t('This sign-in has expired or was not begun in this tab. Try again.')
+  const broken = t('Signing in with {name} does not work. Tell whoever runs this server.', { name })
+  const sentence = {
+    login_expired: again, wrong_state: again, code_refused: again,
+    wrong_return_address: broken, invalid_id_token: broken, provider_misconfigured: broken, unknown_issuer: broken,
+    login_refused: t('{name} has not signed you in.', { name }),
+    provider_unreachable: t('{name} cannot be reached. Try again in a moment.', { name }),
+    account_disabled: t('Your account is disabled.'),
+    no_storage: t('To sign in, allow this site to save data in your browser.'),
+  }[error.code]
+  const detail = sentence && error.message ? [element('small', { lang: 'en', dir: 'ltr' }, error.message)] : []
+  problem.replaceChildren(sentence ?? explain(error), ...detail)
+}
