@@ -38,7 +38,7 @@ package enum Features {
         CursorsFeature.self, DevicesFeature.self, FilesFeature.self, FootprintsFeature.self, KeysFeature.self,
         MessagesFeature.self, PushFeature.self, ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self,
         SearchFeature.self, SyncFeature.self, WebhooksFeature.self, AnswersFeature.self, ListsFeature.self,
-        ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self,
+        ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }

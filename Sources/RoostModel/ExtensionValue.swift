@@ -10,6 +10,8 @@ package protocol ExtensionValue: Sendable, Equatable {
     var payloadBytes: Int { get }
     /// Set if it takes the message out of the conversation's main line.
     var sideLine: SideLine? { get }
+    /// Whether its message shows that the sender has read the main line up to there.
+    var movesReadMark: Bool { get }
 }
 
 extension ExtensionValue {
@@ -17,6 +19,7 @@ extension ExtensionValue {
     package var remnant: Self? { nil }
     package var payloadBytes: Int { 0 }
     package var sideLine: SideLine? { nil }
+    package var movesReadMark: Bool { true }
 
     package var tag: UInt8 { Self.tag }
 
@@ -78,6 +81,8 @@ public struct ExtensionChange: Sendable, Equatable {
 
 extension MessageDetails {
     package var sideLine: SideLine? { extensions.all.lazy.compactMap { $0.sideLine }.first }
+
+    package var movesReadMark: Bool { extensions.all.allSatisfy { $0.movesReadMark } }
 
     /// What a sender is charged besides the content. The server has yet to fill in the attachments.
     package var chargedBytes: Int { attachments.count * Attachment.maxPreview + extensions.payloadBytes }

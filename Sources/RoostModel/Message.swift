@@ -117,6 +117,11 @@ extension Identifier where Kind == UserKind {
     public static var everybody: UserID { UserID(.zero) }
 }
 
+extension DeviceID {
+    /// Marks messages that the server writes in a user's name. It is none of their devices, so all of them get these.
+    package static let server: DeviceID = DeviceID(validated: "_server")
+}
+
 public enum MessageKind {}
 /// A message, chosen by its sender; identity is (conversation, sender, id).
 public typealias MessageID = Identifier<MessageKind>

@@ -7,12 +7,14 @@ package struct SimulatedFeatures: Sendable {
     static var watches: [any FeatureWatch.Type] {
         [
             AccessWatch.self, AdmissionWatch.self, AnswerWatch.self, FootprintWatch.self, HookWatch.self,
-            ListWatch.self, RestoreWatch.self, OldCopyWatch.self, ThreadWatch.self, PollWatch.self,
+            ListWatch.self, RestoreWatch.self, OldCopyWatch.self, ThreadWatch.self, PollWatch.self, VoiceCallWatch.self,
         ]
     }
 
     /// The tables that are not part of a partition's state in memory, and so are compared on the replicas' disks.
-    static var comparedTables: [CheckedTable] { [ThreadReplyRow.table, ThreadFollow.table, PollChange.table] }
+    static var comparedTables: [CheckedTable] {
+        [ThreadReplyRow.table, ThreadFollow.table, PollChange.table, CallMessageRow.table]
+    }
 
     package let webhooks: SimulationWebhooks
 

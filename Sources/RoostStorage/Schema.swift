@@ -181,6 +181,12 @@ enum Schema {
         CREATE TABLE votes (
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, options TEXT NOT NULL,
             crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, user)) WITHOUT ROWID;
+        CREATE TABLE voice_calls (
+            partition INTEGER NOT NULL, conversation BLOB NOT NULL, id BLOB NOT NULL, record BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, conversation, id)) WITHOUT ROWID;
+        CREATE TABLE call_messages (
+            conversation INTEGER NOT NULL, seq INTEGER NOT NULL, caller BLOB NOT NULL, is_missed INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
         CREATE TABLE thread_replies (
             conversation INTEGER NOT NULL, seq INTEGER NOT NULL, root INTEGER NOT NULL, sender BLOB NOT NULL,
             sent_at INTEGER NOT NULL, gone_at INTEGER NOT NULL, is_aside INTEGER NOT NULL, asides INTEGER NOT NULL,

@@ -74,7 +74,7 @@ def check_frames(client, headers, file):
         return until and frame
 
     def session(user):
-        url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=changes,polls,signals,streams"
+        url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=calls,changes,polls,signals,streams"
         return connect(url, subprotocols=["roost.v1"], additional_headers={**headers, "Roost-As": user})
 
     with session("alice") as alice, session("bob") as bob:
@@ -101,6 +101,14 @@ def check_frames(client, headers, file):
         send(alice, "stop", **answer)
         send(bob, "ping", "stop")
         send(bob, "edit", "accepted", **answer, content="Hi!", done=True)
+        ring = send(alice, "call.start", "call", id=str(uuid.uuid4()), to_user="bob", video=True)
+        line = {"id": ring["id"], "conversation_id": ring["conversation_id"]}
+        while send(bob, "call.answer", "call", **line, answer_id=str(uuid.uuid4()))["state"] != "active":
+            pass
+        send(bob, "call.signal", **line, data={"sdp": ""})
+        send(alice, "call.alive", "call.signal", **line)
+        send(bob, "call.decline", **line, busy=False)
+        send(alice, "call.end", "message", **line)
         send(alice, "send", "error", to_user="nobody", content="hello")
         send(alice, "token", "token_accepted", token=headers["Authorization"].split()[1])
         path = f"{client}/api/conversations/{group['id']}"

@@ -44,6 +44,17 @@ extension ClientRead: SampledOperation {
     static func sample(using source: inout SampleSource) -> Self { Self(source.sample(), seq: source.seq()) }
 }
 
+extension ClientCall: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self {
+        let key: VoiceCall.Key = VoiceCall.Key(source.sample(), in: source.sample())
+        let kinds: [Kind] = [
+            .start(key.id, to: source.word(), isVideo: source.sample()), .answer(key, id: source.sample()),
+            .decline(key, isBusy: source.sample()), .end(key), .alive(key), .signal(key, source.json()),
+        ]
+        return Self(source.pick(kinds))
+    }
+}
+
 extension ClientFocus: SampledOperation {
     static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
 }

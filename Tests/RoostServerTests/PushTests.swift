@@ -152,6 +152,21 @@ import Testing
         #expect(PushWebhook.calls(for: pushes).count == 3)
     }
 
+    @Test func anUrgentNoticeHasItsOwnFieldTagAndLifetime() throws {
+        let usual: Push = try push(to: "token")
+        let urgent: [Push] = try (1...2).map { number in
+            var (push, message): (Push, Message) = (usual, try #require(usual.message))
+            message.id = MessageID(user(number).uuid)
+            push.urgent = UrgentNotice(
+                message: message, recipient: user(1), name: "call", fields: .object { $0.field("video", true) },
+                seconds: 45, isWithdrawn: false)
+            return push
+        }
+        #expect(String(buffer: PushPayloads().webPush(urgent[0])).contains(#""call":{"video":true}"#))
+        #expect(urgent[0].secondsToLive(now: 0) == 45)
+        #expect(Set(PushWebhook.calls(for: urgent + [usual]).map(\.id)).count == 3)
+    }
+
     @Test func aWebhookTakesAHundredUsersAndMayRejectSome() throws {
         let pushes = try (1...103).map { try push(to: "token \($0)", of: $0) }
         let calls = PushWebhook.calls(for: pushes)

@@ -2,11 +2,12 @@ import RoostSimulation
 import RoostTesting
 import Testing
 
-/// The checkers of threads and polls notice their planted faults. `SimulateTests` runs them without any in seeds 9 and 10.
+/// The checkers of threads, polls and calls notice their planted faults. `SimulateTests` runs them without any, in seeds 9
+/// and 10 and in the scenario `voice-calls`.
 @Suite(.simulated) struct WorkloadWatchTests {
     @Test(arguments: [
         ("reply-marks-main-line", "unread"), ("deleted-reply-counts", "threads"), ("unfollow-forgotten", "threads"),
-        ("votes-after-closing", "polls"),
+        ("votes-after-closing", "polls"), ("last-answer-wins", "voice-calls"),
     ])
     func aBrokenRuleIsNoticed(name: String, promise: String) throws {
         let rule: PlantedRule = try #require(PlantedRule.all.first { $0.name == name })

@@ -20,6 +20,8 @@ import Testing
         "reactions",
         "receipts_hidden", "ring", "send_orders", "signing_keys",
         "conversation_rules", "invites", "listings", "open_answers", "restraints", "sign_up_invites",
+        // The row of a call names two devices, but is deleted half a minute after the call.
+        "call_messages", "voice_calls",
         "thread_follows", "thread_replies", "votes",
     ]
 

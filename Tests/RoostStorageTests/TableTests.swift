@@ -20,6 +20,7 @@ import Testing
             40: "footprints", 41: "footprint_stages", 42: "conversation_rules", 43: "invites", 44: "restraints",
             45: "sign_up_invites", 46: "listings", 47: "attachments", 48: "open_answers", 49: "votes",
             50: "thread_replies", 51: "thread_follows", 52: "push_lines",
+            60: "voice_calls", 61: "call_messages",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -61,6 +62,9 @@ import Testing
         MessageReport(conversation: conversation(1), seq: 1, reporter: user(2), reason: "r", reportedAt: 2),
         FeedCursor(name: "f", index: .max, pauseReason: "p"),
         OpenAnswer(id: AnswerID(conversation(1), 3), sender: user(1)),
+        VoiceCall(
+            .init(MessageID(.zero), in: conversation(1)), from: .init(user(1), on: device("d")), to: user(2),
+            isVideo: true, at: 3),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {

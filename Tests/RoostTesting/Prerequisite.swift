@@ -5,6 +5,7 @@ package import Testing
 package struct Prerequisite: Sendable {
     package static let chromium = Self(
         "Debian's chromium and chromium-driver", "test -x /usr/bin/chromium && test -x /usr/bin/chromedriver")
+    package static let coturn: Self = Self("coturn", "command -v turnserver")
     package static let minio = Self("MinIO and curl", "command -v minio && command -v curl")
     package static let node: Self = Self(
         "Node.js, and aiohttp for Python", "command -v node && python3 -c 'import aiohttp'")

@@ -22,7 +22,7 @@ import Testing
     @Test func knobsHaveTheirRow() throws {
         let knobs = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostServer/") }
             .map { try SourceTree.text($0.path) }.filter { $0.has("[ConfigKnob<") }.joined()
-        let config = try ["ClusterConfig", "Files/FileConfig"].map {
+        let config = try ["ClusterConfig", "Files/FileConfig", "VoiceCalls/VoiceCallConfig"].map {
             try SourceTree.text("Sources/RoostNode/\($0).swift")
         }.joined()
         let document = try SourceTree.text("docs/configuration.md")

@@ -26,10 +26,10 @@ import Testing
 
     @Test func everyFrameIsDescribed() throws {
         let lists = try lines(with: "static var ops", in: "RoostProtocol")
-        let parsed = lists.matches(of: /"(\w+)"/).map { String($0.1) }
+        let parsed = lists.matches(of: /"([\w.]+)"/).map { String($0.1) }
         let writers =
             try lines(with: "var op:", in: "RoostProtocol") + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
-        let written = writers.matches(of: /(?:"op\\?":\\?|var op: String \{ )"(\w+)/).map { String($0.1) }
+        let written = writers.matches(of: /(?:"op\\?":\\?|var op: String \{ )"([\w.]+)/).map { String($0.1) }
         let described = try object("asyncapi.json", "channels", "session", "messages").keys
         compare(Set(parsed.map { "client.\($0)" } + written.map { "server.\($0)" }), Set(described))
     }
@@ -37,8 +37,11 @@ import Testing
     @Test func everyFieldOfAFrameIsNamed() throws {
         let described = Set(try SourceTree.text("Web/reference/asyncapi.json").split(separator: "\""))
         let written = Set(
-            try lines(with: "field(", in: "RoostProtocol/Client", "RoostProtocol/Polls", "RoostProtocol/Threads")
-                .matches(of: /field\("(\w+)"/).map { $0.1 })
+            try lines(
+                with: "field(", in: "RoostProtocol/Client", "RoostProtocol/Polls", "RoostProtocol/Threads",
+                "RoostProtocol/VoiceCalls"
+            )
+            .matches(of: /field\("(\w+)"/).map { $0.1 })
         #expect(written.count > 40)
         #expect(written.subtracting(described).isEmpty)
     }

@@ -24,6 +24,11 @@ import Testing
         ),
         ("Polls", #"\bPoll(s|Change|sFeature|Line|Lines|Format)?\b|VotesRead|TABLE votes|\.polls?\b|UserVotes"#),
         ("Previews", #"LinkPreview|WebLink|Previews?(Feature|Config|Routes|Line)|\.previews\b|details\??\.preview\b"#),
+        (
+            "VoiceCalls",
+            #"[Vv]oiceCall|voice_calls|Call(Summary|News|Lines|Message\w*|StateFrame|SignalFrame)|ClientCall|[Ss]witchboard"#
+                + #"|details\??\.call\b|features\.calls\b"#
+        ),
     ])
     func messageExtensionIsNamedInFewOtherFilesOfTheServer(_ folder: String, _ pattern: String) throws {
         let others: Set = ["RoostClient", "RoostCLI", "RoostImport", "RoostSimulation", "RoostLab"]

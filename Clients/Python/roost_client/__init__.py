@@ -18,6 +18,7 @@ from .events import (
 from .message_changes import changed
 from .records import (
     Attachment,
+    Call,
     Conversation,
     ConversationSettings,
     Device,
@@ -42,6 +43,7 @@ from .threads import Thread, with_reply
 
 __all__ = [
     "Attachment",
+    "Call",
     "Change",
     "Closed",
     "Conversation",

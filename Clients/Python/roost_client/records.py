@@ -132,6 +132,16 @@ class Preview(Record):
 
 
 @dataclass(frozen=True, kw_only=True)
+class Call(Record):
+    """What the message of a voice or video call says about it. Only the server can write one."""
+
+    outcome: Literal["answered", "missed", "declined", "busy"]
+    video: bool = False
+    duration: int = 0
+    """Whole seconds. It is 0 unless the call was answered."""
+
+
+@dataclass(frozen=True, kw_only=True)
 class Message(Record):
     """A message as it was when it was sent or read. `changed` applies what happened to it since."""
 
@@ -177,6 +187,8 @@ class Message(Record):
     counted_votes: list[int] | None = field(default=None, repr=False)
     """The user's choice as the server's last counts include it, if that may not be `my_votes`."""
     preview: Preview | None = None
+    call: Call | None = None
+    """None unless it is the message of a call. Its `text` says the same in English."""
     changed_at: dict[str, int] = field(default_factory=dict, repr=False)
     """The `seq` of the newest change of each kind that is in here."""
     excerpt: list[str] = field(default_factory=list, compare=False)
@@ -195,6 +207,7 @@ class Message(Record):
                 "replies": Replies.maybe(frame.get("replies")),
                 "poll": Poll.maybe(frame.get("poll")),
                 "preview": Preview.maybe(frame.get("preview")),
+                "call": Call.maybe(frame.get("call")),
             }
         )
 

@@ -47,6 +47,8 @@ struct DoctorCommand: AsyncParsableCommand {
             Finding($0.finding).warn(if: $0.remedy != nil, $0.remedy ?? "").fail(if: $0.isFailure, $0.remedy ?? "")
         }
         if !keys.isEmpty { sections.append(("push", keys)) }
+        let calls: [Finding] = await Finding.ice(file.features.calls)
+        if !calls.isEmpty { sections.append(("calls", calls)) }
         sections.append(("cluster \(file.cluster)", cluster))
 
         let texts = sections.map { title, findings in ([title] + findings.map(\.lines)).joined(separator: "\n") }

@@ -19,7 +19,7 @@ struct MessagePrinter {
     }
 
     private func describe(_ message: Message) -> String {
-        var notes = message.type == "text" ? [] : [message.type]
+        var notes = message.type == "text" || message.details?.call != nil ? [] : [message.type]
         notes += message.details.map(Self.place) ?? []
         if message.details?.mentions.contains(where: { $0 == user || $0 == .everybody }) == true {
             notes.append("mentions you")
@@ -90,6 +90,7 @@ struct MessagePrinter {
     private func isNumbered(_ message: Message) -> Bool { chat == nil || chat == message.conversation }
 
     private func content(_ message: Message) -> String {
+        if let call = message.details?.call { return "[\(call.text)]" }
         let text = message.text.map { Self.readable($0, type: message.type) } ?? String(buffer: message.content)
         let files = message.attachments.map { "[file: \($0.name), \($0.size) bytes]" }
         let cards: [String?] = [message.details?.poll.map(Self.describe), message.details?.preview.map(Self.describe)]

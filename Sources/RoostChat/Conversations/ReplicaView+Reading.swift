@@ -8,7 +8,8 @@ package protocol ReadingStore {
     func lastMessage(_ query: MessageQuery) throws(StoreError) -> Message?
     /// Counts the readable messages in the query's range that mention the user and are from none of the `blocked`.
     func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws(StoreError) -> UInt64
-    /// Whether it is certain that no message in the query's range mentions anybody or will expire.
+    /// Whether it is certain that no message in the query's range mentions anybody, will expire, or is counted by the
+    /// rules of an extension.
     func isPlain(_ query: MessageQuery) throws(StoreError) -> Bool
 }
 

@@ -9,7 +9,7 @@ struct ConversationSummary: Sendable, Equatable {
 
     /// The summary is valid only while this is the conversation's last seq.
     private(set) var lastSeq: UInt64
-    /// All events above this seq are messages that mention nobody and never expire.
+    /// All events above this seq are messages that mention nobody, never expire and count alike for all members.
     private(set) var plainAfter: UInt64
     /// The newest message, if it is known.
     private(set) var last: Message?
@@ -32,6 +32,7 @@ struct ConversationSummary: Sendable, Equatable {
             if change.target == last?.seq { last = nil }
         } else {
             if let details = event.details, !details.mentions.isEmpty || details.ttl != nil { plainAfter = event.seq }
+            if event.details?.movesReadMark == false { plainAfter = event.seq }
             if event.details?.sideLine != nil { (plainAfter, hasNoCounts) = (event.seq, false) }
             last = Self.kept(event)
         }

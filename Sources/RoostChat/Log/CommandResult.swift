@@ -41,6 +41,8 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case silenced = 143
     /// What the change is about has ended.
     case ended = 200
+    /// The server has written the message.
+    case notEditable = 230
 
     /// Why something new is `unavailable` during an upgrade.
     package static let awaitsUpgrade: String =
@@ -72,6 +74,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .banned: (.notAllowed, "you are banned from this conversation")
         case .silenced: (.notAllowed, "you are silenced in this conversation")
         case .ended: (.notAllowed, "seq: this has ended")
+        case .notEditable: (.notAllowed, "seq: the server has written this message, so it cannot be edited")
         case .unknownKey: (.invalidField, "there is no such key")
         case .tokenRevoked: (.notMember, "the token is revoked")
         case .rateLimited: (.rateLimited, "too many messages to too many members")

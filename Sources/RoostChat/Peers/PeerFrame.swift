@@ -37,6 +37,7 @@ package enum PeerFrame: Sendable, Equatable {
     case signals([UserSignal])
     case news([SessionNews])
     case profiles([Person])
+    case voiceCalls([CallNews])
     case revoked(RevokedUsers)
     /// Sessions with one of these tokens end with 4401.
     case tokensRevoked([UserRevocations])
@@ -49,7 +50,7 @@ package enum PeerFrame: Sendable, Equatable {
         ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
         DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
         UserRevocations.self, RelayedFrame.self, TracedMessage.self, Person.self, FootprintNews.self, LaterFrame.self,
-        WitnessedRead.self, WitnessedOpen.self,
+        WitnessedRead.self, WitnessedOpen.self, CallNews.self,
     ]
 
     func accept(_ visitor: inout some FrameVisitor) {
@@ -82,6 +83,7 @@ package enum PeerFrame: Sendable, Equatable {
         case .signals(let items): visitor.visit(items)
         case .news(let items): visitor.visit(items)
         case .profiles(let items): visitor.visit(items)
+        case .voiceCalls(let items): visitor.visit(items)
         case .revoked(let body): visitor.visit(body)
         case .tokensRevoked(let items): visitor.visit(items)
         case .relayed(let body): visitor.visit(body)

@@ -79,6 +79,8 @@ public struct ChatMessage: Identifiable, Equatable, Sendable {
     /// Its counts include the user's vote before that is accepted.
     public let poll: Poll?
     public let preview: LinkPreview?
+    /// Nil unless it is the message of a voice or video call.
+    public let call: CallSummary?
 
     /// Empty unless the content is a string.
     public var text: String { content.stringValue ?? "" }

@@ -179,6 +179,8 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let thread: UInt64?
     @OrEmpty public var isAlsoInMain: Bool
     public let preview: LinkPreview?
+    /// Nil unless it is the message of a voice or video call.
+    public let call: CallSummary?
     private let repliesRecord: RepliesRecord?
     private let pollRecord: PollRecord?
     @OrEmpty private var myVotes: [Int]
@@ -198,7 +200,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt, streaming, done, interrupted
         case thread, isAlsoInMain = "also_in_main", repliesRecord = "replies", pollRecord = "poll"
-        case myVotes = "my_votes", preview
+        case myVotes = "my_votes", preview, call
     }
 }
 

@@ -149,6 +149,6 @@ extension ChatState {
             expiresAt: record.expiresAt.map(Date.init(timeIntervalSince1970:)), isDeleted: record.isDeleted,
             isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions,
             thread: record.thread, isAlsoInMain: record.isAlsoInMain, replies: view(record.replies),
-            poll: record.shownPoll, preview: record.preview)
+            poll: record.shownPoll, preview: record.preview, call: record.call)
     }
 }

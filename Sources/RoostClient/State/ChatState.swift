@@ -311,7 +311,9 @@ struct ChatState: Sendable {
             }
             return answer - 1 > known.readSeq ? answer - 1 : nil
         }
-        let rest = messages(in: id).count { !$0.isMine && !$0.isDeleted && $0.isInMain && $0.seq ?? 0 > seen }
+        let rest = messages(in: id).count {
+            !$0.isMine && !$0.isDeleted && $0.isInMain && $0.call?.isMissed != false && $0.seq ?? 0 > seen
+        }
         let isKnown = seq == nil || timelines[id]?.hasNewer == false
         update(id) { $0.read(to: seen, leaving: isKnown ? rest : nil) }
         return seen

@@ -38,7 +38,7 @@ extension ConversationRecord {
 
     mutating func count(_ message: MessageRecord, for reader: Reader, isNews: Bool) {
         guard message.sender != reader.id, !message.isDeleted, message.isInMain, message.seq > max(readSeq, clearedTo),
-            counted?.contains(where: { $0.seq == message.seq }) != true
+            message.call?.isMissed != false, counted?.contains(where: { $0.seq == message.seq }) != true
         else { return }
         let mentioner: UserID? = message.mentions.names(reader.id) ? message.sender : nil
         let entry = Counted(

@@ -178,7 +178,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         let former: MessageRecord? = lastMessage
         if isNews || message.seq == former?.seq { lastMessage = former?.retold(as: message) ?? message }
         keepOutlasting(isNews ? former : message)
-        if message.sender == reader.id, message.thread == nil { return read(to: message.seq) }
+        if message.sender == reader.id, message.thread == nil, message.call == nil { return read(to: message.seq) }
         if message.isDeleted { return uncount { $0.seq == message.seq } }
         count(message, for: reader, isNews: isNews)
     }

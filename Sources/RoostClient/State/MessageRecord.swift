@@ -37,6 +37,7 @@ struct MessageRecord: Codable, Equatable, Sendable {
     /// The user's choice as the poll's counts include it, if that may be an older one.
     var countedVotes: [Int]?
     var preview: LinkPreview?
+    var call: CallSummary?
     /// The seq of the newest change of each kind.
     var changes: [String: UInt64]?
     /// Set if it is no message, but stands among them for an event of the conversation.
@@ -47,7 +48,7 @@ struct MessageRecord: Codable, Equatable, Sendable {
         case conversation = "conversation_id", sender = "sender_id", sentAt = "sent_at", replyTo = "reply_to"
         case expiresAt = "expires_at", editedAt = "edited_at", myReactions = "my_reactions"
         case streaming, done, interrupted, counted, hidden, changes, event, expired, thread, replies, poll, preview
-        case alsoInMain = "also_in_main", myVotes = "my_votes", countedVotes = "counted_votes"
+        case alsoInMain = "also_in_main", myVotes = "my_votes", countedVotes = "counted_votes", call
     }
 
     var isDeleted: Bool { deleted == true }

@@ -23,6 +23,7 @@ extension Device {
             case .change(let change): handle(change)
             case .focus(let shown): focus = shown.conversation
             case .read(let mark): markRead(mark)
+            case .call(let request): node.onCore { $0.features.switchboard.handle(request, from: self) }
             case .ping: write(ByteBuffer(staticString: #"{"op":"pong"}"#))
             }
         } catch {

@@ -11,6 +11,7 @@ struct NodeFeatures {
     let answers: AnswerSender
     let lists: ListToucher
     let threads: ThreadKeeper
+    let switchboard: Switchboard
     let all: [any NodeFeature]
     let screening: Screening
     let removals: RemovalQueue
@@ -20,7 +21,8 @@ struct NodeFeatures {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
         (witness, answers, lists) = (AccountWitness(parts), AnswerSender(parts), ListToucher(parts))
         threads = ThreadKeeper(parts)
-        all = [push, webhooks, files, witness, answers, lists, threads]
+        switchboard = Switchboard(parts, notifier: push.urgent)
+        all = [push, webhooks, files, witness, answers, lists, threads, switchboard]
         screening = Screening(parts.life, parts.leaders, by: all)
         removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context
@@ -53,6 +55,7 @@ package struct FeatureSettings: Sendable, Equatable {
     package var push = PushConfig()
     package var files = FileConfig()
     package var previews: PreviewConfig = PreviewConfig()
+    package var calls: VoiceCallConfig = VoiceCallConfig()
     package var hooks: [HookConfig] = []
     package var beforeSend: BeforeSendConfig?
     /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.

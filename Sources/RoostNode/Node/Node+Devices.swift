@@ -18,6 +18,7 @@ extension Node {
             watchers.changed(user.id)
             streams.join(device, to: admitted.partitions)
             device.onCore { $0.start() }
+            for feature in features.all { feature.opened(device) }
         }
         return device
     }

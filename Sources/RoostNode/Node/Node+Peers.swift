@@ -171,6 +171,7 @@ extension Node {
         case .clock(let wall): clock.received(wall, from: node)
         case .linkPing, .linkPong: break  // The transport's own.
         case .later: break
+        default: for feature in features.all { feature.receive(frame) }
         }
     }
 

@@ -38,6 +38,7 @@ final class PushNotifier: NodeFeature {
 
     let life: NodeLife
     let outbox: PushOutbox
+    let urgent: UrgentNotifier
     private let parts: FeatureParts
     private var activity = ActivityTable()
     /// Large conversations that take several rounds, and the last member that was looked at.
@@ -48,6 +49,7 @@ final class PushNotifier: NodeFeature {
 
     init(_ parts: FeatureParts) {
         (life, outbox, self.parts) = (parts.life, PushOutbox(parts), parts)
+        urgent = UrgentNotifier(parts, outbox: outbox)
     }
     static func of(_ node: isolated Node) -> PushNotifier { node.features.push }
 

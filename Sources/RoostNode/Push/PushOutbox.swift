@@ -97,15 +97,31 @@ final class PushOutbox: NodePart {
         if mark.settled < tail.head { look(at: mark.target.conversation, after: PushRules.delay) }
     }
 
+    /// Counts an attempt, and removes a subscription that its service has rejected.
+    func record(_ report: Push.Report, of sent: Push) {
+        let target: PushTarget = sent.target
+        switch report.outcome {
+        case .sent: counts.sent += 1
+        case .rejected:
+            counts.rejected += 1
+            let command = UnsubscribePushCommand(
+                user: target.user, device: target.device, token: sent.subscription.token)
+            leaders.call(.propose(Command(command))) { _ in }
+        case .dropped: counts.dropped += 1
+        case .failed, .postponed: counts.failed += 1
+        case .skipped: return
+        }
+        journal.note(report, of: target, seq: sent.notice.message?.seq ?? 0, now: clock.time)
+    }
+
     private func pushed(_ sent: Push, _ report: Push.Report) {
         guard !life.isStopped else { return }
         let (target, token, outcome) = (sent.target, sent.subscription.token, report.outcome)
-        if outcome != .skipped { journal.note(report, of: target, seq: sent.notice.message?.seq ?? 0, now: clock.time) }
+        record(report, of: sent)
         var mark = sent.mark
         // The device goes on showing what it showed before.
         if outcome != .sent, sent.notice.message != nil { (mark.shown, mark.cleared, mark.line) = (0, 0, nil) }
         func retries(only notice: PushRules.Notice?, after seconds: Int?) -> Bool {
-            counts.failed += 1
             guard window.failed(target, only: notice, token: token, retryAfterSeconds: seconds, now: now) else {
                 return false
             }
@@ -114,18 +130,10 @@ final class PushOutbox: NodePart {
             return true
         }
         switch outcome {
-        case .sent:
-            counts.sent += 1
-            window.succeeded(target)
-        case .rejected:
-            counts.rejected += 1
-            let command = Command(UnsubscribePushCommand(user: target.user, device: target.device, token: token))
-            leaders.call(.propose(command)) { _ in }
-        case .dropped:
-            counts.dropped += 1
+        case .sent: window.succeeded(target)
         case .failed(let seconds): if retries(only: nil, after: seconds) { return }
         case .postponed(let seconds): if retries(only: sent.notice, after: seconds) { return }
-        case .skipped: break
+        case .rejected, .dropped, .skipped: break
         }
         commit(mark)
     }

@@ -140,7 +140,7 @@ package struct SessionRequest: Sendable {
     package var changes: Bool
     /// It is sent the pieces of streamed answers.
     package var streams: Bool
-    /// The features of message extensions whose changes it wants.
+    /// The further features that it has named, up to 16, such as those of message extensions.
     package var features: [String] = []
     /// The token's expiry, UNIX seconds.
     package var tokenExpires: Double

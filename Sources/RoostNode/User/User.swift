@@ -26,7 +26,7 @@ actor User: CoreActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
     /// In the order they came.
-    private var devices: [Device] = []
+    private(set) var devices: [Device] = []
     private var rates = UserRates()
     /// By the device's slot.
     private var watches: [UInt32: Watch] = [:]

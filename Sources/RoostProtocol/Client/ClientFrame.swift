@@ -12,11 +12,12 @@ public enum ClientFrame: Sendable, Equatable {
     case subscribe(ClientSubscription)
     case token(ClientToken)
     case ping(ClientPing)
+    case call(ClientCall)
 
     /// The most frequent first.
     static let operations: [any ClientOperation.Type] = [
         ClientSend.self, ClientAck.self, ClientRead.self, ClientChange.self, ClientSignal.self, ClientFocus.self,
-        ClientSubscription.self, ClientToken.self, ClientPing.self,
+        ClientSubscription.self, ClientToken.self, ClientPing.self, ClientCall.self,
     ]
     private static let byOp = operations.flatMap { operation in operation.ops.map { (op: $0, operation: operation) } }
 

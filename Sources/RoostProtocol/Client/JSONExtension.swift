@@ -35,7 +35,9 @@ package protocol JSONChange: ExtensionValue {
 
 /// Frames are read and written by these lists, in nodes and in the Swift SDK.
 package enum JSONExtensions {
-    static let values: [any JSONExtension.Type] = [ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self]
+    static let values: [any JSONExtension.Type] = [
+        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self,
+    ]
     package static let changes: [any JSONChange.Type] = [PollChange.self]
 }
 

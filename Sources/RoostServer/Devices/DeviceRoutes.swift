@@ -78,9 +78,6 @@ extension Request {
 }
 
 extension DeviceID {
-    /// Marks messages of the server API. It is none of the sender's devices, so all of them get the message.
-    static let server = DeviceID(validated: "_server")
-
     /// Nil unless a client may call itself so.
     init?(ofClient text: String) {
         guard text != Self.server.text else { return nil }

@@ -108,6 +108,8 @@ extension Problem {
         case .silenced: self.init(.forbidden, "not_allowed", "you are silenced in this conversation")
         case .blocked: self.init(.forbidden, "not_allowed", "you have blocked this user")
         case .ended: self.init(.forbidden, "not_allowed", "this has ended")
+        case .notEditable:
+            self.init(.forbidden, "not_allowed", "the server has written this message, so it cannot be edited")
         case .outdated: self.init(.conflict, "outdated", "the node's build is older than the cluster's")
         case .tokenRevoked: self = .unauthorized("the token is revoked")
         case .rateLimited: self = .rateLimited("too much at once")

@@ -53,6 +53,7 @@ struct PushPayloads: Sendable {
     /// - Parameter length: Unicode scalars of the text. Each name gets a sixth of it.
     func write(subject push: Push, cutTo length: Int?, into json: inout JSONText) {
         json.field("thread", ifPresent: push.line)
+        if let urgent = push.urgent { json.field(urgent.name, urgent.fields) }
         guard var message = push.message else {
             json.field("conversation_id", push.conversationID.description)
             json.field("read", push.notice.seq)
@@ -112,7 +113,7 @@ extension Push {
 
     /// How long a service may keep it for a device that is off.
     func secondsToLive(now: Int64) -> Int {
-        Int(min(PushRules.lifetime, message?.expiresAt.map { max(0, $0 - now) } ?? .max) / 1_000_000)
+        urgent?.seconds ?? Int(min(PushRules.lifetime, message?.expiresAt.map { max(0, $0 - now) } ?? .max) / 1_000_000)
     }
 
     /// Why a `push.read` is sent.
@@ -126,7 +127,7 @@ extension Push {
     }
 
     /// It replaces a notification, or a push that still waits, with the same tag.
-    var tag: String { conversationID.description + (line.map { "/\($0)" } ?? "") }
+    var tag: String { urgent?.message.id.description ?? conversationID.description + (line.map { "/\($0)" } ?? "") }
 
     /// The conversation whose notification it replaces or removes. A correction of the badge names one that does not
     /// exist, because an app that knows no `reason` removes the notification on every `push.read`.

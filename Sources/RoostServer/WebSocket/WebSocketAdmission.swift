@@ -109,7 +109,7 @@ struct WebSocketAdmission: HTTPService {
             streams: features.contains("streams"),
             tokenExpires: caller.expires, tokenIssued: caller.issued, token: caller.token,
             checkToken: check(for: caller.user, device), describe: describe(for: caller.user))
-        session.features = JSONExtensions.changes.map { $0.feature }.filter(features.contains)
+        session.features = Array(features.lazy.filter { !["signals", "changes", "streams"].contains($0) }.prefix(16))
         return session
     }
 

@@ -203,11 +203,14 @@ package enum Scenario: String, Sendable, CaseIterable {
     case membership
     /// Operators give their commands during faults of every kind. Then a backup is restored, or old data put back.
     case operators
+    /// Users call each other, while nodes die and links fail.
+    case voiceCalls = "voice-calls"
 
     package var kinds: Set<FaultPlan.Kind> {
         switch self {
         case .mixed, .gentle, .brutal, .operators: Set(FaultPlan.Kind.allCases)
         case .quiet: []
+        case .voiceCalls: [.crash, .crashAll, .drain, .pause, .lostConnection, .cut, .isolation, .slowLink]
         case .calls: [.lostConnection, .oneWay, .silence]
         case .crashes: [.crash, .crashAll, .drain, .failedSync, .wipe, .oldDisk]
         case .partitions: [.lostConnection, .lostDelivery, .cut, .silence, .oneWay, .isolation, .split, .slowLink]

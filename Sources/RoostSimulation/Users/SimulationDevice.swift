@@ -92,6 +92,7 @@ package final class SimulationDevice: @unchecked Sendable {
     package var onReceipts: ((ReceiptsFrame) -> Void)?
     /// Of any other kind.
     var onSignal: ((ServerSignal) -> Void)?
+    var onUnknownFrame: ((ByteBuffer) -> Void)?
     package var onCaughtUp: ((SimulationDevice) -> Void)?
     /// Each checker that sends through this device adds one.
     var onAnswered: [(SimulationDevice, MessageID, Outcome) -> Void] = []
@@ -205,6 +206,7 @@ package final class SimulationDevice: @unchecked Sendable {
             guard let self, let session, self.session === session else { return }
             self.take(frame)
         }
+        session.onUnknownFrame = onUnknownFrame
         session.onClose = { [weak self, weak session] code in
             guard let self, let session, self.session === session else { return }
             self.session = nil

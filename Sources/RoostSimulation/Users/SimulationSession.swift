@@ -44,6 +44,8 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
     /// Nanoseconds from a message to its acknowledgement.
     package var acknowledgeAfter: ClosedRange<UInt64> = 100_000...3_000_000
     package var onFrame: ((ServerFrame) -> Void)?
+    /// Gets the text of frames that `ServerFrame` does not read.
+    var onUnknownFrame: ((ByteBuffer) -> Void)?
     package var onClose: ((UInt16) -> Void)?
     package private(set) var isWritable = true
     /// Bytes written while it was not writable.
@@ -85,6 +87,7 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
                 continue
             }
             take(frame)
+            if case .unknown = frame { onUnknownFrame?(buffer) }
         }
     }
 

@@ -15,7 +15,7 @@ extension TableStore {
     package func isPlain(_ query: MessageQuery) throws(StoreError) -> Bool {
         let sql: String = """
             SELECT 1 WHERE EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1)
-            OR EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1 AND seq > ?2)
+            OR EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1 AND seq > ?2) OR \(StoredExtensions.presence) != 0
             """
         return try read(query) { try $0.db.firstInteger(sql, $0.key, query.after) == nil } ?? false
     }

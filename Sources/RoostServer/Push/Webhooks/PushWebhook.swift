@@ -31,7 +31,8 @@ struct PushWebhook: Sendable {
 
     /// Several corrections can name the same seq, and none of them must pass for a repeat of another.
     private static func version(of push: Push) -> String {
-        switch push.notice {
+        if push.urgent != nil { return " \(push.tag)" }
+        return switch push.notice {
         case .message, .read: ""
         case .withdrawn, .badge: " \(push.mark.settled) \(push.mark.cleared)"
         }

@@ -1,0 +1,63 @@
+internal import NIOCore
+public import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+extension VoiceCall {
+    /// The message that the server writes in the caller's name.
+    func message(_ summary: CallSummary, order: SendOrder) -> SendCommand {
+        var details: MessageDetails = MessageDetails(isSilent: !summary.isMissed)
+        details.call = summary
+        return SendCommand(
+            conversation: key.conversation, peer: callee, sender: caller.user, device: .server, id: key.id,
+            type: CallSummary.type, content: JSONText { $0.value(summary.text) }.bytes, order: order, details: details)
+    }
+}
+
+enum CallMessageExtension: MessageExtension {
+    static var values: [any (ExtensionValue & WireValue).Type] { [CallSummary.self] }
+    static var tables: [(table: CheckedTable, column: String)] { [(CallMessageRow.table, "seq")] }
+
+    static func record(
+        _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
+    ) {
+        guard send.change == nil, let summary = send.details?.call else { return }
+        output.changes.append(.write(CallMessageRow(row, isMissed: summary.isMissed)))
+        // A client that knows nothing of calls counts the message, until it is told the server's count.
+        guard !summary.isMissed, let callee = send.peer, state.canRead(callee, send.conversation, row.seq) else {
+            return
+        }
+        output.news.append((send.conversation, [callee]))
+    }
+
+    /// An edit could make the text say something else than what happened.
+    static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
+        change.change?.kind == .edit && message.details?.call != nil ? .notEditable : nil
+    }
+}
+
+/// Says for whom the message of a call is unread: never for its caller, and for the callee only if it was missed.
+package struct CallMessageRow: TableRow {
+    package static let table: CheckedTable = CheckedTable(
+        61, "call_messages", key: ["conversation", "seq"], values: ["caller", "is_missed"])
+
+    package let keyCells: [Cell]
+    package let valueCells: [Cell]
+
+    init(_ row: MessageRow, isMissed: Bool) {
+        keyCells = [.id(row.conversation), .bits(row.seq)]
+        valueCells = [.id(row.sender), .integer(isMissed ? 1 : 0)]
+    }
+}
+
+extension CallSummary.Outcome: WireTag {}
+
+extension CallSummary: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.outcome, $0.isVideo, $0.duration, $0.isErased) }) {
+            var summary: CallSummary = CallSummary($0, isVideo: $1, duration: $2)
+            summary.isErased = $3
+            return summary
+        }
+    }
+}

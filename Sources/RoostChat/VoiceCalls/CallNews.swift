@@ -1,0 +1,22 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// What one node tells all others about a call. It always has the whole call, so that a signal cannot overtake the news
+/// that the call was answered.
+package struct CallNews: FrameItem, Sendable, Equatable, WireRecord {
+    package var call: VoiceCall
+    /// The device that has just shown that it is there. Nil if the partition's leader says how the call stands.
+    package var party: VoiceCall.Party?
+    /// What `party` sends to the call's other device.
+    package var signal: ByteBuffer?
+
+    package init(_ call: VoiceCall, from party: VoiceCall.Party? = nil, signal: ByteBuffer? = nil) {
+        (self.call, self.party, self.signal) = (call, party, signal)
+    }
+
+    static var tag: UInt8 { 0x5a }
+    var since: UInt16 { 3 }
+    static func frame(_ items: [Self]) -> PeerFrame { .voiceCalls(items) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.call, $0.party, $0.signal) }, Self.init) }
+}

@@ -1,0 +1,94 @@
+package import RoostModel
+
+/// A node's copy of all calls in the cluster, and when it last heard their devices. Every node listens, so a new leader
+/// knows at once who has fallen silent. Times are in nanoseconds of the node's clock, unless noted.
+package struct KnownCalls: Sendable {
+    /// An unanswered call is missed after this time.
+    package static let ringingSeconds: Int = 45
+    /// Devices speak every 5 s. One that is silent for this long ends its call.
+    private static let silence: UInt64 = 25_000_000_000
+    /// A copy is trusted for this long after its leader has confirmed it.
+    private static let trust: UInt64 = 10_000_000_000
+    /// A copy is dropped after this long without any news.
+    private static let lifetime: UInt64 = 30_000_000_000
+
+    private struct Entry {
+        var call: VoiceCall
+        /// When this node learned of the call's present state.
+        var changedAt: UInt64
+        var touchedAt: UInt64
+        var confirmedAt: UInt64?
+        var heardAt: [VoiceCall.Party: UInt64] = [:]
+    }
+
+    private var entries: [VoiceCall.Key: Entry] = [:]
+    private var keysOfUser: [UserID: [VoiceCall.Key]] = [:]
+
+    package init() {}
+
+    package subscript(key: VoiceCall.Key) -> VoiceCall? { entries[key]?.call }
+
+    /// Nil unless its leader has lately confirmed it.
+    package func trusted(_ key: VoiceCall.Key, now: UInt64) -> VoiceCall? {
+        guard let entry = entries[key], let time = entry.confirmedAt, now < time + Self.trust else { return nil }
+        return entry.call
+    }
+
+    /// The calls that ring or are active, and that the user may know of.
+    package func calls(of user: UserID, now: UInt64) -> [VoiceCall] {
+        (keysOfUser[user] ?? []).compactMap { trusted($0, now: now) }
+            .filter { $0.state != .ended && $0.audience.contains(user) }
+    }
+
+    /// Returns whether the call has moved on, so that its users must be told.
+    package mutating func take(_ news: CallNews, now: UInt64) -> Bool {
+        let (call, known): (VoiceCall, VoiceCall?) = (news.call, self[news.call.key])
+        // Only a leader makes devices ring: another node's copy may be of a call that ended long ago.
+        guard known != nil || news.party == nil || call.state != .ringing else { return false }
+        // A client may use an id again once its call is forgotten.
+        let isNewer: Bool = known.map { ($0.startedAt, $0.state) < (call.startedAt, call.state) } ?? true
+        if known == nil {
+            for user in [call.caller.user, call.callee] { keysOfUser[user, default: []].append(call.key) }
+        }
+        var entry: Entry = entries[call.key] ?? Entry(call: call, changedAt: now, touchedAt: now)
+        if isNewer { (entry.call, entry.changedAt) = (call, now) }
+        entry.touchedAt = now
+        if let party = news.party {
+            entry.heardAt[party] = now
+        } else if entry.call == call {
+            entry.confirmedAt = now
+        }
+        entries[call.key] = entry
+        return isNewer
+    }
+
+    package mutating func remove(_ key: VoiceCall.Key) {
+        guard let call = entries.removeValue(forKey: key)?.call else { return }
+        for user in [call.caller.user, call.callee] {
+            keysOfUser[user]?.removeAll { $0 == key }
+            if keysOfUser[user]?.isEmpty == true { keysOfUser[user] = nil }
+        }
+    }
+
+    package mutating func prune(now: UInt64) {
+        for (key, entry) in entries where now >= entry.touchedAt + Self.lifetime { remove(key) }
+    }
+
+    /// The command that ends the call, if its time is up.
+    /// - Parameter time: the cluster's, in microseconds since 1970.
+    package func timeOut(of call: VoiceCall, now: UInt64, time: Int64) -> TimeOutCallCommand? {
+        guard call.state != .ended, let entry = entries[call.key] else { return nil }
+        let lastHeard: UInt64 = call.parties.map { entry.heardAt[$0] ?? entry.changedAt }.min() ?? now
+        let isSilent: Bool = now >= lastHeard + Self.silence
+        guard let answer = call.answer else {
+            // The node's own clock counts too, because the cluster's may be set back.
+            let rung: Int64 = max(time - call.startedAt, Int64((now - entry.changedAt) / 1_000))
+            let isOver: Bool = isSilent || rung >= Int64(Self.ringingSeconds) * 1_000_000
+            return isOver ? TimeOutCallCommand(call.key, duration: nil) : nil
+        }
+        guard isSilent else { return nil }
+        // A node that has heard neither device, as after a restore, cannot tell how long the call went on.
+        let length: Int64 = entry.heardAt.isEmpty ? 0 : time - Int64((now - lastHeard) / 1_000) - answer.at
+        return TimeOutCallCommand(call.key, duration: UInt32(clamping: length / 1_000_000))
+    }
+}

@@ -1,0 +1,143 @@
+package import RoostCore
+package import RoostModel
+
+/// Makes a call ring. If the callee is calling the caller just now, it answers that call instead.
+package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    /// The most calls that a partition holds. Further ones are refused.
+    private static let maxCalls: Int = 10_000
+
+    package var key: VoiceCall.Key
+    package var caller: VoiceCall.Party
+    package var callee: UserID
+    package var isVideo: Bool
+    /// The callee has a call with somebody else. That is in another partition, so the caller's node finds it out.
+    package var isCalleeBusy: Bool
+
+    package init(
+        _ key: VoiceCall.Key, from caller: VoiceCall.Party, to callee: UserID, isVideo: Bool, isCalleeBusy: Bool
+    ) {
+        (self.key, self.caller, self.callee) = (key, caller, callee)
+        (self.isVideo, self.isCalleeBusy) = (isVideo, isCalleeBusy)
+    }
+
+    package static let tag: CommandTag = CommandTag(230, "startCall")
+    package static var since: UInt16 { 3 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(key.conversation) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, caller.user) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.key, $0.caller, $0.callee, $0.isVideo, $0.isCalleeBusy) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        let others: ArraySlice<VoiceCall> = state.voiceCalls(in: key.conversation)
+        if others.contains(where: { $0.goesBy(key.id) }) { return .done }
+        var call: VoiceCall = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: stamp)
+        // Whoever may not write the call's message may not call.
+        let message: SendCommand = call.message(CallSummary(.missed, isVideo: isVideo), order: .none)
+        if let refusal = state.refusal(of: message, at: stamp) { return refusal }
+
+        if var current = others.first(where: { $0.state != .ended }) {
+            // The callee of a hidden call gets here only after lifting the block.
+            current.isHidden = false
+            guard let taken = current.after(.answer, by: caller, answerID: key.id, at: stamp) else {
+                return .rejected(.conflict)
+            }
+            call = taken
+        } else if state.voiceCalls.count >= Self.maxCalls {
+            return .rejected(.rateLimited)
+        } else if isBlocked(in: state) {
+            call.isHidden = true
+        } else if isCalleeBusy {
+            call = call.ended(.busy, at: stamp)
+        }
+        state.resident[VoiceCall.self].write(call, into: &output)
+        return .done
+    }
+
+    private func isBlocked(in state: PartitionState) -> Bool {
+        guard let position = state.position(of: key.conversation) else { return false }
+        return state.conversations[position].members.settings(of: callee).hiddenAbove != nil
+    }
+}
+
+/// A device answers, declines or hangs up. It is refused as `ended` if it changes nothing.
+package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var action: VoiceCall.Action
+    package var key: VoiceCall.Key
+    package var party: VoiceCall.Party
+    package var answerID: MessageID?
+
+    package init(
+        _ action: VoiceCall.Action, _ key: VoiceCall.Key, by party: VoiceCall.Party, answerID: MessageID? = nil
+    ) {
+        (self.action, self.key, self.party, self.answerID) = (action, key, party, answerID)
+    }
+
+    package static let tag: CommandTag = CommandTag(231, "actOnCall")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(key.conversation) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.action, $0.key, $0.party, $0.answerID) }, Self.init)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        changedCall(in: state, at: now) == nil ? .rejected(.ended) : nil
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let call = changedCall(in: state, at: stamp) else { return .rejected(.ended) }
+        state.resident[VoiceCall.self].write(call, into: &output)
+        return .done
+    }
+
+    private func changedCall(in state: PartitionState, at time: Int64) -> VoiceCall? {
+        state.voiceCall(key)?.after(action, by: party, answerID: answerID, at: time, planted: state.limits.planted)
+    }
+}
+
+/// The leader ends a call that has rung for too long, or of which a device has fallen silent.
+package struct TimeOutCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var key: VoiceCall.Key
+    /// For an active call: how many seconds it lasted until the silence. Nil for one that rings, so that this command
+    /// does nothing if an answer overtakes it.
+    package var duration: UInt32?
+
+    package init(_ key: VoiceCall.Key, duration: UInt32?) { (self.key, self.duration) = (key, duration) }
+
+    package static let tag: CommandTag = CommandTag(232, "timeOutCall")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(key.conversation) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.duration) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let call = state.voiceCall(key), call.state != .ended else { return .done }
+        if let answer = call.answer, let duration {
+            let end: Int64 = answer.at &+ Int64(duration) * 1_000_000
+            state.resident[VoiceCall.self].write(call.ended(.answered, at: end), into: &output)
+        } else if call.answer == nil {
+            state.resident[VoiceCall.self].write(call.ended(.missed, at: stamp), into: &output)
+        }
+        return .done
+    }
+}
+
+/// Deletes the row of an ended call, once its message is written and all nodes have been told.
+package struct ForgetCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var key: VoiceCall.Key
+
+    package init(_ key: VoiceCall.Key) { self.key = key }
+
+    package static let tag: CommandTag = CommandTag(233, "forgetCall")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(key.conversation) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.key }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let call = state.voiceCall(key), call.state == .ended {
+            state.resident[VoiceCall.self].delete(call, into: &output)
+        }
+        return .done
+    }
+}

@@ -1,0 +1,82 @@
+/// A voice or video call between two users, from its first ring until shortly after its end. Times are microseconds
+/// since 1970. See docs/decisions/0055-calls.md.
+package struct VoiceCall: Sendable, Equatable {
+    /// Clients choose the ids of calls, so an id is unique only within its conversation.
+    package struct Key: Sendable, Hashable {
+        package var conversation: ConversationID
+        /// It is also the id of the call's message.
+        package var id: MessageID
+
+        package init(_ id: MessageID, in conversation: ConversationID) {
+            (self.id, self.conversation) = (id, conversation)
+        }
+    }
+
+    /// A device of a user.
+    package struct Party: Sendable, Hashable {
+        package var user: UserID
+        package var device: DeviceID
+
+        package init(_ user: UserID, on device: DeviceID) { (self.user, self.device) = (user, device) }
+    }
+
+    /// The answer that took the call.
+    package struct Answer: Sendable, Equatable {
+        package var device: DeviceID
+        /// The client chooses it, so that the tabs of one browser can tell which of them has won.
+        package var id: MessageID?
+        package var at: Int64
+
+        package init(on device: DeviceID, id: MessageID?, at time: Int64) {
+            (self.device, self.id, at) = (device, id, time)
+        }
+    }
+
+    package struct End: Sendable, Equatable {
+        package var outcome: CallSummary.Outcome
+        package var at: Int64
+
+        package init(_ outcome: CallSummary.Outcome, at time: Int64) { (self.outcome, at) = (outcome, time) }
+    }
+
+    /// A call only ever moves to a later state.
+    package enum State: Sendable, Comparable, NamedCase {
+        case ringing
+        case active
+        case ended
+    }
+
+    package var key: Key
+    package var caller: Party
+    package var callee: UserID
+    package var isVideo: Bool
+    /// The callee has blocked the caller, and learns nothing of the call.
+    package var isHidden: Bool = false
+    package var startedAt: Int64
+    package var answer: Answer?
+    package var end: End?
+
+    package init(_ key: Key, from caller: Party, to callee: UserID, isVideo: Bool, at time: Int64) {
+        (self.key, self.caller, self.callee, self.isVideo, startedAt) = (key, caller, callee, isVideo, time)
+    }
+
+    package var state: State { end != nil ? .ended : answer != nil ? .active : .ringing }
+
+    /// The users who may know of the call.
+    package var audience: [UserID] { isHidden ? [caller.user] : [caller.user, callee] }
+
+    /// The calling device, and the answering one once there is one.
+    package var parties: [Party] { [caller] + (answer.map { [Party(callee, on: $0.device)] } ?? []) }
+
+    /// The device that gets the signals of `party`. Nil unless the call is active and `party` is in it.
+    package func peer(of party: Party) -> Party? {
+        state == .active && parties.contains(party) ? parties.first { $0 != party } : nil
+    }
+
+    /// Nil until the call has ended.
+    package var summary: CallSummary? {
+        guard let end else { return nil }
+        let length: Int64 = answer.map { end.at &- $0.at } ?? 0
+        return CallSummary(end.outcome, isVideo: isVideo, duration: UInt32(clamping: length / 1_000_000))
+    }
+}

@@ -1,0 +1,87 @@
+import NIOCore
+import RoostChat
+internal import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+/// A notification of something that is happening now, and is not in a conversation's log.
+package struct UrgentNotice: Sendable {
+    /// What devices show. Its seq is 0, and its id tells the notification from others.
+    package var message: Message
+    package var recipient: UserID
+    /// The payload gets a field of this name, with the object `fields`.
+    package var name: String
+    package var fields: JSONText
+    /// How long it is worth delivering.
+    package var seconds: Int
+    /// Whether it takes the notification back.
+    package var isWithdrawn: Bool
+
+    package init(message: Message, recipient: UserID, name: String, fields: JSONText, seconds: Int, isWithdrawn: Bool) {
+        (self.message, self.recipient, self.name) = (message, recipient, name)
+        (self.fields, self.seconds, self.isWithdrawn) = (fields, seconds, isWithdrawn)
+    }
+}
+
+/// Pushes each `UrgentNotice` at once to all of its recipient's devices. It makes one attempt and records no mark.
+final class UrgentNotifier: NodePart {
+    private struct Progress {
+        var unanswered: Int = 0
+        /// It waits, so that a withdrawal does not overtake what it takes back.
+        var next: UrgentNotice?
+    }
+
+    /// Further notices are dropped while so many are under way.
+    private static let capacity: Int = 1_024
+
+    let life: NodeLife
+    private let leaders: LeaderCalls
+    private let outbox: PushOutbox
+    private var underWay: [MessageID: Progress] = [:]
+
+    init(_ parts: FeatureParts, outbox: PushOutbox) {
+        (life, leaders, self.outbox) = (parts.life, parts.leaders, outbox)
+    }
+
+    static func of(_ node: isolated Node) -> UrgentNotifier { node.features.push.urgent }
+
+    func send(_ notice: UrgentNotice) {
+        let id: MessageID = notice.message.id
+        guard underWay[id] == nil else { return underWay[id, default: Progress()].next = notice }
+        guard outbox.sender != nil, underWay.count < Self.capacity else { return }
+        underWay[id] = Progress()
+        let (recipients, setup) = (PushRecipientsRead(among: [notice.recipient]), PushSetupRead())
+        let home: PartitionID = context.partition(of: notice.recipient)
+        let answered: @Sendable ([CallOutcome]) -> Void = callback { notifier, outcomes in
+            guard case .success(let found) = recipients.result(outcomes[0].answer),
+                case .success(let setup?) = setup.result(outcomes[1].answer)
+            else { return notifier.finish(id) }
+            notifier.push(notice, to: found.flatMap(\.devices), key: setup.key)
+        }
+        leaders.callEach([(home, .read(recipients.request)), (home, .read(setup.request))], answered)
+    }
+
+    private func push(_ notice: UrgentNotice, to devices: [PushRecipient.Device], key: ByteBuffer) {
+        let pushes: [Push] = devices.filter { !notice.isWithdrawn || $0.subscription.clears }.map { device in
+            let target = PushTarget(
+                conversation: notice.message.conversation, user: notice.recipient, device: device.id)
+            var push: Push = Push(
+                notice.isWithdrawn ? .withdrawn(0) : .message(notice.message, mention: false),
+                in: Push.Conversation(type: .direct, name: nil), to: device.subscription, mark: PushMark(target))
+            push.urgent = notice
+            return push
+        }
+        guard !pushes.isEmpty, let sender = outbox.sender else { return finish(notice.message.id) }
+        underWay[notice.message.id]?.unanswered = pushes.count
+        let pushed: @Sendable ((Push, Push.Report)) -> Void = callback { notifier, sent in
+            notifier.outbox.record(sent.1, of: sent.0)
+            notifier.underWay[notice.message.id]?.unanswered -= 1
+            if notifier.underWay[notice.message.id]?.unanswered == 0 { notifier.finish(notice.message.id) }
+        }
+        sender(pushes, key) { pushed(($0, $1)) }
+    }
+
+    private func finish(_ id: MessageID) {
+        if let next = underWay.removeValue(forKey: id)?.next { send(next) }
+    }
+}

@@ -1,0 +1,115 @@
+import NIOCore
+import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// A node's work on voice and video calls. It keeps a copy of all calls, tells its sessions when one changes, and passes
+/// signals on. `Switchboard+Requests.swift` has what clients ask of it.
+final class Switchboard: NodeFeature {
+    let life: NodeLife
+    let parts: FeatureParts
+    var known: KnownCalls = KnownCalls()
+    var starts: BucketTable<UserID> = BucketTable(RateLimit(10, perSeconds: 60))
+    var frames: BucketTable<SessionID> = BucketTable(RateLimit(perSecond: 10, atOnce: 100))
+    private let notifier: UrgentNotifier
+    /// What goes to all nodes with the next tick.
+    private var heartbeats: [CallNews] = []
+
+    init(_ parts: FeatureParts, notifier: UrgentNotifier) {
+        (life, self.parts, self.notifier) = (parts.life, parts, notifier)
+    }
+
+    static func of(_ node: isolated Node) -> Switchboard { node.features.switchboard }
+
+    var metrics: [MetricsView.Family] { [] }
+    func stop() { known = KnownCalls() }
+
+    func tick(_ tick: UInt64) {
+        if tick % 50 == 0 { known.prune(now: now) }
+        if !heartbeats.isEmpty { broadcast(exchange(&heartbeats, with: [])) }
+    }
+
+    // MARK: As a leader
+
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
+        let run: @Sendable (VoiceCallDuty.Errand) -> Void = callback { $0.run($1) }
+        return [Assignment(VoiceCallDuty()) { errand, _ in run(errand) }]
+    }
+
+    private func run(_ errand: VoiceCallDuty.Errand) {
+        switch errand {
+        case .announce(let calls): broadcast(calls.map { CallNews($0) })
+        case .check(let calls):
+            for command in calls.compactMap({ known.timeOut(of: $0, now: now, time: parts.clock.time) }) {
+                parts.leaders.call(.propose(Command(command))) { _ in }
+            }
+        case .ring(let call): notifier.send(UrgentNotice(ringing: call, isWithdrawn: false))
+        case .stopRinging(let call): notifier.send(UrgentNotice(ringing: call, isWithdrawn: true))
+        }
+    }
+
+    // MARK: Between nodes
+
+    /// This node gets it too.
+    func broadcast(_ news: [CallNews]) {
+        for node in parts.links.nodes { parts.links.send(signal: .voiceCalls(news), to: node) }
+    }
+
+    func noteAlive(_ party: VoiceCall.Party, in call: VoiceCall) {
+        if call.state != .ended, call.parties.contains(party) { heartbeats.append(CallNews(call, from: party)) }
+    }
+
+    func receive(_ frame: PeerFrame) {
+        guard case .voiceCalls(let list) = frame else { return }
+        for news in list { take(news) }
+    }
+
+    func take(_ news: CallNews) {
+        let call: VoiceCall = news.call
+        if known.take(news, now: now) {
+            for device in call.audience.flatMap(devices) { device.onCore { $0.write(CallStateFrame(call)) } }
+        }
+        guard let signal = news.signal, let party = news.party, let peer = known[call.key]?.peer(of: party) else {
+            return
+        }
+        for device in devices(of: peer.user) where device.id == peer.device {
+            device.onCore { if $0.socket?.isWritable == true { $0.write(CallSignalFrame(signal, in: call.key)) } }
+        }
+    }
+
+    // MARK: Sessions
+
+    func opened(_ device: Device) {
+        guard device.takesCalls else { return }
+        for call in known.calls(of: device.request.user, now: now) { device.onCore { $0.write(CallStateFrame(call)) } }
+    }
+
+    private func devices(of user: UserID) -> [Device] {
+        let devices: [Device]? = life.node?.onCore { $0.users.connected(user)?.onCore { $0.devices } ?? [] }
+        return devices?.filter(\.takesCalls) ?? []
+    }
+}
+
+extension Device {
+    nonisolated var takesCalls: Bool { request.features.contains(ClientCall.feature) }
+    nonisolated var party: VoiceCall.Party { VoiceCall.Party(request.user, on: request.device) }
+}
+
+extension UrgentNotice {
+    /// Apps that know nothing of calls show its message.
+    fileprivate init(ringing call: VoiceCall, isWithdrawn: Bool) {
+        let text: String = call.isVideo ? "Incoming video call" : "Incoming voice call"
+        let message: Message = Message(
+            id: call.key.id, conversation: call.key.conversation, seq: 0, sender: call.caller.user,
+            originDevice: .server, type: CallSummary.type, content: JSONText { $0.value(text) }.bytes,
+            sentAt: call.startedAt)
+        let fields: JSONText = JSONText.object {
+            $0.field("id", call.key.id)
+            $0.field("video", call.isVideo)
+        }
+        self.init(
+            message: message, recipient: call.callee, name: "call", fields: fields,
+            seconds: KnownCalls.ringingSeconds, isWithdrawn: isWithdrawn)
+    }
+}

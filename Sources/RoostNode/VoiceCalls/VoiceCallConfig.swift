@@ -1,0 +1,19 @@
+/// The section `calls` of `cluster.json`.
+package struct VoiceCallConfig: Sendable, Equatable {
+    package struct Relay: Sendable, Equatable {
+        package var urls: [String] = []
+        /// It is shared with the TURN server, and must never be shown.
+        package var secret: String = ""
+        /// How long the credentials that clients get are valid.
+        package var ttlSeconds: Int = 14_400
+
+        package init() {}
+    }
+
+    package var stun: [String] = []
+    package var turn: Relay?
+    /// Clients are told to send all media through the relay, which hides their addresses from each other.
+    package var isRelayOnly: Bool = false
+
+    package init() {}
+}

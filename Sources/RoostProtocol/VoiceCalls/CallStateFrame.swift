@@ -1,0 +1,44 @@
+package import NIOCore
+package import RoostModel
+
+/// Tells a session the state of a call.
+package struct CallStateFrame: TextFrame, Sendable {
+    private let key: VoiceCall.Key
+    private let call: VoiceCall?
+
+    package init(_ call: VoiceCall) { (key, self.call) = (call.key, call) }
+    /// A call that the server does not know has ended, as far as the client is concerned.
+    package init(unknown key: VoiceCall.Key) { (self.key, call) = (key, nil) }
+
+    package var op: String { "call" }
+
+    package func writeFields(to json: inout JSONText) {
+        key.writeFields(to: &json)
+        json.field("state", (call?.state ?? .ended).name)
+        guard let call else { return }
+        json.field("video", call.isVideo)
+        json.field("caller_id", call.caller.user)
+        json.field("caller_device_id", call.caller.device)
+        json.field("callee_id", call.callee)
+        json.field("callee_device_id", call.answer?.device)
+        json.field("answer_id", call.answer?.id)
+        json.field("started_at", microseconds: call.startedAt)
+        json.field("answered_at", microseconds: call.answer?.at)
+        json.field("outcome", call.end?.outcome.name)
+    }
+}
+
+/// Passes on what the other device of a call has sent.
+package struct CallSignalFrame: TextFrame, Sendable {
+    private let key: VoiceCall.Key
+    private let data: ByteBuffer
+
+    package init(_ data: ByteBuffer, in key: VoiceCall.Key) { (self.key, self.data) = (key, data) }
+
+    package var op: String { "call.signal" }
+
+    package func writeFields(to json: inout JSONText) {
+        key.writeFields(to: &json)
+        json.field("data", data)
+    }
+}

@@ -1,0 +1,95 @@
+package import NIOCore
+package import RoostModel
+
+/// What a client asks about a voice or video call.
+public struct ClientCall: ClientOperation, Sendable, Equatable {
+    package enum Kind: Sendable, Equatable {
+        /// `to` is a user's id or username.
+        case start(MessageID, to: String, isVideo: Bool)
+        case answer(VoiceCall.Key, id: MessageID?)
+        case decline(VoiceCall.Key, isBusy: Bool)
+        case end(VoiceCall.Key)
+        /// The device is still there, and wants to know the call's state.
+        case alive(VoiceCall.Key)
+        /// Any JSON value for the call's other device.
+        case signal(VoiceCall.Key, ByteBuffer)
+    }
+
+    /// A session names it to take part in calls.
+    package static let feature: String = "calls"
+    package static let maxSignalBytes: Int = 32_768
+
+    package var kind: Kind
+
+    package init(_ kind: Kind) { self.kind = kind }
+
+    /// The call's id, which errors carry.
+    package var id: MessageID {
+        switch kind {
+        case .start(let id, _, _): id
+        case .answer(let key, _), .decline(let key, _), .end(let key), .alive(let key), .signal(let key, _): key.id
+        }
+    }
+
+    package var op: String {
+        switch kind {
+        case .start: "call.start"
+        case .answer: "call.answer"
+        case .decline: "call.decline"
+        case .end: "call.end"
+        case .alive: "call.alive"
+        case .signal: "call.signal"
+        }
+    }
+
+    static var ops: [String] { ["call.start", "call.answer", "call.decline", "call.end", "call.alive", "call.signal"] }
+    var frame: ClientFrame { .call(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        switch input.op {
+        case "call.start":
+            kind = try .start(
+                json.required("id"), to: json.required("to_user"), isVideo: json.optional("video") ?? false)
+        case "call.answer": kind = try .answer(VoiceCall.Key(json), id: json.optional("answer_id"))
+        case "call.decline": kind = try .decline(VoiceCall.Key(json), isBusy: json.optional("busy") ?? false)
+        case "call.end": kind = .end(try VoiceCall.Key(json))
+        case "call.alive": kind = .alive(try VoiceCall.Key(json))
+        default:
+            let data: ByteBuffer = try json.required("data")
+            guard data.readableBytes <= Self.maxSignalBytes else {
+                throw FrameError(code: .tooLarge, detail: "data must be at most \(Self.maxSignalBytes) bytes")
+            }
+            kind = .signal(try VoiceCall.Key(json), data)
+        }
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        switch kind {
+        case .start(let id, let user, let isVideo):
+            json.field("id", id)
+            json.field("to_user", user)
+            json.field("video", isVideo)
+        case .answer(let key, let id):
+            key.writeFields(to: &json)
+            json.field("answer_id", ifPresent: id)
+        case .decline(let key, let isBusy):
+            key.writeFields(to: &json)
+            json.field("busy", isBusy)
+        case .end(let key), .alive(let key): key.writeFields(to: &json)
+        case .signal(let key, let data):
+            key.writeFields(to: &json)
+            json.field("data", data)
+        }
+    }
+}
+
+extension VoiceCall.Key {
+    package init(_ json: JSONObject) throws(FrameError) {
+        try self.init(json.required("id"), in: json.required("conversation_id"))
+    }
+
+    func writeFields(to json: inout JSONText) {
+        json.field("id", id)
+        json.field("conversation_id", conversation)
+    }
+}

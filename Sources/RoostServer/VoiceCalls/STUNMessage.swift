@@ -1,0 +1,93 @@
+internal import Crypto
+internal import Foundation
+internal import NIOCore
+
+/// As much of STUN (RFC 8489) and TURN (RFC 8656) as it takes to ask for an address and to allocate a relay.
+struct STUNMessage: Sendable {
+    enum Method: UInt16 {
+        case binding = 0x001
+        case allocate = 0x003
+        case refresh = 0x004
+    }
+
+    enum Attribute: UInt16 {
+        case username = 0x0006
+        case integrity = 0x0008
+        case errorCode = 0x0009
+        case lifetime = 0x000d
+        case realm = 0x0014
+        case nonce = 0x0015
+        case relayedAddress = 0x0016
+        case requestedTransport = 0x0019
+        case mappedAddress = 0x0020
+    }
+
+    private static let cookie: [UInt8] = [0x21, 0x12, 0xa4, 0x42]
+    private static let headerBytes: Int = 20
+    private static let integrityBytes: Int = 24
+
+    private let type: UInt16
+    /// The cookie and the transaction's id.
+    let transaction: [UInt8]
+    private var attributes: [(Attribute, [UInt8])]
+
+    init(_ method: Method, _ attributes: [(Attribute, [UInt8])] = []) {
+        (type, self.attributes) = (method.rawValue, attributes)
+        transaction = Self.cookie + (0..<12).map { _ in UInt8.random(in: 0...255) }
+    }
+
+    /// Takes a message off the front. Returns nil and takes nothing unless a whole one is there.
+    init?(from input: inout ByteBuffer) {
+        guard let length = input.getInteger(at: input.readerIndex + 2, as: UInt16.self),
+            var bytes = input.readSlice(length: Self.headerBytes + Int(length)),
+            let (type, _) = bytes.readMultipleIntegers(as: (UInt16, UInt16).self),
+            let transaction = bytes.readBytes(length: 16)
+        else { return nil }
+        (self.type, self.transaction, attributes) = (type, transaction, [])
+        while let (number, count) = bytes.readMultipleIntegers(as: (UInt16, UInt16).self),
+            let padded = bytes.readBytes(length: (Int(count) + 3) / 4 * 4)
+        {
+            if let known = Attribute(rawValue: number) { attributes.append((known, Array(padded.prefix(Int(count))))) }
+        }
+    }
+
+    subscript(name: Attribute) -> [UInt8]? { attributes.first { $0.0 == name }?.1 }
+
+    var errorCode: Int? { self[.errorCode].flatMap { $0.count >= 4 ? Int($0[2] & 7) * 100 + Int($0[3]) : nil } }
+
+    /// Addresses are masked with the cookie and the transaction's id.
+    func address(_ name: Attribute) -> String? {
+        guard let masked = self[name]?.dropFirst(4) else { return nil }
+        let packed: ByteBuffer = ByteBuffer(bytes: zip(masked, transaction).map { $0 ^ $1 })
+        return (try? SocketAddress(packedIPAddress: packed, port: 0))?.ipAddress
+    }
+
+    /// The same request as a new transaction, with the login that `challenge` asks for.
+    func signed(by login: RelayCredentials, answering challenge: STUNMessage) -> STUNMessage {
+        let realm: [UInt8] = challenge[.realm] ?? []
+        let added: [(Attribute, [UInt8])] = [
+            (.username, Array(login.username.utf8)), (.realm, realm), (.nonce, challenge[.nonce] ?? []),
+        ]
+        var request: STUNMessage = STUNMessage(Method(rawValue: type) ?? .binding, attributes + added)
+        let key = Insecure.MD5.hash(data: Array("\(login.username):".utf8) + realm + Array(":\(login.password)".utf8))
+        // The length in the signed header already counts the signature.
+        let signed: [UInt8] = Array(request.encoded(adding: Self.integrityBytes).readableBytesView)
+        let code = HMAC<Insecure.SHA1>.authenticationCode(for: signed, using: SymmetricKey(data: Array(key)))
+        request.attributes.append((.integrity, Array(code)))
+        return request
+    }
+
+    func encoded(adding extraLength: Int = 0) -> ByteBuffer {
+        var body: ByteBuffer = ByteBuffer()
+        for (name, value) in attributes {
+            body.writeMultipleIntegers(name.rawValue, UInt16(clamping: value.count))
+            body.writeBytes(value)
+            body.writeRepeatingByte(0, count: (4 - value.count % 4) % 4)
+        }
+        var bytes: ByteBuffer = ByteBuffer()
+        bytes.writeMultipleIntegers(type, UInt16(clamping: body.readableBytes + extraLength))
+        bytes.writeBytes(transaction)
+        bytes.writeBuffer(&body)
+        return bytes
+    }
+}
