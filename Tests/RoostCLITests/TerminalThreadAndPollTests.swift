@@ -48,6 +48,7 @@ import Testing
     @Test(arguments: [
         (#""thread":7,"reply_to":7"#, "#12 bob [in thread #7] → hi"),
         (#""thread":7,"reply_to":9,"also_in_main":true"#, "#12 bob [in thread #7 and the main line, reply to #9] → hi"),
+        (#""call":{"outcome":"answered","video":true,"duration":65}"#, "#12 bob → [Video call (1:05)]"),
         (#""replies":{"count":3,"last_seq":15,"last_at":1,"user_ids":[]}"#, "#12 bob [3 replies] → hi"),
         (
             #""poll":{"options":["a\u001b[2J","b\nc"],"multiple":false,"closed":false,"counts":[0,2]},"my_votes":[1]"#,

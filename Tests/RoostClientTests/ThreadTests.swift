@@ -21,6 +21,18 @@ import Testing
             content: .string("hi"), thread: thread, alsoInMain: alsoInMain)
     }
 
+    @Test func onlyAMissedCallIsUnreadAndNoCallMovesTheMark() throws {
+        var conversation: ConversationRecord = ConversationRecord(id: id, type: "direct", lastSeq: 0)
+        let calls: [(outcome: String, caller: UserID)] = [("missed", .everybody), ("answered", .everybody), ("missed", ann)]
+        for (seq, call) in zip(UInt64(1)..., calls) {
+            var line: MessageRecord = message(seq)
+            let text: String = #"{"outcome":"\#(call.outcome)","video":false,"duration":0}"#
+            (line.sender, line.call) = (call.caller, try JSONDecoder().decode(CallSummary.self, from: Data(text.utf8)))
+            conversation.add(line, for: ConversationRecord.Reader(id: ann, blocked: []))
+        }
+        #expect(conversation.unread == 1 && conversation.readSeq == 0)
+    }
+
     /// The test plays the messenger's part: it writes the marks while it is online, and after each welcome.
     @Test func theSharedVectorsOfMarks() async throws {
         for vector in try SharedVectorTests.cases("thread-marks") {

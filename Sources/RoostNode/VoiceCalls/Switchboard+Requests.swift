@@ -100,7 +100,11 @@ extension Switchboard {
     }
 
     private func relay(_ data: ByteBuffer, in key: VoiceCall.Key, from device: Device) {
-        guard let call = known[key], call.peer(of: device.party) != nil else {
+        // A node that has just started learns of the call within a few seconds.
+        guard let call = known[key] else {
+            return device.refuse(call: key.id, .unavailable, "id: this node knows no such call; ask with call.alive")
+        }
+        guard call.peer(of: device.party) != nil else {
             return device.refuse(call: key.id, .notAllowed, "id: this device is not in an active call with this id")
         }
         if let wait = device.onCore({ $0.wait(toSend: data.readableBytes, isPiece: true) }) {
