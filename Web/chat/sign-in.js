@@ -87,7 +87,10 @@ export class SignIn extends HTMLElement {
     this.#focus()
   }
 
-  #focus() { this.#parts[this.#way === 'login' ? 'username' : 'name'].focus() }
+  #focus() {
+    const first = this.#way === 'login' ? this.querySelector('.providers button, input') : this.#parts.name
+    first.focus()
+  }
 
   /** @param {boolean} isShown */
   #reveal(isShown) {
