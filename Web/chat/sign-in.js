@@ -88,7 +88,7 @@ export class SignIn extends HTMLElement {
   }
 
   #focus() {
-    const first = this.#way === 'login' ? this.querySelector('.providers button, input') : this.#parts.name
+    const first = this.querySelector('.providers button') ?? this.#parts[this.#way === 'login' ? 'username' : 'name']
     first.focus()
   }
 

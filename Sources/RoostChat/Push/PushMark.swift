@@ -8,6 +8,10 @@ package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     package var user: UserID
     package var device: DeviceID
 
+    package init(conversation: ConversationID, user: UserID, device: DeviceID) {
+        (self.conversation, self.user, self.device) = (conversation, user, device)
+    }
+
     package static func < (a: Self, b: Self) -> Bool {
         (a.conversation, a.user, a.device) < (b.conversation, b.user, b.device)
     }

@@ -1,5 +1,6 @@
 package import RoostCore
 package import RoostModel
+internal import RoostProtocol
 
 /// Makes a call ring. If the callee is calling the caller just now, it answers that call instead.
 package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord {

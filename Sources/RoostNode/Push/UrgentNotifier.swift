@@ -58,7 +58,7 @@ final class UrgentNotifier: NodePart {
             else { return notifier.finish(id) }
             notifier.push(notice, to: found.flatMap(\.devices), key: setup.key)
         }
-        leaders.callEach([(home, .read(recipients.request)), (home, .read(setup.request))], answered)
+        leaders.callEach([(home, .read(recipients.request)), (home, .read(setup.request))], .waits, answered)
     }
 
     private func push(_ notice: UrgentNotice, to devices: [PushRecipient.Device], key: ByteBuffer) {

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import NIOCore
+internal import NIOPosix
 package import RoostNode
 
 /// Whether one server of the section `calls` works. A TURN server must allocate a relay for credentials like those that
