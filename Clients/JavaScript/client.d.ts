@@ -107,6 +107,8 @@ export class Roost implements Live<RoostState> {
   on(event: 'gone', listener: (gone: Gone) => void): () => void
   /** A message was edited. This too is for copies: change those whose `editedAt` is earlier. */
   on(event: 'edited', listener: (edited: Edited) => void): () => void
+  /** A message was pinned or unpinned, whether it is loaded or not. */
+  on(event: 'pinned', listener: (pinned: Pinned) => void): () => void
 
   /** The cluster's time, in place of `Date.now()`: compare `sentAt` and `expiresAt` with this. */
   now(): number
@@ -120,6 +122,11 @@ export class Roost implements Live<RoostState> {
   register(username: string, password: string, options?: { invite?: string }): Promise<Me>
   /** Signs in. The token is kept in the store: after a reload `connect` is enough. */
   login(username: string, password: string): Promise<Me>
+  /**
+   * Signs in at the end of a login at an identity provider, as the built-in chat does. `ticket` is from
+   * `POST /api/login/begin`, and `url` is where the browser has come back.
+   */
+  finishLogin(login: { ticket: string, url: string, invite?: string }): Promise<Me>
   /**
    * Ends the token, and removes what is stored on this device. `everywhere`: ends all of the user's tokens. Rejects
    * with `storage` if the store can not be emptied now: the user is signed out anyway, and it is tried again.
@@ -202,6 +209,16 @@ export class Roost implements Live<RoostState> {
    * unless it is given, and at most 50.
    */
   findPeople(name: string, options?: { limit?: number }): Promise<User[]>
+  /**
+   * Everybody who can be found, by name, the user included. `limit` is 50 unless it is given, and at most 100. Rejects
+   * with `people_off` unless the cluster has `auth.list_people`.
+   */
+  listPeople(options?: { cursor?: string | null; limit?: number }): Promise<PeoplePage>
+  /**
+   * Calls the listener at once and whenever somebody's profile, presence or block changes. Presence is known for peers
+   * of direct conversations and members of the chat in focus. Returns what ends it.
+   */
+  watchPerson(userId: string, listener: (person: Person & { readonly blocked: boolean }) => void): () => void
   /** Their direct messages don't arrive any more, and they can't add one to groups. */
   block(userId: string): Promise<void>
   unblock(userId: string): Promise<void>
@@ -212,7 +229,7 @@ export class Roost implements Live<RoostState> {
   // -- the account
 
   /** A `Blob` is a photo: it is uploaded as it is, so scale it down first. Every signed-in user may see it. */
-  updateProfile(profile: { name?: string | null; avatar?: Blob | string | null; meta?: Json }): Promise<Me>
+  updateProfile(profile: ProfileChange): Promise<Me>
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
@@ -240,6 +257,12 @@ export interface Gone {
   readonly conversationId: string
   readonly from: number
   readonly to: number
+}
+
+export interface Pinned {
+  readonly conversationId: string
+  readonly seq: number
+  readonly pinned: boolean
 }
 
 /** What a message says after an edit. */
@@ -275,8 +298,20 @@ export interface PageOptions {
   cursor?: number | null
 }
 
+export interface MentionOptions extends PageOptions {
+  /** Only those after this `seq`, and oldest first. With `readSeq`, they are the unread ones. */
+  after?: number
+}
+
+export interface PinChangePage {
+  /** Newest first. */
+  changes: PinChange[]
+  /** Null at the end. */
+  cursor: number | null
+}
+
 export interface MessagePage {
-  /** Newest first. They are copies, like the results of a search. */
+  /** Newest first, unless asked for with `after`. They are copies, like the results of a search. */
   messages: Message[]
   /** Null at the end. */
   cursor: number | null
@@ -464,6 +499,14 @@ export interface MembersChanged extends Happening {
   readonly roles: { readonly user: User; readonly role: Role }[]
 }
 
+/** Somebody has pinned or unpinned the message whose `seq` is `target`. It is not part of a `timeline`. */
+export interface PinChange extends Happening {
+  readonly kind: 'pin'
+  readonly sender: User
+  readonly target: number
+  readonly pinned: boolean
+}
+
 export interface ConversationChanged extends Happening {
   readonly kind: 'conversation'
   /**
@@ -578,6 +621,8 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
   /** Shows the messages around this one, such as a hit of a search or what a reply answers. It need not exist. */
   jumpTo(seq: number): Promise<void>
   jumpToLatest(): Promise<void>
+  /** The messages here in which others mention the user or everybody, loaded or not. */
+  mentions(options?: MentionOptions): Promise<MessagePage>
 
   loadMembers(): Promise<Member[]>
   /** Call it when it is not on screen any more. Closing a chat closes its threads. */
@@ -604,6 +649,8 @@ export class Chat extends MessageList<ChatState> {
   /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */
   markRead(upTo?: Message | { threads: boolean }): void
   pinned(options?: PageOptions): Promise<MessagePage>
+  /** Who has last pinned or unpinned each message. */
+  pinChanges(options?: PageOptions): Promise<PinChangePage>
   withFiles(options?: PageOptions): Promise<MessagePage>
 
   // -- the conversation
@@ -907,8 +954,29 @@ export interface User {
   /** What to show: the name they chose, the username, or "Deleted account". */
   readonly name: string
   readonly avatar: string | null
+  /** A few words that they have written about themselves. */
+  readonly about: string | null
+  /** An operator or an API key has marked the account as that of a program. */
+  readonly bot: boolean
   /** They have deleted their account. Nobody can write to them. */
   readonly deleted: boolean
+}
+
+/** What is left out stays, and null removes. */
+export interface ProfileChange {
+  name?: string | null
+  avatar?: Blob | string | null
+  /** At most 256 characters. */
+  about?: string | null
+  meta?: Json
+}
+
+export interface PeoplePage {
+  readonly items: User[]
+  /** For the next page; null at the end. */
+  readonly cursor: string | null
+  /** A part of the cluster is down, so somebody may be missing. */
+  readonly incomplete?: boolean
 }
 
 /** Somebody whose coming and going one sees. */

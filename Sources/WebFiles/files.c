@@ -808,6 +808,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/people.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/person.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/person.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/photo-button.js"
         };
         return (struct web_file){"Web/chat/dialogs/photo-button.js", bytes, sizeof bytes};
@@ -1060,6 +1072,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/jump.js"
+        };
+        return (struct web_file){"Web/chat/mentions/jump.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/unseen.js"
+        };
+        return (struct web_file){"Web/chat/mentions/unseen.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/menu.js"
         };
         return (struct web_file){"Web/chat/menu.js", bytes, sizeof bytes};
@@ -1114,9 +1138,33 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/people-pages.js"
+        };
+        return (struct web_file){"Web/chat/people-pages.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/people.js"
         };
         return (struct web_file){"Web/chat/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/bar.js"
+        };
+        return (struct web_file){"Web/chat/pins/bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/follow.js"
+        };
+        return (struct web_file){"Web/chat/pins/follow.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/lines.js"
+        };
+        return (struct web_file){"Web/chat/pins/lines.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1165,6 +1213,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/previews/link.js"
         };
         return (struct web_file){"Web/chat/previews/link.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/provider-login.js"
+        };
+        return (struct web_file){"Web/chat/provider-login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1228,6 +1282,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/some-people.js"
+        };
+        return (struct web_file){"Web/chat/some-people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/sound.js"
         };
         return (struct web_file){"Web/chat/sound.js", bytes, sizeof bytes};
@@ -1288,6 +1348,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/mentions.css"
+        };
+        return (struct web_file){"Web/chat/styles/mentions.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/menus.css"
         };
         return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
@@ -1312,9 +1378,21 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/person.css"
+        };
+        return (struct web_file){"Web/chat/styles/person.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/picker.css"
         };
         return (struct web_file){"Web/chat/styles/picker.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/pins.css"
+        };
+        return (struct web_file){"Web/chat/styles/pins.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1327,6 +1405,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/previews.css"
         };
         return (struct web_file){"Web/chat/styles/previews.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/provider-login.css"
+        };
+        return (struct web_file){"Web/chat/styles/provider-login.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1351,6 +1435,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/voice.css"
         };
         return (struct web_file){"Web/chat/styles/voice.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/teaser.js"
+        };
+        return (struct web_file){"Web/chat/teaser.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1609,6 +1699,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/model/log.js"
         };
         return (struct web_file){"Web/dashboard/model/log.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/login.js"
+        };
+        return (struct web_file){"Web/dashboard/model/login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -21,6 +21,8 @@ import Testing
         "receipts_hidden", "ring", "send_orders", "signing_keys",
         "conversation_rules", "invites", "listings", "open_answers", "restraints", "sign_up_invites",
         "descriptions", "newcomers",
+        // The row of a call names two devices, but is deleted half a minute after the call.
+        "call_messages", "voice_calls",
         "thread_follows", "thread_replies", "votes",
     ]
 
@@ -64,7 +66,7 @@ import Testing
 
     /// Whatever Ada writes has "mark" in it.
     private mutating func fill() throws {
-        let profile = UserProfile(name: "mark", avatar: "mark", meta: "\"mark\"")
+        let profile = UserProfile(name: "mark", avatar: "mark", meta: "\"mark\"", about: "mark")
         let (phone, lost) = (device("mark-phone"), device("mark-lost"))
         try apply(
             AccountRecord(

@@ -1,5 +1,6 @@
 import { RoostError } from './errors.js'
 import { newId } from './ids.js'
+import { withProfile } from './people.js'
 
 /**
  * @typedef {import('./wire').UserRecord} UserRecord
@@ -101,11 +102,18 @@ export class Account {
   // ---------------------------------------------------------------------------------------------------- people
 
   /** @param {Http} http @param {string} username @param {string} password */
-  async login(http, username, password) {
+  login(http, username, password) {
+    return this.enter(http, '/login', { username, password })
+  }
+
+  /**
+   * Signs in by a call that answers with a token.
+   * @param {Http} http @param {string} path @param {Record<string, string | undefined>} credentials
+   */
+  async enter(http, path, credentials) {
     const device = await this.deviceId()
-    const { access_token: token, user_id } = await http.post('/login', {
-      username,
-      password,
+    const { access_token: token, user_id, username = credentials.username } = await http.post(path, {
+      ...credentials,
       // It is for this device alone, and ends with it.
       device_id: device,
     }, {
@@ -141,7 +149,7 @@ export class Account {
 
   /** @param {UserRecord} change @returns {Promise<UserRecord>} */
   async keepUser(change) {
-    const user = { ...(await this.buffer.get('account', 'user')), ...change }
+    const user = withProfile(await this.buffer.get('account', 'user'), change)
     this.buffer.put('account', 'user', user)
     await this.buffer.flush()
     return user

@@ -8,6 +8,8 @@ public struct ChatUser: Identifiable, Equatable, Sendable {
     /// The chosen name, or else the username.
     public let name: String
     public let avatar: String?
+    public let about: String?
+    public let isBot: Bool
     public let isDeleted: Bool
     /// Nil if it is unknown, as it is without a connection.
     public let presence: PresenceStatus?
@@ -79,6 +81,8 @@ public struct ChatMessage: Identifiable, Equatable, Sendable {
     /// Its counts include the user's vote before that is accepted.
     public let poll: Poll?
     public let preview: LinkPreview?
+    /// Nil unless it is the message of a voice or video call.
+    public let call: CallSummary?
 
     /// Empty unless the content is a string.
     public var text: String { content.stringValue ?? "" }

@@ -7,7 +7,7 @@ extension ChatState {
         let known = people[id]
         return ChatUser(
             id: id, username: known?.username ?? "", name: known?.name ?? known?.username ?? "", avatar: known?.avatar,
-            isDeleted: known?.deleted == true, presence: presence[id])
+            about: known?.about, isBot: known?.bot == true, isDeleted: known?.deleted == true, presence: presence[id])
     }
 
     /// Those that are loaded, then those that are on their way.
@@ -150,6 +150,6 @@ extension ChatState {
             expiresAt: record.expiresAt.map(Date.init(timeIntervalSince1970:)), isDeleted: record.isDeleted,
             isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions,
             thread: record.thread, isAlsoInMain: record.isAlsoInMain, replies: view(record.replies),
-            poll: record.shownPoll, preview: record.preview)
+            poll: record.shownPoll, preview: record.preview, call: record.call)
     }
 }

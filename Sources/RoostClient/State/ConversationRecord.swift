@@ -6,6 +6,8 @@ struct PersonRecord: Codable, Equatable, Sendable {
     var username: String?
     var name: String?
     var avatar: String?
+    var about: String?
+    var bot: Bool?
     var deleted: Bool?
     var role: String?
     var deliveredSeq: UInt64?
@@ -22,7 +24,7 @@ struct PersonRecord: Codable, Equatable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case id = "user_id", username, name, avatar, deleted, role, deliveredSeq = "delivered_seq", readSeq = "read_seq"
-        case missed
+        case about, bot, missed
     }
 }
 
@@ -181,7 +183,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         let former: MessageRecord? = lastMessage
         if isNews || message.seq == former?.seq { lastMessage = former?.retold(as: message) ?? message }
         keepOutlasting(isNews ? former : message)
-        if message.sender == reader.id, message.thread == nil { return read(to: message.seq) }
+        if message.sender == reader.id, message.thread == nil, message.call == nil { return read(to: message.seq) }
         if message.isDeleted { return uncount { $0.seq == message.seq } }
         count(message, for: reader, isNews: isNews)
     }

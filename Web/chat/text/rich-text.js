@@ -20,7 +20,7 @@ const draw = {
   text: plain,
   code: text => element('code', {}, text),
   block: text => element('pre', { dir: 'ltr' }, element('code', {}, text)),
-  mention: text => element('mark', { dir: 'auto' }, text),
+  mention: text => element('mark', { dir: 'auto', role: 'button', tabIndex: -1 }, text),
   link: text => link(targetOf(text), text),
 }
 

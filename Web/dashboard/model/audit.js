@@ -23,6 +23,8 @@ const memberActions = {
  * @type {Record<string, (name: string, what: Fields) => Deed>}
  */
 const deeds = {
+  'POST /admin/login/begin': () => ['A sign-in', 'begun'],
+  'POST /admin/login/finish': () => ['The dashboard', 'opened'],
   'POST /admin/users': (_, { username = 'An account', role }) => [
     username,
     role === 'admin' ? 'created as an admin' : 'created',
@@ -37,6 +39,7 @@ const deeds = {
     [user],
     role ? `made ${role === 'admin' ? 'an admin' : 'a plain user'}` : 'given another role',
   ],
+  'PUT /admin/users/*/bot': (user, { bot }) => [[user], bot === 'false' ? 'unmarked as a bot' : 'marked as a bot'],
   'POST /admin/invites': () => ['An invite', 'created'],
   'DELETE /admin/invites/*': () => ['An invite', 'revoked'],
   'POST /admin/conversations/*/members': (_, { action = '', users }) => [
