@@ -2,6 +2,7 @@ import GRDB
 import RoostChat
 import RoostCore
 import RoostModel
+import RoostProtocol
 import Testing
 
 @testable import RoostStorage

@@ -69,9 +69,9 @@ import Testing
     @Test(arguments: [1, 3, 7, 1000])
     func allRowsAreReadOnceWhateverTheStep(limit: Int) throws {
         let found = try scrub(try makeStore(), limit: limit)
-        // Of each partition: 20 entries, 20 messages and one row each in fifteen tables; the facts, and the count of
-        // commits.
-        #expect(found.rows == 2 * (40 + 15) + 2)
+        // Of each partition: 20 entries, 20 messages, one row each in fifteen tables, and the account's key in the
+        // list of people; the facts, and the count of commits.
+        #expect(found.rows == 2 * (40 + 15 + 1) + 2)
         #expect(found.entries.isEmpty && found.states.isEmpty && found.rest.isEmpty)
     }
 

@@ -106,7 +106,7 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// In the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> {
         let (state, partition, now) = (replica.state, replica.partition, replica.time)
-        let unread = users.map { state.unreadRanges(of: $0, at: now, limit: Self.conversationsOfUser) }
+        let unread = users.map { PushState.unreadRanges(of: $0, in: state, at: now, limit: Self.conversationsOfUser) }
         let conversations = Set(unread.joined().map(\.conversation)).sorted()
         guard !conversations.isEmpty else { return .answer(unread.map { _ in 0 }) }
         return .lookUp(for: users.first, .messages(in: conversations)) { store in

@@ -67,14 +67,14 @@ extension PushDuty {
     }
 }
 
-extension PartitionState {
+extension PushState {
     /// Returns up to `limit` conversations that count for the user's badge, preferring the latest activity.
     /// - Parameter now: microseconds since 1970.
-    package func unreadRanges(
-        of user: UserID, at now: Int64, limit: Int
+    static func unreadRanges(
+        of user: UserID, in partition: PartitionState, at now: Int64, limit: Int
     ) -> [(conversation: ConversationID, range: SeqRange, hidden: [UInt64])] {
         var latest = Lowest<ConversationPlace>(limit)
-        forEachConversation(of: user) { conversation in
+        partition.forEachConversation(of: user) { conversation in
             let place = ConversationPlace(activeAt: conversation.activeAt, conversation: conversation.id)
             guard latest.hasRoom(for: place), conversation.readMark(of: user) < conversation.lastSeq,
                 conversation.members.settings(of: user).countsInBadge(at: now),
@@ -83,7 +83,7 @@ extension PartitionState {
             latest.insert(place)
         }
         return latest.take().compactMap { place in
-            viewing(place.conversation, as: user) { conversation in
+            partition.viewing(place.conversation, as: user) { conversation in
                 conversation.unreadRange(of: user).map {
                     (conversation.id, $0, conversation.members.settings(of: user).hidden)
                 }

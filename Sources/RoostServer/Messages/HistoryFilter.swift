@@ -3,7 +3,7 @@ internal import RoostChat
 /// What a page of history holds instead of all messages. The raw value is the flag in the query.
 enum HistoryFilter: String, CaseIterable, Sendable {
     case pinned
-    case files
+    case attachments = "files"
     case events
     case mentions
     case pinChanges = "pin_changes"
@@ -23,7 +23,7 @@ enum HistoryFilter: String, CaseIterable, Sendable {
     var selection: MessageSelection? {
         switch self {
         case .pinned: .pinned
-        case .files: .withAttachments
+        case .attachments: .withAttachments
         case .events: .events
         case .mentions, .pinChanges: nil
         }
