@@ -1,6 +1,7 @@
 import NIOCore
 import RoostCore
 import RoostModel
+import RoostProtocol
 import Testing
 
 @testable import RoostChat
