@@ -27,6 +27,7 @@ export function show(wantsLink = false) {
     route.go(chat.id)
     if (wantsLink || !people.length) showDialog('invite-links', chat)
   }))
+  dialog.classList.add('long-form')
   // A stray click beside the dialog must not throw the choice away.
   dialog.closedBy = 'closerequest'
   name.querySelector('input').focus()
