@@ -296,7 +296,15 @@ suite('groups of a real cluster', { skip }, () => {
     const rest = await his.mentions({ after: 0, cursor: oldest.cursor })
     assert.deepEqual([texts(oldest), texts(rest), rest.cursor], [['you'], ['everybody'], null])
 
-    await shows(his, 'you', 'nobody', 'everybody')
+    await bob.roost.block(first.sender.id)
+    assert.deepEqual(await his.mentions({ limit: 1 }), { messages: [], cursor: null })
+    await bob.roost.unblock(first.sender.id)
+
+    await hers.send({ text: 'aside', thread: first.seq, mentions: [bob.id] })
+    assert.deepEqual(texts(await (await his.thread(first.seq)).mentions()), ['aside'])
+    assert.deepEqual(texts(await his.mentions({ limit: 1 })), ['aside'])
+
+    await shows(his, 'you', 'nobody', 'everybody', 'aside')
     const told = new Promise(resolve => bob.roost.on('pinned', resolve))
     await hers.pin(first)
     assert.deepEqual(await told, { conversationId: hers.id, seq: first.seq, pinned: true })

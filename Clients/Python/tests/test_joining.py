@@ -102,8 +102,9 @@ def test_slow_mode_holds_back_only_the_messages_of_its_conversation(cluster: Clu
 def test_mentions_and_pins_are_listed(cluster: Cluster) -> None:
     async def test() -> None:
         async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
-            group = await ann.conversations.create("Team", [bob.user_id])
-            first = await ann.send(group.id, "you", mentions=[bob.user_id])
+            him = (await bob.account.me()).user_id
+            group = await ann.conversations.create("Team", [him])
+            first = await ann.send(group.id, "you", mentions=[him])
             await ann.send(group.id, "nobody")
             await ann.send(group.id, "everybody", mentions=["all"])
             assert [each.text for each in await every(bob.history.mentions(group.id))] == ["everybody", "you"]
