@@ -91,6 +91,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     const secret = await closed.send('secret')
     await follow(`${closed.id}/0/${secret.seq}`)
     await page.seeNote('you may not see it')
+    await page.until(() => !location.hash)
     await closed.addPeople([ann.me.id])
     await follow(`${closed.id}/0/${secret.seq}`)
     await page.seeNote('before you joined')
