@@ -120,10 +120,14 @@ async function notify({ conversation, sender, message, thread, text: words }) {
 
 /** By the file that the page has loaded: see `language.js`. */
 async function translation() {
-  const chosen = await caches.match('language').then(found => found?.text()).catch(() => null)
-  const files = (chosen ? [chosen] : navigator.languages).map(tag => caches.match(`languages/${tag.slice(0, 2)}.json`))
-  const words = await Promise.all(files).then(found => found.find(Boolean)?.json()).catch(() => null)
+  const words = await cachedWords().catch(() => null)
   return english => words?.[english] ?? english
+}
+
+async function cachedWords() {
+  const chosen = await (await caches.match('language'))?.text()
+  const files = (chosen ? [chosen] : navigator.languages).map(tag => caches.match(`languages/${tag.slice(0, 2)}.json`))
+  return (await Promise.all(files)).find(Boolean)?.json()
 }
 
 async function clear({ conversation_id, thread, read }) {
