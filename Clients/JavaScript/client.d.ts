@@ -107,6 +107,8 @@ export class Roost implements Live<RoostState> {
   on(event: 'gone', listener: (gone: Gone) => void): () => void
   /** A message was edited. This too is for copies: change those whose `editedAt` is earlier. */
   on(event: 'edited', listener: (edited: Edited) => void): () => void
+  /** A message was pinned or unpinned, whether it is loaded or not. */
+  on(event: 'pinned', listener: (pinned: Pinned) => void): () => void
 
   /** The cluster's time, in place of `Date.now()`: compare `sentAt` and `expiresAt` with this. */
   now(): number
@@ -120,6 +122,11 @@ export class Roost implements Live<RoostState> {
   register(username: string, password: string, options?: { invite?: string }): Promise<Me>
   /** Signs in. The token is kept in the store: after a reload `connect` is enough. */
   login(username: string, password: string): Promise<Me>
+  /**
+   * Signs in at the end of a login at an identity provider, as the built-in chat does. `ticket` is from
+   * `POST /api/login/begin`, and `url` is where the browser has come back.
+   */
+  finishLogin(login: { ticket: string, url: string, invite?: string }): Promise<Me>
   /**
    * Ends the token, and removes what is stored on this device. `everywhere`: ends all of the user's tokens. Rejects
    * with `storage` if the store can not be emptied now: the user is signed out anyway, and it is tried again.
@@ -153,7 +160,7 @@ export class Roost implements Live<RoostState> {
   /** The direct conversation with somebody (an id or a username), which is made if need be; with oneself: notes. */
   openDirect(user: string, options?: { history?: number }): Promise<Chat>
   /** People are ids or usernames. In a `channel` only owner and admins may write. */
-  createGroup(options: { name: string; people: string[]; type?: 'group' | 'channel' }): Promise<Chat>
+  createGroup(options: NewGroup): Promise<Chat>
   /**
    * Where the code of an invite link leads; null for an operator's code, which is for `register`. Needs no account and
    * uses nothing up. Rejects with `unknown_invite`, or with `rate_limited` after too many wrong codes. A member is
@@ -234,6 +241,11 @@ export class Roost implements Live<RoostState> {
   enablePush(address: PushAddress, options?: { clear?: boolean }): Promise<void>
   disablePush(): Promise<void>
   devices(): Promise<Device[]>
+  /**
+   * Gives this device a name of up to 40 characters for the user's list of devices. It is kept under `roost_devices` in
+   * their `meta`, unless that is something else than null or an object. Call it at each start, after `connect`.
+   */
+  nameDevice(name: string): Promise<void>
   /** Signs a device out; to connect again it needs a new login. */
   removeDevice(deviceId: string): Promise<void>
   /** Ends the account for good. The password is checked if it is given. Messages are kept by default. */
@@ -245,6 +257,12 @@ export interface Gone {
   readonly conversationId: string
   readonly from: number
   readonly to: number
+}
+
+export interface Pinned {
+  readonly conversationId: string
+  readonly seq: number
+  readonly pinned: boolean
 }
 
 /** What a message says after an edit. */
@@ -280,8 +298,20 @@ export interface PageOptions {
   cursor?: number | null
 }
 
+export interface MentionOptions extends PageOptions {
+  /** Only those after this `seq`, and oldest first. With `readSeq`, they are the unread ones. */
+  after?: number
+}
+
+export interface PinChangePage {
+  /** Newest first. */
+  changes: PinChange[]
+  /** Null at the end. */
+  cursor: number | null
+}
+
 export interface MessagePage {
-  /** Newest first. They are copies, like the results of a search. */
+  /** Newest first, unless asked for with `after`. They are copies, like the results of a search. */
   messages: Message[]
   /** Null at the end. */
   cursor: number | null
@@ -345,12 +375,22 @@ export interface Rules {
   readonly slowSeconds: number
 }
 
+export interface NewGroup extends Partial<Rules> {
+  name: string
+  people: string[]
+  type?: 'group' | 'channel'
+  /** At most 500 characters. */
+  description?: string
+}
+
 export interface Conversation extends Rules {
   readonly id: string
   readonly type: 'direct' | 'group' | 'channel' | 'self'
   /** What to show: the name, or those who take part. */
   readonly title: string
   readonly avatar: string | null
+  /** What a group or channel is about. It is plain text, and may have several lines. */
+  readonly description: string | null
   /** The other one of a `direct` conversation. */
   readonly peer: Person | null
   /** It may be a reply in a thread. */
@@ -395,6 +435,7 @@ export interface Listing {
   readonly type: 'group' | 'channel'
   readonly name: string | null
   readonly avatar: string | null
+  readonly description: string | null
   readonly memberCount: number
 }
 
@@ -456,6 +497,14 @@ export interface MembersChanged extends Happening {
   readonly removed: User[]
   /** Those that changed. */
   readonly roles: { readonly user: User; readonly role: Role }[]
+}
+
+/** Somebody has pinned or unpinned the message whose `seq` is `target`. It is not part of a `timeline`. */
+export interface PinChange extends Happening {
+  readonly kind: 'pin'
+  readonly sender: User
+  readonly target: number
+  readonly pinned: boolean
 }
 
 export interface ConversationChanged extends Happening {
@@ -572,6 +621,8 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
   /** Shows the messages around this one, such as a hit of a search or what a reply answers. It need not exist. */
   jumpTo(seq: number): Promise<void>
   jumpToLatest(): Promise<void>
+  /** The messages here in which others mention the user or everybody, loaded or not. */
+  mentions(options?: MentionOptions): Promise<MessagePage>
 
   loadMembers(): Promise<Member[]>
   /** Call it when it is not on screen any more. Closing a chat closes its threads. */
@@ -590,14 +641,23 @@ export class Chat extends MessageList<ChatState> {
    * `unknown_message`, or with `unsupported` if the nodes are older than 1.2.
    */
   thread(seq: number, options?: { history?: number }): Promise<Thread>
+  /**
+   * Finds threads whose root the user cannot read, because they joined later, or have hidden or cleared it. Gives the
+   * latest reply of up to 20, newest first, from among the conversation's latest 100 messages.
+   */
+  repliesWithoutRoot(): Promise<Message[]>
   /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */
   markRead(upTo?: Message | { threads: boolean }): void
   pinned(options?: PageOptions): Promise<MessagePage>
+  /** Who has last pinned or unpinned each message. */
+  pinChanges(options?: PageOptions): Promise<PinChangePage>
   withFiles(options?: PageOptions): Promise<MessagePage>
 
   // -- the conversation
 
   rename(name: string): Promise<void>
+  /** At most 500 characters. Null or a blank text removes it. */
+  setDescription(description: string | null): Promise<void>
   /** A `Blob` is a photo, as in `updateProfile`. */
   setAvatar(avatar: Blob | string | null): Promise<void>
   /** Messages sent from now on disappear after so many seconds; null: they stay. */
@@ -955,6 +1015,8 @@ export type PushAddress =
 
 export interface Device {
   readonly id: string
+  /** What it has called itself with `nameDevice`. */
+  readonly name: string | null
   /** The one that asks. */
   readonly current: boolean
   readonly online: boolean

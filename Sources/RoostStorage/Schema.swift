@@ -39,7 +39,7 @@ enum Schema {
             try MessageReader.indexAttachments(db)
         }
         migrator.registerMigration("1.2") { db in
-            for part in [histories, extensions] { try db.execute(sql: part) }
+            for part in [histories, groups, extensions] { try db.execute(sql: part) }
             // `names` lacks the keys of the list of people.
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
@@ -180,10 +180,24 @@ enum Schema {
         CREATE TABLE set_aside (partition INTEGER PRIMARY KEY);
         """
 
+    private static let groups: String = """
+        CREATE TABLE descriptions (conversation INTEGER PRIMARY KEY, text TEXT NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE newcomers (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, created_at INTEGER NOT NULL, newcomer BLOB,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, user, created_at)) WITHOUT ROWID;
+        """
+
     private static let extensions: String = """
+        CREATE INDEX pin_changes ON message_changes (conversation, seq) WHERE \(isPinChange);
         CREATE TABLE votes (
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, options TEXT NOT NULL,
             crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, user)) WITHOUT ROWID;
+        CREATE TABLE voice_calls (
+            partition INTEGER NOT NULL, conversation BLOB NOT NULL, id BLOB NOT NULL, record BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, conversation, id)) WITHOUT ROWID;
+        CREATE TABLE call_messages (
+            conversation INTEGER NOT NULL, seq INTEGER NOT NULL, caller BLOB NOT NULL, is_missed INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
         CREATE TABLE thread_replies (
             conversation INTEGER NOT NULL, seq INTEGER NOT NULL, root INTEGER NOT NULL, sender BLOB NOT NULL,
             sent_at INTEGER NOT NULL, gone_at INTEGER NOT NULL, is_aside INTEGER NOT NULL, asides INTEGER NOT NULL,
@@ -205,6 +219,8 @@ enum Schema {
     static let isNaming = "kind IN (8, 9) AND value IS NOT NULL"
     /// Likewise: it is a change of the conversation itself.
     static let isAnnouncement = "kind BETWEEN 7 AND 10"
+    /// Likewise: it has pinned or unpinned its message.
+    static let isPinChange: String = "kind = 3"
     /// Likewise: its message is pinned. The value ends with that flag.
     static let isPin = "kind = 3 AND substr(value, -1) = x'01'"
 

@@ -550,6 +550,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/playing-on.js"
+        };
+        return (struct web_file){"Web/chat/attachments/playing-on.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/thumbnail.js"
+        };
+        return (struct web_file){"Web/chat/attachments/thumbnail.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attachments/voice-note.js"
         };
         return (struct web_file){"Web/chat/attachments/voice-note.js", bytes, sizeof bytes};
@@ -607,6 +619,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/chat/drafts.js"
         };
         return (struct web_file){"Web/chat/chat/drafts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/emoji-completion.js"
+        };
+        return (struct web_file){"Web/chat/chat/emoji-completion.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -697,6 +715,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/account.js"
         };
         return (struct web_file){"Web/chat/dialogs/account.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/appearance.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/appearance.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -904,6 +928,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/description.js"
+        };
+        return (struct web_file){"Web/chat/groups/description.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/groups/invitation.js"
         };
         return (struct web_file){"Web/chat/groups/invitation.js", bytes, sizeof bytes};
@@ -1042,6 +1072,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/jump.js"
+        };
+        return (struct web_file){"Web/chat/mentions/jump.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/unseen.js"
+        };
+        return (struct web_file){"Web/chat/mentions/unseen.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/menu.js"
         };
         return (struct web_file){"Web/chat/menu.js", bytes, sizeof bytes};
@@ -1108,6 +1150,24 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/bar.js"
+        };
+        return (struct web_file){"Web/chat/pins/bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/follow.js"
+        };
+        return (struct web_file){"Web/chat/pins/follow.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/lines.js"
+        };
+        return (struct web_file){"Web/chat/pins/lines.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/polls/new-poll.js"
         };
         return (struct web_file){"Web/chat/polls/new-poll.js", bytes, sizeof bytes};
@@ -1153,6 +1213,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/previews/link.js"
         };
         return (struct web_file){"Web/chat/previews/link.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/provider-login.js"
+        };
+        return (struct web_file){"Web/chat/provider-login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1222,6 +1288,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/sound.js"
+        };
+        return (struct web_file){"Web/chat/sound.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/storage.js"
         };
         return (struct web_file){"Web/chat/storage.js", bytes, sizeof bytes};
@@ -1276,6 +1348,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/mentions.css"
+        };
+        return (struct web_file){"Web/chat/styles/mentions.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/menus.css"
         };
         return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
@@ -1306,6 +1384,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/picker.css"
+        };
+        return (struct web_file){"Web/chat/styles/picker.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/pins.css"
+        };
+        return (struct web_file){"Web/chat/styles/pins.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/polls.css"
         };
         return (struct web_file){"Web/chat/styles/polls.css", bytes, sizeof bytes};
@@ -1315,6 +1405,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/previews.css"
         };
         return (struct web_file){"Web/chat/styles/previews.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/provider-login.css"
+        };
+        return (struct web_file){"Web/chat/styles/provider-login.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1330,9 +1426,33 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/thumbnail.css"
+        };
+        return (struct web_file){"Web/chat/styles/thumbnail.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/voice.css"
+        };
+        return (struct web_file){"Web/chat/styles/voice.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/teaser.js"
         };
         return (struct web_file){"Web/chat/teaser.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/browser-name.js"
+        };
+        return (struct web_file){"Web/chat/text/browser-name.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/contacts.js"
+        };
+        return (struct web_file){"Web/chat/text/contacts.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1402,6 +1522,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/theme.js"
+        };
+        return (struct web_file){"Web/chat/theme.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/threads/count.js"
         };
         return (struct web_file){"Web/chat/threads/count.js", bytes, sizeof bytes};
@@ -1432,6 +1558,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/rootless-bar.js"
+        };
+        return (struct web_file){"Web/chat/threads/rootless-bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/rootless.js"
+        };
+        return (struct web_file){"Web/chat/threads/rootless.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/threads/thread-chat.js"
         };
         return (struct web_file){"Web/chat/threads/thread-chat.js", bytes, sizeof bytes};
@@ -1441,6 +1579,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/threads/unread-replies.js"
         };
         return (struct web_file){"Web/chat/threads/unread-replies.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/thrown-out.js"
+        };
+        return (struct web_file){"Web/chat/thrown-out.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1540,6 +1684,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/groups.js"
+        };
+        return (struct web_file){"Web/dashboard/model/groups.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/history.js"
         };
         return (struct web_file){"Web/dashboard/model/history.js", bytes, sizeof bytes};
@@ -1549,6 +1699,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/model/log.js"
         };
         return (struct web_file){"Web/dashboard/model/log.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/login.js"
+        };
+        return (struct web_file){"Web/dashboard/model/login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1591,6 +1747,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/pages/find.js"
         };
         return (struct web_file){"Web/dashboard/pages/find.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/pages/groups.js"
+        };
+        return (struct web_file){"Web/dashboard/pages/groups.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1669,6 +1831,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/parts/elsewhere.js"
         };
         return (struct web_file){"Web/dashboard/parts/elsewhere.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/group-choice.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/group-choice.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -8,12 +8,18 @@ import { unsubscribe } from './notifications.js'
 import { recover, reloadOnceServed } from './recover.js'
 import { roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
+import { expectSession } from './thrown-out.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
 
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
+  // The browser has come back from an identity provider.
+  if (/[?&](code|error)=/.test(location.search)) {
+    await (await import('./provider-login.js')).finish()
+    await signIn.readInvite()
+  }
   try {
     await roost.connect()
   } catch (error) {
@@ -24,6 +30,7 @@ async function begin() {
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()
   }
+  expectSession(true)
   await signIn.followInvite()
   await import('./page.js')
 }

@@ -15,7 +15,7 @@ import { storeName } from './nodes.js'
 import { previewLink } from './previews.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
-import { devices, settings, updateSettings } from './settings.js'
+import { devices, nameDevice, settings, updateSettings } from './settings.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -83,7 +83,13 @@ export class Roost extends Live {
 
   /** @param {string} username @param {string} password */
   async login(username, password) {
-    await this.#core.login(username, password)
+    await this.#core.login(this.#core.account.login(this.#core.http, username, password))
+    return /** @type {import('../client').Me} */ (this.me)
+  }
+
+  /** @param {{ ticket: string, url: string, invite?: string }} login */
+  async finishLogin(login) {
+    await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login))
     return /** @type {import('../client').Me} */ (this.me)
   }
 
@@ -156,9 +162,10 @@ export class Roost extends Live {
     return this.#create({ type: isSelf ? 'self' : 'direct', user_ids: isSelf ? [] : [user] }, options)
   }
 
-  /** @param {{ name: string, people: string[], type?: 'group' | 'channel' }} options */
-  createGroup({ name, people, type = 'group' }) {
-    return this.#create({ id: newId(), type, name, user_ids: people })
+  /** @param {import('../client').NewGroup} options */
+  createGroup({ name, people, type = 'group', description, visibility, history, slowSeconds }) {
+    const setup = { description, visibility, history, slow_seconds: slowSeconds }
+    return this.#create({ id: newId(), type, name, user_ids: people, ...setup })
   }
 
   /** @param {Record<string, any>} wanted @param {{ history?: number }} [options] */
@@ -281,6 +288,9 @@ export class Roost extends Live {
   disablePush() { return disablePush(this.#core) }
 
   devices() { return devices(this.#core) }
+
+  /** @param {string} name */
+  nameDevice(name) { return nameDevice(this.#core, name) }
 
   /** @param {string} deviceId */
   async removeDevice(deviceId) {

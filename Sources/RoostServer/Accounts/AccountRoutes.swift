@@ -9,7 +9,7 @@ extension ServerFeature {
     static let accounts = ServerFeature(
         parts: [
             AccountRoutes.self, ProfileRoutes.self, PasswordRoutes.self, UserRoutes.self, ServerUserRoutes.self,
-            AdminUserRoutes.self, PeopleListRoute.self,
+            AdminUserRoutes.self, PeopleListRoute.self, LoginRoutes.self,
         ], readKeys: AuthKeys.read)
 }
 
@@ -42,10 +42,7 @@ struct AccountRoutes: FeaturePart {
             $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
             $0.field("list_people", auth.listsPeople)
             $0.field("previews", node.configuration.features.previews.isEnabled)
-            $0.objects("issuers", auth.issuers) { json, issuer in
-                json.field("name", issuer.name)
-                json.field("issuer", issuer.issuer)
-            }
+            $0.issuers(of: auth)
         }
     }
 
@@ -53,13 +50,15 @@ struct AccountRoutes: FeaturePart {
         let code = try requiredCode(in: request)
         try services.limits.admitRegistration(from: request.address)
         let credentials = try Credentials(request.json())
-        var invite: InviteID?
+        let user: UserID? = UsernameRules.userID(of: credentials.username)
+        let invite: SignUpInvite?
         if let code {
             // Checked first, so that only the invited learn which names are taken.
             invite = try await services.trying(code: code, by: nil, from: request.address) {
-                _ = try await node.ask(InviteRead($0.id, to: nil, for: UsernameRules.userID(of: credentials.username)))
-                return $0.id
+                try await SignUpInvite($0.id, for: user, at: node)
             }
+        } else {
+            invite = try await inviteIntoGroups(in: request, for: user)
         }
         let role = credentials.role ?? .user
         if role != .user {
@@ -94,6 +93,22 @@ struct AccountRoutes: FeaturePart {
         return code
     }
 
+    /// While anybody may register, an invite counts only if it leads into groups. Any other code is ignored.
+    private func inviteIntoGroups(in request: Request, for user: UserID?) async throws -> SignUpInvite? {
+        let text: String? = try? request.json().optional("invite")
+        guard let code = text.flatMap({ InviteCode($0) }), code.conversation == nil else { return nil }
+        do {
+            let invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
+            return invite.groups.isEmpty ? nil : invite
+        } catch let problem as Problem where problem.status == .notFound {
+            return nil
+        } catch {
+            // No invite leads into groups until all nodes are upgraded.
+            if await node.speaks(Newcomer.since) { throw error }
+            return nil
+        }
+    }
+
     private func login(_ request: Request) async throws -> Response {
         let body = try request.json()
         let credentials = try Credentials(body)
@@ -121,12 +136,13 @@ struct AccountRoutes: FeaturePart {
 }
 
 extension JSONText {
-    mutating func token(_ issued: TokenAuthority.Issued, of user: UserID) {
+    mutating func token(_ issued: TokenAuthority.Issued, of user: UserID, username: String? = nil) {
         object {
             $0.field("access_token", issued.token)
             $0.field("token_type", "bearer")
             $0.field("expires_in", issued.expiresIn)
             $0.field("user_id", user.description)
+            $0.field("username", ifPresent: username)
         }
     }
 }

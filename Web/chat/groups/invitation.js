@@ -13,7 +13,8 @@ export const inviteIn = place => /^invite=([\w-]+)/.exec(place ?? '')?.[1]
 
 /**
  * Who can get an account here. Empty if the node does not answer.
- * @returns {Promise<{ passwords?: boolean, registration?: string, list_people?: boolean }>}
+ * @returns {Promise<{ passwords?: boolean, registration?: string, list_people?: boolean,
+ *   issuers?: import('../provider-login.js').Issuer[] }>}
  */
 export function admission() {
   const signal = /** @type {any} */ (AbortSignal).timeout(5000)
@@ -33,5 +34,6 @@ export function invitationTo(group) {
   return element('div', { className: 'invitation' }, avatar,
     element('small', {}, t('You are invited to')),
     element('strong', { dir: 'auto' }, faceOf(group).name),
-    element('small', {}, t('{count} members', { count: group.memberCount })))
+    element('small', {}, t('{count} members', { count: group.memberCount })),
+    element('p', { className: 'description', dir: 'auto' }, group.description ?? ''))
 }

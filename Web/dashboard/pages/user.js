@@ -1,4 +1,4 @@
-import { logOut, markAsBot } from '../model/actions.js'
+import { deleteAccount, logOut, markAsBot } from '../model/actions.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
 import { accountButtons } from '../parts/account.js'
@@ -62,6 +62,10 @@ export const user = {
             bot ? 'Unmark as bot…' : 'Mark as bot…',
           ),
           accountButtons(account, change),
+          button(
+            { type: 'button', class: 'grave', onclick: () => change(deleteAccount(id, username)) },
+            'Delete account…',
+          ),
         ),
     ]
   },
