@@ -46,15 +46,13 @@ describe('people', { skip, timeout: 120_000 }, () => {
     assert.ok((await listedFor(blocker)).includes('bob'))
   })
 
-  test('are watched while their about, their mark and their block come and go', async () => {
+  test('are watched while their about, their mark and their block come and go', async t => {
     const [ann, robo] = await Promise.all(['Ann', 'Robo'].map(join))
     await (await robo.openDirect(ann.me.id)).send('beep')
     await until(ann.conversations(), ({ items }) => items.length)
-    const shows = wanted => new Promise(resolve => {
-      const stop = ann.watchPerson(robo.me.id, person => {
-        if (Object.keys(wanted).every(key => person[key] === wanted[key])) queueMicrotask(() => resolve(stop()))
-      })
-    })
+    let person
+    t.after(ann.watchPerson(robo.me.id, latest => { person = latest }))
+    const shows = wanted => until(ann, () => Object.keys(wanted).every(key => person[key] === wanted[key]))
     await shows({ about: null, bot: false, online: true, blocked: false })
     await Promise.all([
       shows({ about: '天気', bot: true }), until(robo, ({ me }) => me.bot),
