@@ -73,7 +73,7 @@ extension ProcessSuite {
             #expect(try await [register("ada", single.code), register("bob", single.code)] == [200, 404])
             #expect(try await register("bob", lasting.code) == 200)
             let list = try await users(cluster, "invite", "list").output
-            #expect(list.contains(/Z +1 of 1\n.*Z +never +1 of any number\n/), "\(list)")
+            #expect(list.contains(/Z +1 of 1 +0\n.*Z +never +1 of any number +0\n/), "\(list)")
             #expect(try await users(cluster, "invite", "revoke", lasting.id).output == "revoked \(lasting.id)\n")
             #expect(try await register("eve", lasting.code) == 404)
             #expect(try await users(cluster, "invite", "revoke", lasting.id).status == .code(1))
