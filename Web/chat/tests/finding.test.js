@@ -106,7 +106,8 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     const { seq } = await notes.send('remember this')
     await fill(notes, 30)
     await page.run(async () => void (await import('/roost.js')).roost.logout())
-    await page.see('[name=username]')
+    // The page reloads, which ends a script that runs in it.
+    await page.see('[name=username]').catch(() => page.see('[name=username]'))
     await follow(`${notes.id}/0/${seq}`)
     await scene.signIn(dan)
     await seeInView('remember this')
