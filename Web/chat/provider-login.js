@@ -8,7 +8,7 @@ import { HERE, own } from './storage.js'
 
 /** @typedef {{ name: string, login?: { label: string } }} Issuer */
 /** @typedef {{ ticket: string, label: string, place: string }} Pending */
-/** @typedef {{ code?: string, message?: string }} Failure */
+/** @typedef {{ code: string, message?: string }} Failure */
 
 const PENDING = own('roost.login')
 
@@ -27,7 +27,7 @@ export async function offer(form, issuers, hasPasswords) {
     type: 'button', className: 'primary', onclick: () => begin(name, login.label),
   }, t('Sign in with {name}', { name: login.label })) : [])
   form.querySelector('.providers')?.remove()
-  form.querySelector('h1').after(element('div', { className: 'providers' }, ...buttons, problem))
+  form.querySelector('h1')?.after(element('div', { className: 'providers' }, ...buttons, problem))
   form.classList.toggle('without-passwords', !hasPasswords)
 }
 
@@ -39,7 +39,7 @@ async function begin(issuer, label) {
     hold({ ticket, label, place: location.hash })
     location.assign(url)
   } catch (error) {
-    report(error, label)
+    report(/** @type {Failure} */ (error), label)
   }
 }
 
@@ -82,7 +82,10 @@ async function post(path, body) {
   return fields
 }
 
-/** The node's own words follow, for whoever is asked to help. @param {Failure} error @param {string} name */
+/**
+ * Says why in the user's language. The node's own words follow, for whoever is asked to help.
+ * @param {Failure} error @param {string} name the provider's
+ */
 function report(error, name) {
   const again = t('This sign-in has expired or was not begun in this tab. Try again.')
   const broken = t('Signing in with {name} does not work. Tell whoever runs this server.', { name })

@@ -50,7 +50,8 @@ export class SignIn extends HTMLElement {
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
-    this.querySelector('.providers button, input').focus()
+    const first = /** @type {HTMLElement} */ (this.querySelector('.providers button, input'))
+    first.focus()
   }
 
   async readInvite() { return this.#invite = await inviteInAddress() }

@@ -78,7 +78,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
   const enter = (sub, home) => leave(() => page.type('[name=sub]', sub + Key.Enter), home)
 
   test('a refusal is told, and the invite stays', async () => {
-    const { code } = await (await bob.createGroup({ name: 'Chess', people: [] })).createInvite()
+    const { code } = await (await bob.createGroup({ name: 'Chess', people: [] })).invites.create()
     await page.visit(`${CHAT}#invite=${code}`)
     await begin()
     await leave(() => page.click('button', 'Deny'), CHAT)
