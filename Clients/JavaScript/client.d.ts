@@ -107,6 +107,8 @@ export class Roost implements Live<RoostState> {
   on(event: 'gone', listener: (gone: Gone) => void): () => void
   /** A message was edited. This too is for copies: change those whose `editedAt` is earlier. */
   on(event: 'edited', listener: (edited: Edited) => void): () => void
+  /** A message was pinned or unpinned, whether it is loaded or not. */
+  on(event: 'pinned', listener: (pinned: Pinned) => void): () => void
 
   /** The cluster's time, in place of `Date.now()`: compare `sentAt` and `expiresAt` with this. */
   now(): number
@@ -158,7 +160,7 @@ export class Roost implements Live<RoostState> {
   /** The direct conversation with somebody (an id or a username), which is made if need be; with oneself: notes. */
   openDirect(user: string, options?: { history?: number }): Promise<Chat>
   /** People are ids or usernames. In a `channel` only owner and admins may write. */
-  createGroup(options: { name: string; people: string[]; type?: 'group' | 'channel' }): Promise<Chat>
+  createGroup(options: NewGroup): Promise<Chat>
   /**
    * Where the code of an invite link leads; null for an operator's code, which is for `register`. Needs no account and
    * uses nothing up. Rejects with `unknown_invite`, or with `rate_limited` after too many wrong codes. A member is
@@ -207,6 +209,16 @@ export class Roost implements Live<RoostState> {
    * unless it is given, and at most 50.
    */
   findPeople(name: string, options?: { limit?: number }): Promise<User[]>
+  /**
+   * Everybody who can be found, by name, the user included. `limit` is 50 unless it is given, and at most 100. Rejects
+   * with `people_off` unless the cluster has `auth.list_people`.
+   */
+  listPeople(options?: { cursor?: string | null; limit?: number }): Promise<PeoplePage>
+  /**
+   * Calls the listener at once and whenever somebody's profile, presence or block changes. Presence is known for peers
+   * of direct conversations and members of the chat in focus. Returns what ends it.
+   */
+  watchPerson(userId: string, listener: (person: Person & { readonly blocked: boolean }) => void): () => void
   /** Their direct messages don't arrive any more, and they can't add one to groups. */
   block(userId: string): Promise<void>
   unblock(userId: string): Promise<void>
@@ -217,7 +229,7 @@ export class Roost implements Live<RoostState> {
   // -- the account
 
   /** A `Blob` is a photo: it is uploaded as it is, so scale it down first. Every signed-in user may see it. */
-  updateProfile(profile: { name?: string | null; avatar?: Blob | string | null; meta?: Json }): Promise<Me>
+  updateProfile(profile: ProfileChange): Promise<Me>
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
@@ -229,6 +241,11 @@ export class Roost implements Live<RoostState> {
   enablePush(address: PushAddress, options?: { clear?: boolean }): Promise<void>
   disablePush(): Promise<void>
   devices(): Promise<Device[]>
+  /**
+   * Gives this device a name of up to 40 characters for the user's list of devices. It is kept under `roost_devices` in
+   * their `meta`, unless that is something else than null or an object. Call it at each start, after `connect`.
+   */
+  nameDevice(name: string): Promise<void>
   /** Signs a device out; to connect again it needs a new login. */
   removeDevice(deviceId: string): Promise<void>
   /** Ends the account for good. The password is checked if it is given. Messages are kept by default. */
@@ -240,6 +257,12 @@ export interface Gone {
   readonly conversationId: string
   readonly from: number
   readonly to: number
+}
+
+export interface Pinned {
+  readonly conversationId: string
+  readonly seq: number
+  readonly pinned: boolean
 }
 
 /** What a message says after an edit. */
@@ -275,8 +298,20 @@ export interface PageOptions {
   cursor?: number | null
 }
 
+export interface MentionOptions extends PageOptions {
+  /** Only those after this `seq`, and oldest first. With `readSeq`, they are the unread ones. */
+  after?: number
+}
+
+export interface PinChangePage {
+  /** Newest first. */
+  changes: PinChange[]
+  /** Null at the end. */
+  cursor: number | null
+}
+
 export interface MessagePage {
-  /** Newest first. They are copies, like the results of a search. */
+  /** Newest first, unless asked for with `after`. They are copies, like the results of a search. */
   messages: Message[]
   /** Null at the end. */
   cursor: number | null
@@ -340,12 +375,22 @@ export interface Rules {
   readonly slowSeconds: number
 }
 
+export interface NewGroup extends Partial<Rules> {
+  name: string
+  people: string[]
+  type?: 'group' | 'channel'
+  /** At most 500 characters. */
+  description?: string
+}
+
 export interface Conversation extends Rules {
   readonly id: string
   readonly type: 'direct' | 'group' | 'channel' | 'self'
   /** What to show: the name, or those who take part. */
   readonly title: string
   readonly avatar: string | null
+  /** What a group or channel is about. It is plain text, and may have several lines. */
+  readonly description: string | null
   /** The other one of a `direct` conversation. */
   readonly peer: Person | null
   /** It may be a reply in a thread. */
@@ -390,6 +435,7 @@ export interface Listing {
   readonly type: 'group' | 'channel'
   readonly name: string | null
   readonly avatar: string | null
+  readonly description: string | null
   readonly memberCount: number
 }
 
@@ -451,6 +497,14 @@ export interface MembersChanged extends Happening {
   readonly removed: User[]
   /** Those that changed. */
   readonly roles: { readonly user: User; readonly role: Role }[]
+}
+
+/** Somebody has pinned or unpinned the message whose `seq` is `target`. It is not part of a `timeline`. */
+export interface PinChange extends Happening {
+  readonly kind: 'pin'
+  readonly sender: User
+  readonly target: number
+  readonly pinned: boolean
 }
 
 export interface ConversationChanged extends Happening {
@@ -567,6 +621,8 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
   /** Shows the messages around this one, such as a hit of a search or what a reply answers. It need not exist. */
   jumpTo(seq: number): Promise<void>
   jumpToLatest(): Promise<void>
+  /** The messages here in which others mention the user or everybody, loaded or not. */
+  mentions(options?: MentionOptions): Promise<MessagePage>
 
   loadMembers(): Promise<Member[]>
   /** Call it when it is not on screen any more. Closing a chat closes its threads. */
@@ -585,14 +641,23 @@ export class Chat extends MessageList<ChatState> {
    * `unknown_message`, or with `unsupported` if the nodes are older than 1.2.
    */
   thread(seq: number, options?: { history?: number }): Promise<Thread>
+  /**
+   * Finds threads whose root the user cannot read, because they joined later, or have hidden or cleared it. Gives the
+   * latest reply of up to 20, newest first, from among the conversation's latest 100 messages.
+   */
+  repliesWithoutRoot(): Promise<Message[]>
   /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */
   markRead(upTo?: Message | { threads: boolean }): void
   pinned(options?: PageOptions): Promise<MessagePage>
+  /** Who has last pinned or unpinned each message. */
+  pinChanges(options?: PageOptions): Promise<PinChangePage>
   withFiles(options?: PageOptions): Promise<MessagePage>
 
   // -- the conversation
 
   rename(name: string): Promise<void>
+  /** At most 500 characters. Null or a blank text removes it. */
+  setDescription(description: string | null): Promise<void>
   /** A `Blob` is a photo, as in `updateProfile`. */
   setAvatar(avatar: Blob | string | null): Promise<void>
   /** Messages sent from now on disappear after so many seconds; null: they stay. */
@@ -889,8 +954,29 @@ export interface User {
   /** What to show: the name they chose, the username, or "Deleted account". */
   readonly name: string
   readonly avatar: string | null
+  /** A few words that they have written about themselves. */
+  readonly about: string | null
+  /** An operator or an API key has marked the account as that of a program. */
+  readonly bot: boolean
   /** They have deleted their account. Nobody can write to them. */
   readonly deleted: boolean
+}
+
+/** What is left out stays, and null removes. */
+export interface ProfileChange {
+  name?: string | null
+  avatar?: Blob | string | null
+  /** At most 256 characters. */
+  about?: string | null
+  meta?: Json
+}
+
+export interface PeoplePage {
+  readonly items: User[]
+  /** For the next page; null at the end. */
+  readonly cursor: string | null
+  /** A part of the cluster is down, so somebody may be missing. */
+  readonly incomplete?: boolean
 }
 
 /** Somebody whose coming and going one sees. */
@@ -929,6 +1015,8 @@ export type PushAddress =
 
 export interface Device {
   readonly id: string
+  /** What it has called itself with `nameDevice`. */
+  readonly name: string | null
   /** The one that asks. */
   readonly current: boolean
   readonly online: boolean

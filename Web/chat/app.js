@@ -8,6 +8,7 @@ import { unsubscribe } from './notifications.js'
 import { recover, reloadOnceServed } from './recover.js'
 import { roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
+import { expectSession } from './thrown-out.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
@@ -15,10 +16,7 @@ const waiting = document.getElementById('waiting')
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
   // The browser has come back from an identity provider.
-  if (/[?&](code|error)=/.test(location.search)) {
-    await (await import('./provider-login.js')).finish()
-    await signIn.readInvite()
-  }
+  if (/[?&](code|error)=/.test(location.search)) await (await import('./provider-login.js')).finish(signIn)
   try {
     await roost.connect()
   } catch (error) {
@@ -29,6 +27,7 @@ async function begin() {
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()
   }
+  expectSession(true)
   await signIn.followInvite()
   await import('./page.js')
 }

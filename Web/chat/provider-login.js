@@ -1,7 +1,6 @@
 // "Sign in with…". The node does all of OpenID Connect. This tab holds its ticket while the user is at the provider.
 import { element, write } from './dom.js'
 import { explain } from './errors.js'
-import { inviteIn } from './groups/invitation.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
 import { HERE, own } from './storage.js'
@@ -18,7 +17,7 @@ const styled = new Promise(resolve => document.head.append(
   element('link', { rel: 'stylesheet', href: 'styles/provider-login.css', onload: resolve, onerror: resolve })))
 
 /**
- * Puts a button for each provider below the form's title. Without passwords, the rest of the form is hidden.
+ * Puts a button for each provider above the form's fields. Without passwords, the fields are hidden.
  * @param {HTMLFormElement} form @param {Issuer[]} issuers @param {boolean} hasPasswords
  */
 export async function offer(form, issuers, hasPasswords) {
@@ -27,7 +26,7 @@ export async function offer(form, issuers, hasPasswords) {
     type: 'button', className: 'primary', onclick: () => begin(name, login.label),
   }, t('Sign in with {name}', { name: login.label })) : [])
   form.querySelector('.providers')?.remove()
-  form.querySelector('h1')?.after(element('div', { className: 'providers' }, ...buttons, problem))
+  form.querySelector('label')?.before(element('div', { className: 'providers' }, ...buttons, problem))
   form.classList.toggle('without-passwords', !hasPasswords)
 }
 
@@ -43,14 +42,19 @@ async function begin(issuer, label) {
   }
 }
 
-/** Signs in with what the provider has put into the address, and goes back to the place that the user came for. */
-export async function finish() {
+/**
+ * Signs in with what the provider has put into the address, and goes back to the place that the user came for.
+ * @param {import('./sign-in.js').SignIn} signIn
+ */
+export async function finish(signIn) {
   const url = location.href
   const { ticket, label = '', place = '' } = take()
   history.replaceState(null, '', location.pathname + place)
   // A tab that has begun no login takes none, so nobody can plant theirs by a link.
   if (!ticket) return report({ code: 'wrong_state' }, label)
-  await roost.finishLogin({ ticket, url, invite: inviteIn(place.slice(1)) }).catch(error => report(error, label))
+  // First, because the login may use the invite up.
+  const { code: invite } = await signIn.readInvite()
+  await roost.finishLogin({ ticket, url, invite }).catch(error => report(error, label))
 }
 
 /** @param {Pending} pending */

@@ -49,6 +49,8 @@ struct DoctorCommand: AsyncParsableCommand {
         if !keys.isEmpty { sections.append(("push", keys)) }
         let logins = await LoginCheck.run(file).map { Finding($0.finding).fail(if: $0.remedy != nil, $0.remedy ?? "") }
         if !logins.isEmpty { sections.append(("sign-in", logins)) }
+        let calls: [Finding] = await Finding.ice(file.features.calls)
+        if !calls.isEmpty { sections.append(("calls", calls)) }
         sections.append(("cluster \(file.cluster)", cluster))
 
         let texts = sections.map { title, findings in ([title] + findings.map(\.lines)).joined(separator: "\n") }

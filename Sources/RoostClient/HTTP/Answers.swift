@@ -33,8 +33,10 @@ public struct User: Sendable, Equatable, Decodable {
     /// The name to show, if the user has chosen one.
     public let name: String?
     public let avatar: String?
+    public let about: String?
+    @OrEmpty public var isBot: Bool
 
-    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar }
+    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar, about, isBot = "bot" }
 }
 
 public struct Conversation: Sendable, Equatable, Decodable {
@@ -45,10 +47,12 @@ public struct Conversation: Sendable, Equatable, Decodable {
         public let role: String
         public let name: String?
         public let avatar: String?
+        public let about: String?
+        @OrEmpty public var isBot: Bool
         @OrEmpty public var readSeq: UInt64
 
         private enum CodingKeys: String, CodingKey {
-            case userID = "user_id", username, role, name, avatar, readSeq = "read_seq"
+            case userID = "user_id", username, role, name, avatar, about, isBot = "bot", readSeq = "read_seq"
         }
     }
     public let id: ConversationID
@@ -60,6 +64,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var members: [Member]
     @OrEmpty public var lastSeq: UInt64
     public let avatar: String?
+    /// What a group or channel is about.
+    public let description: String?
     /// Seconds after which its messages disappear.
     public let ttl: UInt32?
     /// Until when the user may not send, edit, react or pin, in UNIX seconds. It may be past.
@@ -92,7 +98,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, members, memberCount = "member_count", lastSeq = "last_seq"
-        case avatar, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
+        case avatar, description, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case visibility, history, slowSeconds = "slow_seconds", silencedUntil = "silenced_until"
@@ -179,6 +185,8 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let thread: UInt64?
     @OrEmpty public var isAlsoInMain: Bool
     public let preview: LinkPreview?
+    /// Nil unless it is the message of a voice or video call.
+    public let call: CallSummary?
     private let repliesRecord: RepliesRecord?
     private let pollRecord: PollRecord?
     @OrEmpty private var myVotes: [Int]
@@ -198,7 +206,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt, streaming, done, interrupted
         case thread, isAlsoInMain = "also_in_main", repliesRecord = "replies", pollRecord = "poll"
-        case myVotes = "my_votes", preview
+        case myVotes = "my_votes", preview, call
     }
 }
 

@@ -9,7 +9,7 @@ extension ServerFeature {
     static let accounts = ServerFeature(
         parts: [
             AccountRoutes.self, ProfileRoutes.self, PasswordRoutes.self, UserRoutes.self, ServerUserRoutes.self,
-            AdminUserRoutes.self, LoginRoutes.self,
+            AdminUserRoutes.self, PeopleListRoute.self, LoginRoutes.self,
         ], readKeys: AuthKeys.read)
 }
 
@@ -40,6 +40,7 @@ struct AccountRoutes: FeaturePart {
         return .object {
             $0.field("passwords", auth.allowsPasswords)
             $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
+            $0.field("list_people", auth.listsPeople)
             $0.field("previews", node.configuration.features.previews.isEnabled)
             $0.issuers(of: auth)
         }
@@ -49,13 +50,15 @@ struct AccountRoutes: FeaturePart {
         let code = try requiredCode(in: request)
         try services.limits.admitRegistration(from: request.address)
         let credentials = try Credentials(request.json())
-        var invite: InviteID?
+        let user: UserID? = UsernameRules.userID(of: credentials.username)
+        let invite: SignUpInvite?
         if let code {
             // Checked first, so that only the invited learn which names are taken.
             invite = try await services.trying(code: code, by: nil, from: request.address) {
-                _ = try await node.ask(InviteRead($0.id, to: nil, for: UsernameRules.userID(of: credentials.username)))
-                return $0.id
+                try await SignUpInvite($0.id, for: user, at: node)
             }
+        } else {
+            invite = try await SignUpInvite.intoGroups(in: request, for: user, at: node)
         }
         let role = credentials.role ?? .user
         if role != .user {

@@ -80,12 +80,19 @@ struct Authenticator: Sendable {
 
 extension NodeService {
     /// Creates an account without a password. Returns false if another call was faster.
+    /// - Parameter invite: the new account joins its groups.
     @discardableResult
-    func ensureAccount(_ user: UserID, username: String, name: String?) async throws(Problem) -> Bool {
+    func ensureAccount(
+        _ user: UserID, username: String, name: String?, invite: SignUpInvite? = nil
+    ) async throws(Problem) -> Bool {
         let account = AccountRecord(
             user: user, username: username, passwordHash: "", role: .user, profile: UserProfile(name: name),
             createdAt: wall())
-        guard case .rejected(let rejection) = await propose(Command(account)) else { return true }
+        try await invite?.use(for: account, at: self)
+        guard case .rejected(let rejection) = await propose(Command(account)) else {
+            await invite?.admit(account, at: self)
+            return true
+        }
         if rejection == .conflict { return false }
         // If the leader changed during the call, a conflict is reported as an unknown outcome.
         guard rejection == .unavailable, try await ask(AccountRead(user)) != nil else { throw Problem(rejection) }

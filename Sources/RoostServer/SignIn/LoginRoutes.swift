@@ -26,7 +26,8 @@ struct LoginRoutes: FeaturePart {
         let user: UserID = identity.caller.user
         var account: AccountRecord? = try await node.ask(AccountRead(user))
         if account == nil {
-            try await node.ensureAccount(user, username: identity.username, name: identity.name)
+            let invite: SignUpInvite? = try await SignUpInvite.intoGroups(in: request, for: user, at: node)
+            try await node.ensureAccount(user, username: identity.username, name: identity.name, invite: invite)
             account = try await node.ask(AccountRead(user))
         }
         guard let account, !account.disabled else {
