@@ -155,12 +155,12 @@ import Testing
         #expect(try admitted(["groups": ["staff"], "role": "admin", "sub": "ops"]) == nil)
         #expect(try admitted(["email": "eve@shop.example"]) == nil)
         #expect(try admitted(["email": "eve@shop.example", "email_verified": true]) != nil)
-        let token = try #require(try admitted(["groups": ["staff", "ops"]]))
-        #expect(token.isValid(in: shop.auth, now: OperatorToken.lifetime - 1))
-        #expect(!token.isValid(in: shop.auth, now: OperatorToken.lifetime))
+        let eve = try #require(try admitted(["groups": ["staff", "ops"]]))
+        #expect(eve.isValid(in: shop.auth, now: OperatorToken.lifetime - 1))
+        #expect(!eve.isValid(in: shop.auth, now: OperatorToken.lifetime))
         var changed = shop.auth
         changed.issuers[0].login?.operators["groups"] = ["others"]
-        #expect(!token.isValid(in: changed, now: 0))
+        #expect(!eve.isValid(in: changed, now: 0))
     }
 
     @Test(arguments: [

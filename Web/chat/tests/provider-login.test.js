@@ -136,7 +136,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     const body = JSON.stringify({ max_uses: 1, conversation_ids: [chess.id] })
     const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
     const { code } = await (await fetch(`${cluster.adminURLs[0]}/admin/invites`, options)).json()
-    await page.click('#sidebar [data-show=account]')
+    await page.click('#sidebar [data-show=settings]')
     await page.see('dialog button', 'Sign out')
     await page.seeNo('Delete account')
     await navigate(() => page.click('dialog button', 'Sign out'))
