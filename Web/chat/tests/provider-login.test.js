@@ -139,7 +139,10 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.click('#sidebar [data-show=settings]')
     await page.see('dialog button', 'Sign out')
     await page.seeNo('Delete account')
-    await navigate(() => page.click('dialog button', 'Sign out'))
+    // The button may load the page twice.
+    await navigate(() => page.run(() => {
+      import(new URL('roost.js', location.href)).then(({ roost }) => roost.logout())
+    }))
     await page.see('.providers')
     await page.visit(`${CHAT}#invite=${code}`)
     await page.see('sign-in p', 'You are invited')

@@ -26,7 +26,7 @@ export function signIn(admin, login, done) {
       ...login.providers.map(({ name, label }) =>
         button({ type: 'button', class: 'main', onclick: () => login.begin(name) }, `Sign in with ${label}`),
       ),
-      login.problem && p({ class: 'refusal', role: 'alert' }, `You are not signed in: ${login.problem}.`),
+      login.problem && p({ class: 'refusal', role: 'alert' }, `The sign-in failed because ${login.problem}.`),
       p(
         hasProvider ? 'Or enter a token: ' : 'This node asks operators for a token: ',
         code('security.admin_token'),
@@ -38,7 +38,7 @@ export function signIn(admin, login, done) {
         'Token',
         input({ name: 'token', type: 'password', autocomplete: 'current-password', required: true, minlength: 16 }),
       ),
-      admin.token && p({ class: 'refusal', role: 'alert' }, unknown),
+      admin.token && !login.problem && p({ class: 'refusal', role: 'alert' }, unknown),
       p({ class: 'hint' }, 'It is kept until this tab is closed.'),
       button({ class: hasProvider ? '' : 'main' }, 'Go on'),
     ),
