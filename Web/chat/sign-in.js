@@ -58,7 +58,7 @@ export class SignIn extends HTMLElement {
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
-    this.#focus()
+    this.#focus(this.querySelector('.providers button'))
   }
 
   async readInvite() { return this.#invite = await inviteInAddress() }
@@ -87,8 +87,8 @@ export class SignIn extends HTMLElement {
     this.#focus()
   }
 
-  #focus() {
-    const first = this.querySelector('.providers button') ?? this.#parts[this.#way === 'login' ? 'username' : 'name']
+  #focus(preferred = null) {
+    const first = preferred ?? this.#parts[this.#way === 'login' ? 'username' : 'name']
     first.focus()
   }
 

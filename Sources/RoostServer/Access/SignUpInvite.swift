@@ -1,3 +1,4 @@
+internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
 internal import RoostModel
@@ -20,8 +21,26 @@ struct SignUpInvite: Sendable {
         (self.id, groups) = (id, all.first { $0.id == id }?.groups ?? [])
     }
 
+    /// Where nobody needs one, an invite counts only if it leads into groups. Any other code is ignored.
+    static func intoGroups(in request: Request, for user: UserID?, at node: any NodeService) async throws
+        -> SignUpInvite?
+    {
+        let text: String? = try? request.json().optional("invite")
+        guard let code = text.flatMap({ InviteCode($0) }), code.conversation == nil else { return nil }
+        do {
+            let invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
+            return invite.groups.isEmpty ? nil : invite
+        } catch let problem as Problem where problem.status == .notFound {
+            return nil
+        } catch {
+            // No invite leads into groups until all nodes are upgraded.
+            if await node.speaks(Newcomer.since) { throw error }
+            return nil
+        }
+    }
+
     /// Call this before the account is stored.
-    func use(for account: AccountRecord, at node: any NodeService) async throws {
+    func use(for account: AccountRecord, at node: any NodeService) async throws(Problem) {
         try await node.apply(UseSignUpInviteCommand(id, for: account.user))
         guard !groups.isEmpty else { return }
         let busy: Problem = .unavailable("too many new users are waiting to join their groups: try again later")

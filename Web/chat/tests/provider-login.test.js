@@ -39,7 +39,7 @@ function proxyTo(cluster, finishers) {
 
 describe('signing in at an identity provider', { skip: noScene || noProvider, timeout: 600_000 }, () => {
   const finishers = new Set()
-  let provider, cluster, proxy, page, bob
+  let provider, cluster, proxy, page, bob, chess
 
   before(async () => {
     ;[provider, page] = await Promise.all([Provider.start(PROVIDER), Browser.open('about:blank')])
@@ -57,6 +57,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await once(proxy = proxyTo(cluster, finishers).listen(PROXY, '127.0.0.1'), 'listening')
     bob = await signUp(cluster.urls, 'bob')
     await bob.connect()
+    chess = await bob.createGroup({ name: 'Chess', people: [] })
   })
   after(async () => {
     await Promise.all([page?.close(), bob?.close(), provider?.stop()])
@@ -64,24 +65,24 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await cluster?.stop()
   })
 
-  /** Does something that leads to a page of another origin. A script that is waiting meanwhile ends with its page. */
-  async function leave(work, origin) {
+  /** Does something that loads another page, and returns its address. A script that waits would end with the old page. */
+  async function navigate(work) {
+    await page.run(() => { globalThis.isOld = true })
     await work()
-    const here = () => page.run(() => document.readyState === 'complete' && location.href).catch(() => '')
     for (const end = Date.now() + 90_000; Date.now() < end;) {
-      const url = await here()
-      if (url && url.startsWith(origin)) return new URL(url)
+      const url = await page.run(() => !globalThis.isOld && location.href).catch(() => null)
+      if (url) return new URL(url)
     }
-    assert.fail(`the browser has not gone to ${origin}`)
+    assert.fail('the browser has stayed on its page')
   }
-  const begin = () => leave(() => page.click('button', 'Sign in with Acme'), provider.url)
-  const enter = (sub, home) => leave(() => page.type('[name=sub]', sub + Key.Enter), home)
+  const begin = () => navigate(() => page.click('button', 'Sign in with Acme'))
+  const enter = sub => navigate(() => page.type('[name=sub]', sub + Key.Enter))
 
   test('a refusal is told, and the invite stays', async () => {
-    const { code } = await (await bob.createGroup({ name: 'Chess', people: [] })).createInvite()
+    const { code } = await chess.invites.create()
     await page.visit(`${CHAT}#invite=${code}`)
     await begin()
-    await leave(() => page.click('button', 'Deny'), CHAT)
+    await navigate(() => page.click('button', 'Deny'))
     await page.see('.providers [role=alert]', 'Acme has not signed you in')
     await page.see('.invitation', 'Chess')
   })
@@ -108,7 +109,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
 
   test('a login is begun at one node and ended at another, in the group that the link was for', async () => {
     await begin()
-    await enter('ann@acme.example', CHAT)
+    await enter('ann@acme.example')
     await page.see('roost-view header', 'Chess')
     await page.see('roost-event', 'joined')
     const me = await page.run(async () => (await import(new URL('roost.js', location.href))).roost.me)
@@ -131,13 +132,33 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     assert.equal((await post('finish', { ticket, url: link })).code, 'code_refused')
   })
 
+  test("an operator's invite leads a new user into its groups", async () => {
+    const body = JSON.stringify({ max_uses: 1, conversation_ids: [chess.id] })
+    const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+    const { code } = await (await fetch(`${cluster.adminURLs[0]}/admin/invites`, options)).json()
+    await page.click('#sidebar [data-show=settings]')
+    await page.see('dialog button', 'Sign out')
+    await page.seeNo('Delete account')
+    // The button may load the page twice.
+    await navigate(() => page.run(() => {
+      import(new URL('roost.js', location.href)).then(({ roost }) => roost.logout())
+    }))
+    await page.see('.providers')
+    await page.visit(`${CHAT}#invite=${code}`)
+    await page.see('sign-in p', 'You are invited')
+    await begin()
+    await enter('cem')
+    await page.seeInList('Chess')
+    assert.equal(await page.run(() => location.hash), '')
+  })
+
   test('only an operator gets into the dashboard, at the page that they came for', async () => {
     await page.visit(`${DASHBOARD}#/keys`)
     await begin()
-    await enter('ann@acme.example', DASHBOARD)
+    await enter('ann@acme.example')
     await page.see('.refusal', 'you are not an operator')
     await begin()
-    await enter('eve', DASHBOARD)
+    await enter('eve')
     await page.see('#cluster', 'as node-1 sees it')
     await page.see('nav [aria-current]', 'Keys')
     assert.ok(finishers.has(NODES + 5))
