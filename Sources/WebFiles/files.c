@@ -550,6 +550,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/playing-on.js"
+        };
+        return (struct web_file){"Web/chat/attachments/playing-on.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/thumbnail.js"
+        };
+        return (struct web_file){"Web/chat/attachments/thumbnail.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attachments/voice-note.js"
         };
         return (struct web_file){"Web/chat/attachments/voice-note.js", bytes, sizeof bytes};
@@ -607,6 +619,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/chat/drafts.js"
         };
         return (struct web_file){"Web/chat/chat/drafts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/emoji-completion.js"
+        };
+        return (struct web_file){"Web/chat/chat/emoji-completion.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -700,6 +718,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/appearance.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/appearance.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/camera.js"
         };
         return (struct web_file){"Web/chat/dialogs/camera.js", bytes, sizeof bytes};
@@ -781,6 +805,18 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/people-picker.js"
         };
         return (struct web_file){"Web/chat/dialogs/people-picker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/people.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/person.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/person.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -889,6 +925,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/find-people.js"
         };
         return (struct web_file){"Web/chat/find-people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/description.js"
+        };
+        return (struct web_file){"Web/chat/groups/description.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1030,6 +1072,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/jump.js"
+        };
+        return (struct web_file){"Web/chat/mentions/jump.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/unseen.js"
+        };
+        return (struct web_file){"Web/chat/mentions/unseen.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/menu.js"
         };
         return (struct web_file){"Web/chat/menu.js", bytes, sizeof bytes};
@@ -1084,9 +1138,33 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/people-pages.js"
+        };
+        return (struct web_file){"Web/chat/people-pages.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/people.js"
         };
         return (struct web_file){"Web/chat/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/bar.js"
+        };
+        return (struct web_file){"Web/chat/pins/bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/follow.js"
+        };
+        return (struct web_file){"Web/chat/pins/follow.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/pins/lines.js"
+        };
+        return (struct web_file){"Web/chat/pins/lines.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1135,6 +1213,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/previews/link.js"
         };
         return (struct web_file){"Web/chat/previews/link.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/provider-login.js"
+        };
+        return (struct web_file){"Web/chat/provider-login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1198,6 +1282,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/some-people.js"
+        };
+        return (struct web_file){"Web/chat/some-people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sound.js"
+        };
+        return (struct web_file){"Web/chat/sound.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/storage.js"
         };
         return (struct web_file){"Web/chat/storage.js", bytes, sizeof bytes};
@@ -1252,6 +1348,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/mentions.css"
+        };
+        return (struct web_file){"Web/chat/styles/mentions.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/menus.css"
         };
         return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
@@ -1276,6 +1378,24 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/person.css"
+        };
+        return (struct web_file){"Web/chat/styles/person.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/picker.css"
+        };
+        return (struct web_file){"Web/chat/styles/picker.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/pins.css"
+        };
+        return (struct web_file){"Web/chat/styles/pins.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/polls.css"
         };
         return (struct web_file){"Web/chat/styles/polls.css", bytes, sizeof bytes};
@@ -1288,6 +1408,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/provider-login.css"
+        };
+        return (struct web_file){"Web/chat/styles/provider-login.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/sidebar.css"
         };
         return (struct web_file){"Web/chat/styles/sidebar.css", bytes, sizeof bytes};
@@ -1297,6 +1423,36 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/threads.css"
         };
         return (struct web_file){"Web/chat/styles/threads.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/thumbnail.css"
+        };
+        return (struct web_file){"Web/chat/styles/thumbnail.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/voice.css"
+        };
+        return (struct web_file){"Web/chat/styles/voice.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/teaser.js"
+        };
+        return (struct web_file){"Web/chat/teaser.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/browser-name.js"
+        };
+        return (struct web_file){"Web/chat/text/browser-name.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/contacts.js"
+        };
+        return (struct web_file){"Web/chat/text/contacts.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1366,6 +1522,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/theme.js"
+        };
+        return (struct web_file){"Web/chat/theme.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/threads/count.js"
         };
         return (struct web_file){"Web/chat/threads/count.js", bytes, sizeof bytes};
@@ -1396,6 +1558,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/rootless-bar.js"
+        };
+        return (struct web_file){"Web/chat/threads/rootless-bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/rootless.js"
+        };
+        return (struct web_file){"Web/chat/threads/rootless.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/threads/thread-chat.js"
         };
         return (struct web_file){"Web/chat/threads/thread-chat.js", bytes, sizeof bytes};
@@ -1405,6 +1579,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/threads/unread-replies.js"
         };
         return (struct web_file){"Web/chat/threads/unread-replies.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/thrown-out.js"
+        };
+        return (struct web_file){"Web/chat/thrown-out.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1504,6 +1684,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/groups.js"
+        };
+        return (struct web_file){"Web/dashboard/model/groups.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/history.js"
         };
         return (struct web_file){"Web/dashboard/model/history.js", bytes, sizeof bytes};
@@ -1513,6 +1699,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/model/log.js"
         };
         return (struct web_file){"Web/dashboard/model/log.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/login.js"
+        };
+        return (struct web_file){"Web/dashboard/model/login.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1555,6 +1747,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/pages/find.js"
         };
         return (struct web_file){"Web/dashboard/pages/find.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/pages/groups.js"
+        };
+        return (struct web_file){"Web/dashboard/pages/groups.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1633,6 +1831,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/parts/elsewhere.js"
         };
         return (struct web_file){"Web/dashboard/parts/elsewhere.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/group-choice.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/group-choice.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -6,7 +6,7 @@ import Testing
 /// and 10 and in the scenario `voice-calls`.
 @Suite(.simulated) struct WorkloadWatchTests {
     @Test(arguments: [
-        ("reply-marks-main-line", "unread"), ("deleted-reply-counts", "threads"), ("unfollow-forgotten", "threads"),
+        ("reply-marks-main-line", "threads"), ("deleted-reply-counts", "threads"), ("unfollow-forgotten", "threads"),
         ("votes-after-closing", "polls"), ("last-answer-wins", "voice-calls"),
     ])
     func aBrokenRuleIsNoticed(name: String, promise: String) throws {

@@ -1,10 +1,12 @@
 import { Admin } from './model/admin.js'
+import { Login } from './model/login.js'
 import { People } from './model/people.js'
 import { Watch } from './model/watch.js'
 import { draw } from './draw/draw.js'
 import { decoded } from './draw/words.js'
 import { conversation } from './pages/conversation.js'
 import { find } from './pages/find.js'
+import { groups } from './pages/groups.js'
 import { hooks } from './pages/hooks.js'
 import { keys } from './pages/keys.js'
 import { message } from './pages/message.js'
@@ -24,11 +26,12 @@ import { summary, verdict } from './parts/verdict.js'
 /** By the first part of the address after `#/`; the second is the name that the page is about. */
 const pages = {
   '': overview, nodes: node, find, users: user, conversations: conversation, messages: message, reports, hooks, keys,
-  people,
+  people, groups,
 }
 
 const place = /** @type {HTMLElement} */ (document.querySelector('main'))
 const admin = new Admin()
+const login = new Login(admin, show)
 const names = new People(admin)
 const watch = new Watch(admin, names, show)
 const context = { admin, people: names, watch, change }
@@ -45,11 +48,13 @@ function show() {
   const needsToken = trouble?.status === 401
   const found = look && !trouble ? look.findings : []
   header(watch, found, visit.page.title(visit.name))
-  if (needsToken)
+  if (needsToken) {
+    login.learnProviders()
     return draw(
       place,
-      signIn(admin, () => watch.lookNow()),
+      signIn(admin, login, () => watch.lookNow()),
     )
+  }
   visit.refresh()
   draw(
     place,
@@ -81,4 +86,8 @@ addEventListener('hashchange', () => {
   scrollTo(0, 0)
   place.focus({ preventScroll: true })
 })
-watch.start()
+login.resume().then(() => {
+  // A login has put back the address at which it was begun.
+  visit = open()
+  watch.start()
+})

@@ -37,6 +37,59 @@ export async function selected({ catalog, state, views }, id, which, { cursor, l
   return { messages, cursor: page[size - 1]?.seq ?? null }
 }
 
+/** So many of a conversation's latest messages are searched for replies whose root is missing. */
+const LATEST = 100
+const MAX_THREADS = 20
+
+/**
+ * The latest reply of each thread that the main line does not lead to, newest first.
+ * @param {import('./core.js').Core} core @param {string} id @returns {Promise<import('../client').Message[]>}
+ */
+export async function repliesWithoutRoot({ catalog, state, views }, id) {
+  const replies = state.upToDate(await catalog.messages(id, { size: LATEST }))
+    .filter(each => each.thread && !each.deleted && views.isThere(each)).sort((one, other) => other.seq - one.seq)
+  const latest = replies.filter((reply, index) => replies.findIndex(({ thread }) => thread === reply.thread) === index)
+  const shown = views.timeline(id)
+  const unsure = latest.filter(({ thread }) => !shown.some(({ seq }) => seq === thread)).slice(0, MAX_THREADS)
+  const roots = unsure.length ? await catalog.messages(id, { seqs: unsure.map(({ thread }) => thread).join() }) : []
+  return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => views.message(reply))
+}
+
+/**
+ * One page of the messages in which others mention the user: newest first, or oldest first with `after`.
+ * @param {import('./core.js').Core} core @param {string} id @param {number | undefined} thread
+ * @param {import('../client').MentionOptions} options @returns {Promise<import('../client').MessagePage>}
+ */
+export async function mentioning({ catalog, state, views }, id, thread, { after, cursor, limit = 50 } = {}) {
+  const size = Math.min(limit, 100)
+  const place = { [after === undefined ? 'before' : 'after']: cursor ?? after ?? null }
+  const line = { thread: thread ?? null, main: state.hasThreads && !thread ? 'true' : null }
+  const page = await catalog.messages(id, { mentions: 'true', ...place, ...line, size })
+  // A change may have overtaken the answer, and nodes before version 1.2 answer with all messages.
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.message(each))
+  return { messages: messages.filter(each => each.mentionsMe && !each.mine), cursor: page[size - 1]?.seq ?? null }
+}
+
+/**
+ * One page of who has last pinned or unpinned each message, newest first.
+ * @param {import('./core.js').Core} core @param {string} id @param {import('../client').PageOptions} options
+ * @returns {Promise<import('../client').PinChangePage>}
+ */
+export async function pinChanges({ http, people }, id, { cursor, limit = 50 } = {}) {
+  const size = Math.min(limit, 100)
+  /** @type {Record<string, any>[]} */
+  const page = await http.get(`/conversations/${id}/messages`, { pin_changes: 'true', before: cursor, size })
+  // Nodes before version 1.2 answer with messages.
+  const records = page.filter(({ kind }) => kind === 'pin')
+  const strangers = [...new Set(records.map(record => record.sender_id))].filter(id => !people.get(id).username)
+  if (strangers.length > 0) for (const told of await people.lookUp(strangers)) people.learn(told)
+  const changes = records.map(record => ({
+    id: record.id, conversationId: id, seq: record.seq, sender: people.get(record.sender_id), kind: record.kind,
+    sentAt: Math.round(record.sent_at * 1_000), target: record.target, pinned: record.pinned,
+  }))
+  return { changes, cursor: changes[size - 1]?.seq ?? null }
+}
+
 /**
  * As many pages as it takes to find `limit` messages.
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options

@@ -54,13 +54,27 @@ suite('groups of a real cluster', { skip }, () => {
     await assert.rejects(roost.qrCode('a'.repeat(513)), { code: 'invalid_field' })
   })
 
+  test('begin with a description and rules, and every member sees the description change', async () => {
+    const [ann, bob] = [await device('ann'), await device('bob')]
+    const hers = await ann.roost.createGroup({ name: 'News', people: [bob.id], description: 'Daily', history: 'all' })
+    const his = await bob.roost.open(hers.id)
+    assert.deepEqual([his.conversation.description, his.conversation.history], ['Daily', 'all'])
+    await assert.rejects(his.setDescription('Mine'), { code: 'not_allowed' })
+    for (const text of ['أسبوعي', null]) {
+      await hers.setDescription(text)
+      assert.equal(hers.conversation.description, text)
+      await until(his, ({ conversation }) => conversation.description === text)
+    }
+  })
+
   test('are joined by an invite, which is seen without an account, used up and revoked', async () => {
     const { hers, id } = await group()
     const { code, link, ...invite } = await hers.invites.create({ maxUses: 1, expiresIn: 60 })
     assert.equal(link, `${cluster.urls[0]}/#invite=${code}`)
     assert.equal(invite.expiresAt - invite.createdAt, 60_000)
     const stranger = new Roost({ nodes: cluster.urls })
-    assert.deepEqual(await stranger.previewInvite(code), { id, type: 'group', name: 'お茶', avatar: null, memberCount: 2 })
+    assert.deepEqual(await stranger.previewInvite(code),
+      { id, type: 'group', name: 'お茶', avatar: null, description: null, memberCount: 2 })
     await assert.rejects(stranger.previewInvite('a/b?ü'), { code: 'unknown_invite' })
     const [eve, dan] = [await device('eve'), await device('dan')]
     const chat = await eve.roost.acceptInvite(code)
@@ -270,6 +284,25 @@ suite('groups of a real cluster', { skip }, () => {
     const [file] = copy.attachments
     assert.deepEqual([copy.forwarded, copy.mentions, file.duration, file.waveform], [true, [], 1.5, [0, 1_024]])
     assert.equal(await (await fetch(await eve.roost.fileURL(file))).text(), 'la la')
+  })
+
+  test('list the messages that mention the user, and who pinned what', async () => {
+    const { bob, hers, his } = await group()
+    const first = await hers.send({ text: 'you', mentions: [bob.id] })
+    await hers.send('nobody')
+    await hers.send({ text: 'everybody', mentions: ['all'] })
+    assert.deepEqual([texts(await his.mentions()), texts(await hers.mentions())], [['everybody', 'you'], []])
+    const oldest = await his.mentions({ after: 0, limit: 1 })
+    const rest = await his.mentions({ after: 0, cursor: oldest.cursor })
+    assert.deepEqual([texts(oldest), texts(rest), rest.cursor], [['you'], ['everybody'], null])
+
+    await shows(his, 'you', 'nobody', 'everybody')
+    const told = new Promise(resolve => bob.roost.on('pinned', resolve))
+    await hers.pin(first)
+    assert.deepEqual(await told, { conversationId: hers.id, seq: first.seq, pinned: true })
+    await his.pin(first, false)
+    const { changes } = await hers.pinChanges()
+    assert.deepEqual(changes.map(each => [each.sender.id, each.target, each.pinned]), [[bob.id, first.seq, false]])
   })
 
   test('have photos, as people do', async () => {

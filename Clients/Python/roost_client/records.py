@@ -42,6 +42,9 @@ class User(Record):
     username: str
     name: str | None = None
     avatar: str | None = None
+    about: str | None = None
+    bot: bool = False
+    """An operator or an API key has marked the account as that of a program."""
     deleted: bool = False
 
     @property
@@ -252,6 +255,8 @@ class Conversation(Record, Streamable):
     type: Literal["direct", "group", "channel", "self"]
     name: str | None = None
     avatar: str | None = None
+    description: str | None = None
+    """What a group or channel is about."""
     ttl: int | None = None
     visibility: Visibility = "private"
     history: Readable = "joined"
@@ -313,6 +318,7 @@ class Listing(Record):
     type: Literal["group", "channel"]
     name: str | None = None
     avatar: str | None = None
+    description: str | None = None
     member_count: int
 
 

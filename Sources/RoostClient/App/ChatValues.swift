@@ -8,6 +8,8 @@ public struct ChatUser: Identifiable, Equatable, Sendable {
     /// The chosen name, or else the username.
     public let name: String
     public let avatar: String?
+    public let about: String?
+    public let isBot: Bool
     public let isDeleted: Bool
     /// Nil if it is unknown, as it is without a connection.
     public let presence: PresenceStatus?
@@ -99,6 +101,8 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     /// Its name, or else those of the other members.
     public let title: String
     public let avatar: String?
+    /// What a group or channel is about.
+    public let description: String?
     /// The other user of a direct conversation.
     public let peer: ChatUser?
     /// The first 100.

@@ -18,6 +18,8 @@ struct UserLine: ExportLine, Equatable {
     var username: String
     var name: String?
     var avatar: String?
+    var about: String?
+    var bot: Bool?
     var meta: String?
     var role: String?
     var createdAt: Double?
@@ -34,6 +36,8 @@ struct UserLine: ExportLine, Equatable {
     init(naming account: AccountRecord) {
         (userId, username) = (account.user.description, account.username)
         (name, avatar, deleted) = (account.profile.name, account.profile.avatar, account.isDeleted)
+        about = account.profile.about
+        if account.profile.isBot { bot = true }
     }
 
     init(_ account: AccountRecord, withPassword: Bool) {
@@ -59,7 +63,9 @@ struct UserLine: ExportLine, Equatable {
             let value = JSONBody.raw("meta", in: ByteBuffer(string: #"{"meta":\#(meta)}"#))
             try require(value == ByteBuffer(string: meta), "meta is not valid")
         }
-        let profile = UserProfile(name: name.flatMap(DisplayName.cleaned(_:)), avatar: avatar, meta: meta)
+        let profile = UserProfile(
+            name: name.flatMap(DisplayName.cleaned(_:)), avatar: avatar, meta: meta,
+            about: try about.flatMap(About.checked), isBot: bot == true)
         let limits = StateLimits()
         try require(limits.allow(profile), "avatar or meta is too long")
         try require((blocked ?? []).count <= limits.blockedUsers, "blocked is too long")
@@ -86,6 +92,7 @@ struct ConversationLine: ExportLine {
     var type: String
     var name: String?
     var avatar: String?
+    var description: String?
     var ttl: UInt32?
     var createdAt: Double?
     var visibility: String?
@@ -99,18 +106,22 @@ struct ConversationLine: ExportLine {
             conversation.id.description, conversation.type.name, Self.seconds(conversation.createdAt)
         )
         (name, avatar, ttl) = (conversation.name, conversation.avatar, conversation.ttl > 0 ? conversation.ttl : nil)
+        description = conversation.description
     }
 
     /// Without creator and members.
     func conversation() throws -> ArchivedConversation {
         try require(ttl.map(MessageDetails.allowedTTL.contains) ?? true, "ttl is not valid")
         try require(StateLimits().allow(UserProfile(name: nil, avatar: avatar, meta: nil)), "avatar is too long")
+        try require(
+            DescriptionRow.allows(description), "description has more than \(DescriptionRow.maxLength) characters")
         let conversation = ArchivedConversation(
             id: try uuid(id, "id"), type: try choice(type, "type"), name: name.flatMap(DisplayName.cleaned(_:)),
-            avatar: avatar,
+            avatar: avatar, description: description.flatMap(DisplayName.cleaned(lines:)),
             ttl: ttl ?? 0, createdAt: try pastTime(createdAt ?? 0, "created_at"), creator: .everybody, members: [])
         try require(conversation.isDirect || !conversation.id.isDerived, "the id of a group must not be a UUIDv5")
         try require(!conversation.isDirect || name == nil, "only groups and channels have a name")
+        try require(!conversation.isDirect || description == nil, "only groups and channels have a description")
         return conversation
     }
 }

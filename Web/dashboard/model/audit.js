@@ -23,6 +23,8 @@ const memberActions = {
  * @type {Record<string, (name: string, what: Fields) => Deed>}
  */
 const deeds = {
+  'POST /admin/login/begin': () => ['A sign-in', 'begun'],
+  'POST /admin/login/finish': () => ['The dashboard', 'opened'],
   'POST /admin/users': (_, { username = 'An account', role }) => [
     username,
     role === 'admin' ? 'created as an admin' : 'created',
@@ -30,12 +32,14 @@ const deeds = {
   'POST /api/register': (_, { username = 'An account' }) => [username, 'registered as an admin'],
   'POST /admin/users/*/disable': (user) => [[user], 'disabled'],
   'POST /admin/users/*/enable': (user) => [[user], 'enabled'],
+  'DELETE /admin/users/*': (user) => [[user], 'deleted'],
   'POST /admin/users/*/logout': (user) => [[user], 'logged out'],
   'POST /admin/users/*/password': (user) => [[user], 'given a new password'],
   'PUT /admin/users/*/role': (user, { role }) => [
     [user],
     role ? `made ${role === 'admin' ? 'an admin' : 'a plain user'}` : 'given another role',
   ],
+  'PUT /admin/users/*/bot': (user, { bot }) => [[user], bot === 'false' ? 'unmarked as a bot' : 'marked as a bot'],
   'POST /admin/invites': () => ['An invite', 'created'],
   'DELETE /admin/invites/*': () => ['An invite', 'revoked'],
   'POST /admin/conversations/*/members': (_, { action = '', users }) => [
