@@ -193,7 +193,7 @@ import Testing
         var details: MessageDetails = MessageDetails()
         details.call = CallSummary(.answered, isVideo: false, duration: 9)
         let text: ByteBuffer = ByteBuffer(string: "\"Voice call\"")
-        ada.device.send(ClientSend(id: nil, conversation: direct, type: "call", content: text, details: details))
+        _ = ada.device.send(ClientSend(id: nil, conversation: direct, type: "call", content: text, details: details))
         ada.device.change(direct, 1, .edit(type: "call", content: text))
         world.run(1_000)
         #expect(phone.device.received[direct]?.map { $0.details?.call?.outcome } == [.missed, nil])
