@@ -23,7 +23,9 @@ import Testing
 
     @Test func onlyAMissedCallIsUnreadAndNoCallMovesTheMark() throws {
         var conversation: ConversationRecord = ConversationRecord(id: id, type: "direct", lastSeq: 0)
-        let calls: [(outcome: String, caller: UserID)] = [("missed", .everybody), ("answered", .everybody), ("missed", ann)]
+        let calls: [(outcome: String, caller: UserID)] = [
+            ("missed", .everybody), ("answered", .everybody), ("missed", ann),
+        ]
         for (seq, call) in zip(UInt64(1)..., calls) {
             var line: MessageRecord = message(seq)
             let text: String = #"{"outcome":"\#(call.outcome)","video":false,"duration":0}"#

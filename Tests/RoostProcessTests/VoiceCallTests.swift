@@ -69,7 +69,9 @@ extension ProcessSuite {
                 try Data(export.utf8).write(to: URL(fileURLWithPath: new.directory + "/export.jsonl"))
                 try await new.roost("import", new.directory + "/export.jsonl")
                 let token: String = try await new.logIn(bob).token
-                let answer: HTTPResult = try await new.served { try await new.api(0, "GET", "conversations", token: token) }
+                let answer: HTTPResult = try await new.served {
+                    try await new.api(0, "GET", "conversations", token: token)
+                }
                 let list: String = String(decoding: answer.body, as: UTF8.self)
                 #expect(list.contains(#""call":{"outcome":"missed","video":true"#) && list.contains(#""unread":1"#))
             }
