@@ -3,7 +3,6 @@ import RoostTesting
 import Testing
 
 @testable import RoostCLI
-@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Voice and video calls") struct VoiceCallTests {
@@ -11,7 +10,8 @@ extension ProcessSuite {
             "The doctor allocates a relay at coturn, and notices a wrong secret", .needs(.coturn),
             .timeLimit(.minutes(2)))
         func doctor() async throws {
-            let port: Int = try FreePorts.take(1)[0]
+            // The port is fixed, because `FreePorts` keeps the UDP ports that it hands out bound.
+            let port: Int = 22_610
             let urls: [String] = ["udp", "tcp"].map { "turn:127.0.0.1:\(port)?transport=\($0)" }
             let turn: String = #"{"urls":["\#(urls[0])","\#(urls[1])"],"secret":"${SECRET}"}"#
             let cluster: ProcessCluster = try ProcessCluster(
@@ -36,7 +36,7 @@ extension ProcessSuite {
 
             let good: [String] =
                 urls.map { "ok    \($0): it allocates a relay at 127.0.0.1" } + ["it sees this machine as 127.0.0.1"]
-            try await eventually("coturn allocates", within: .seconds(60)) {
+            try await eventually("coturn allocates") {
                 let output: String = try await findings(secret: "hush")
                 return good.allSatisfy { output.contains($0) }
             }
