@@ -183,7 +183,7 @@ let package = Package(
         .testTarget(
             name: "RoostStorageTests",
             dependencies: [
-                "RoostModel", "RoostCore", "RoostChat", "RoostStorageAPI", "RoostStorage", nioCore,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", "RoostStorage", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"),
             ],
             swiftSettings: unoptimised),
