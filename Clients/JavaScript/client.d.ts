@@ -76,6 +76,8 @@ export interface RoostState {
    * waits. With `storage_denied` the browser forbids storage: everything works, but a reload forgets it.
    */
   storageError: RoostError | null
+  /** The call that rings in this tab or that it takes part in. One that has `ended` stays until the next. */
+  call: Call | null
 }
 
 export class Roost implements Live<RoostState> {
@@ -86,6 +88,7 @@ export class Roost implements Live<RoostState> {
   readonly retryAt: number | null
   readonly pending: number
   readonly storageError: RoostError | null
+  readonly call: Call | null
   /** The addresses of the nodes that are known, the current one first. */
   readonly nodes: string[]
   readonly subscribe: (listener: (state: RoostState) => void) => () => void
@@ -194,6 +197,15 @@ export class Roost implements Live<RoostState> {
   fileURL(attachment: Attachment | LinkPreview, options?: { fresh?: boolean }): Promise<string>
   /** The same for an `avatar` that is an uploaded photo; null for any other. One has to be signed in. */
   avatarURL(avatar: string | null, options?: { fresh?: boolean }): Promise<string | null>
+
+  // -- calls
+
+  /**
+   * Opens the microphone, and the camera if there is one and `video` is set, and then calls. From then on `call` tells
+   * what happens. If that user's call is ringing here, this answers it. Rejects with `in_call`, `insecure` (the page
+   * has no HTTPS), `no_webrtc`, `unsupported`, `unreachable`, or with the `DOMException` of `getUserMedia`.
+   */
+  startCall(userId: string, options?: { video?: boolean }): Promise<void>
 
   // -- people
 
@@ -774,6 +786,8 @@ export interface Message {
   readonly replies: Replies | null
   /** The question is `text`. */
   readonly poll: Poll | null
+  /** Set in the message that a call leaves. Its `sender` is the caller. */
+  readonly call: CallSummary | null
   /** An edit that removes the link removes its preview. */
   readonly preview: LinkPreview | null
   readonly attachments: Attachment[]
@@ -929,6 +943,70 @@ export interface Device {
   readonly online: boolean
   readonly createdAt: number
   readonly lastSeen: number | null
+}
+
+// ----------------------------------------------------------------------------------------------------------- calls
+
+/** A class of browsers, named so that these types also compile for Node. */
+type InBrowser<Name extends string> = typeof globalThis extends Record<Name, { prototype: infer Type }> ? Type : never
+
+export interface Call {
+  readonly id: string
+  /** Null until a node has answered the start. At a first contact, the conversation exists only after the call. */
+  readonly conversationId: string | null
+  readonly peer: User
+  /** This side has called. If both call at once, `id` changes and this turns false on one side. */
+  readonly outgoing: boolean
+  /** It was started as a video call. Either side can turn its camera on and off in any call. */
+  readonly video: boolean
+  /** `calling`: it rings at the other side. `ringing`: it rings here. `reconnecting`: the media are interrupted. */
+  readonly state: 'calling' | 'ringing' | 'connecting' | 'connected' | 'reconnecting' | 'ended'
+  readonly ending: CallEnding | null
+  /** Why it was `refused`, such as `not_allowed` or `rate_limited`. */
+  readonly error: RoostError | null
+  /** When the media began, by `roost.now()`. Null before that, and once it has ended. */
+  readonly connectedAt: number | null
+
+  readonly muted: boolean
+  readonly camera: boolean
+  readonly screen: boolean
+  /** What the other side sees: the screen if it is shared, else the camera. */
+  readonly localVideo: InBrowser<'MediaStream'> | null
+  readonly remoteMuted: boolean
+  /** Play it in an `<audio>` element. */
+  readonly remoteAudio: InBrowser<'MediaStream'> | null
+  /** Null while the other side sends no picture. It has no sound. */
+  readonly remoteVideo: InBrowser<'MediaStream'> | null
+
+  /** `video` is that of the call unless it is given. Rejects like `startCall`, and then the call goes on ringing. */
+  answer(options?: { video?: boolean }): Promise<void>
+  /** Cancels, declines or ends it. That takes effect here at once, also without a connection. */
+  hangUp(): void
+  setMuted(muted: boolean): void
+  /** Rejects with the `DOMException` of `getUserMedia`. */
+  setCamera(on: boolean): Promise<void>
+  /** Call it from a click. Rejects with the `DOMException` of `getDisplayMedia`, which phones do not have. */
+  setScreen(on: boolean): Promise<void>
+  /** WebRTC's statistics. Null before the call is answered, and once it has ended. */
+  stats(): Promise<InBrowser<'RTCStatsReport'> | null>
+}
+
+/**
+ * - `hung_up`: by either side
+ * - `missed`, `declined`, `busy`: as in the history
+ * - `elsewhere`: another device or tab has answered
+ * - `refused`: by a node, see `error`
+ * - `failed`: the media found no way between the two sides, which a relay would give them
+ * - `lost`: the other side or the nodes could not be reached any more
+ */
+export type CallEnding = 'hung_up' | 'missed' | 'declined' | 'busy' | 'elsewhere' | 'refused' | 'failed' | 'lost'
+
+export interface CallSummary {
+  /** A call that the caller has cancelled is `missed`. */
+  readonly outcome: 'answered' | 'missed' | 'declined' | 'busy'
+  readonly video: boolean
+  /** In seconds. 0 unless it was answered. */
+  readonly duration: number
 }
 
 // ---------------------------------------------------------------------------------------------------------- errors

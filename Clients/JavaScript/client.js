@@ -12,6 +12,7 @@ import './client/backoff.js'
 import './client/blob-records.js'
 import './client/blocks.js'
 import './client/bookmark.js'
+import './client/calling.js'
 import './client/catalog.js'
 import './client/chat.js'
 import './client/clock.js'
@@ -78,6 +79,7 @@ import './client/write-buffer.js'
 
 // A node joins all of the above into this file, and then only a path from here is right.
 onDemand.streaming = () => import('./client/streaming.js')
+onDemand.calls = () => import('./client/calls/calls.js')
 onDemand.lease = () => import('./client/lease.js')
 onDemand.webPush = () => import('./client/web-push.js')
 onDemand.thread = () => import('./client/thread.js')

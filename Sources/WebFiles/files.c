@@ -46,6 +46,42 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calling.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calling.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/call-machine.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/call-machine.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/calls.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/calls.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/capture.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/capture.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/peer.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/peer.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/signals.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/signals.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/catalog.js"
         };
         return (struct web_file){"Clients/JavaScript/client/catalog.js", bytes, sizeof bytes};
@@ -574,6 +610,42 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/actions.js"
+        };
+        return (struct web_file){"Web/chat/calls/actions.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/length.js"
+        };
+        return (struct web_file){"Web/chat/calls/length.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/line.js"
+        };
+        return (struct web_file){"Web/chat/calls/line.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/notification.js"
+        };
+        return (struct web_file){"Web/chat/calls/notification.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/tones.js"
+        };
+        return (struct web_file){"Web/chat/calls/tones.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/window.js"
+        };
+        return (struct web_file){"Web/chat/calls/window.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/chat-event.js"
         };
         return (struct web_file){"Web/chat/chat/chat-event.js", bytes, sizeof bytes};
@@ -1048,6 +1120,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/microphone.js"
+        };
+        return (struct web_file){"Web/chat/microphone.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/notes.js"
         };
         return (struct web_file){"Web/chat/notes.js", bytes, sizeof bytes};
@@ -1213,6 +1291,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/base.css"
         };
         return (struct web_file){"Web/chat/styles/base.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/calls.css"
+        };
+        return (struct web_file){"Web/chat/styles/calls.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

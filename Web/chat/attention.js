@@ -19,6 +19,8 @@ export function callAttention(chat) {
     else navigator.clearAppBadge?.().catch(() => {})
   })
   roost.on('message', notifyIfAway)
+  roost.subscribe(({ call }) => call &&
+    import('./calls/notification.js').then(({ notifyOfRing }) => notifyOfRing()).catch(() => {}))
   roost.on('gone', ({ conversationId, from, to }) => takeBack(conversationId, from, to))
   roost.on('edited', ({ conversationId, seq, done }) => {
     // Another tab has just shown the notification of a streamed message when this one hears of its end.

@@ -5,7 +5,7 @@ import './groups/open-groups.js'
 import './sidebar/connection-notice.js'
 import './sidebar/conversation-list.js'
 import { claimDrafts } from './chat/drafts.js'
-import { preload, show } from './dialogs/show.js'
+import { preload, show, withModule } from './dialogs/show.js'
 import { floatIn } from './dom.js'
 import { copy } from './markup.js'
 import { openMenusOnHold } from './menu.js'
@@ -25,6 +25,8 @@ export function showMessenger(frame, route, signal) {
 
   const me = frame.querySelector('roost-avatar')
   signal.addEventListener('abort', roost.subscribe(state => state.me && me.show(state.me)))
+  const showCall = () => withModule('../calls/window', module => module.showCall(frame, signal))
+  signal.addEventListener('abort', roost.subscribe(state => state.call && showCall()))
   frame.addEventListener('click', ({ target }) => {
     const name = target.closest('[data-show]')?.dataset.show
     // A page can show settings of its own instead.

@@ -67,4 +67,4 @@ export const close = test => inTurn(async worker => {
  * Tabs and the worker take turns. If Chromium lists notifications while it is about to show one, it forgets that one,
  * which then stays on screen and cannot be closed.
  */
-const inTurn = async work => navigator.locks?.request('roost.notifications', async () => work(await registration()))
+export const inTurn = async work => navigator.locks?.request('roost.notifications', async () => work(await registration()))

@@ -72,13 +72,13 @@ async function keep(cache, key, response) {
 addEventListener('push', event => {
   const push = event.data.json()
   if ('badge' in push) event.waitUntil(navigator.setAppBadge?.(push.badge).catch(() => {}))
-  event.waitUntil(inTurn(() => push.type === 'push.read' ? clear(push) : notify(push)))
+  event.waitUntil(inTurn(() => push.call ? ring(push) : push.type === 'push.read' ? clear(push) : notify(push)))
 })
 
 addEventListener('notificationclick', event => {
   event.notification.close()
   const { tag, data } = event.notification
-  event.waitUntil(openPlace(data.thread ? `${tag}/${data.seq}` : tag))
+  event.waitUntil(openPlace(data.isRing ? '' : data.thread ? `${tag}/${data.seq}` : tag))
 })
 
 /** As in `notifications.js`. A tab that was suspended during its turn must not hold up a push. */
@@ -94,6 +94,7 @@ const tagOf = (conversationId, thread) => thread ? `${conversationId}/${thread}`
 const shownOf = async tag => (await registration.getNotifications({ tag })).sort((a, b) => a.data.seq - b.data.seq)
 
 async function notify({ conversation, sender, message, thread, text: words }) {
+  if (message.call) await endRing(message.id)
   const tag = tagOf(conversation.id, thread)
   const shownSeq = (await shownOf(tag)).at(-1)?.data.seq ?? 0
   if (message.seq < shownSeq) return
@@ -104,7 +105,7 @@ async function notify({ conversation, sender, message, thread, text: words }) {
   const isText = message.type === 'text' && typeof message.content === 'string'
   const text = words ?? (isText && [...message.content].slice(0, 200).join(''))
   // Nothing runs when such a message expires, so its words must not be here.
-  const body = message.expires_at ? t('Disappearing message')
+  const body = message.expires_at ? t('Disappearing message') : message.call ? `📞 ${t('Missed call')}`
     : (message.poll ? '📊 ' : '') + (text || message.attachments?.[0]?.name || t('New message'))
   await registration.showNotification(title, {
     body: thread ? `${t('In a thread')}: ${body}` : body,
@@ -116,6 +117,25 @@ async function notify({ conversation, sender, message, thread, text: words }) {
   })
   // Safari replaces no notification by its tag.
   for (const earlier of (await shownOf(tag)).slice(0, -1)) earlier.close()
+}
+
+/** Pushes may overtake each other, so a ring can arrive after its end. */
+let endedCall
+
+/** As in `calls/notification.js`. */
+async function ring({ type, call, sender }) {
+  if (type === 'push.read') return endRing(call.id)
+  if (call.id === endedCall) return
+  const t = await translation()
+  await registration.showNotification(sender.name ?? t('Somebody'), {
+    body: call.video ? t('Video call') : t('Voice call'),
+    tag: `call/${call.id}`, icon: 'icon.svg', requireInteraction: true, data: { seq: 0, isRing: true },
+  })
+}
+
+async function endRing(id) {
+  endedCall = id
+  for (const shown of await shownOf(`call/${id}`)) shown.close()
 }
 
 /** By the file that the page has loaded: see `language.js`. */
@@ -132,6 +152,6 @@ async function clear({ conversation_id, thread, read }) {
 async function openPlace(place) {
   const [page] = await clients.matchAll({ type: 'window' })
   if (!page) return clients.openWindow(`./#${place}`)
-  page.postMessage({ open: place })
+  if (place) page.postMessage({ open: place })
   return page.focus()
 }

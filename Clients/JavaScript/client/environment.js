@@ -1,6 +1,7 @@
-/** These modules are only for bots, for pages without TLS, for browsers that show notifications, and for threads. */
+/** These modules are only for bots, calls, pages without TLS, browsers that show notifications, and threads. */
 export const onDemand = {
   streaming: () => import('./streaming.js'),
+  calls: () => import('./calls/calls.js'),
   lease: () => import('./lease.js'),
   webPush: () => import('./web-push.js'),
   thread: () => import('./thread.js'),

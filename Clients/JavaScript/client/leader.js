@@ -184,6 +184,7 @@ export class Leader {
     if (op === 'restored') return void (this.#emptied = this.#restored(frame.errors))
     // What is said about the pieces of a streamed answer is never stored, so it does not wait for the store.
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])
+    if (op === 'call' || op === 'call.signal') return this.#core.tell([frame])
     const offset = time * 1_000 - this.#core.environment.date()
     if (op === 'welcome' && time) this.#core.learn([{ op: 'clock', offset }])
     this.#core.blocks.hear(frame)

@@ -36,6 +36,7 @@ export function messageOf(record, sender, { me, blocked }, more) {
     alsoInMain: record.also_in_main ?? false,
     replies,
     poll: pollOf(record),
+    call: record.call ?? null,
     preview: record.preview ? previewOf(record.preview) : null,
     attachments: record.attachments?.map(attachment) ?? [],
     mentions: record.mentions ?? [],

@@ -1,4 +1,5 @@
 import { signOut } from './account.js'
+import { Calling } from './calling.js'
 import { Chat } from './chat.js'
 import { Conversations } from './conversations.js'
 import { Core } from './core.js'
@@ -21,6 +22,7 @@ import { devices, settings, updateSettings } from './settings.js'
 export class Roost extends Live {
   #core
   #conversations
+  #calling
   /**
    * The open ones.
    * @type {Map<string, Chat>}
@@ -47,13 +49,15 @@ export class Roost extends Live {
       outdated: (event, what) => queueMicrotask(() => this.emit(event, what)),
     })
     this.#conversations = new Conversations(this.#core)
+    this.#calling = new Calling(this.#core)
   }
 
   /** @override @returns {import('../client').RoostState} */
   snapshot() {
     const { views, state, storageError } = this.#core
     const pending = [...state.pending.values()].filter(({ error }) => !error).length
-    return { status: this.#status, me: views.me(), retryAt: this.#retryAt, pending, storageError }
+    const { call } = this.#calling
+    return { status: this.#status, me: views.me(), retryAt: this.#retryAt, pending, storageError, call }
   }
 
   get status() { return this.getSnapshot().status }
@@ -61,6 +65,7 @@ export class Roost extends Live {
   get retryAt() { return this.getSnapshot().retryAt }
   get pending() { return this.getSnapshot().pending }
   get storageError() { return this.getSnapshot().storageError }
+  get call() { return this.getSnapshot().call }
   get nodes() { return this.#core.nodes.all }
 
   now() { return this.#core.now() }
@@ -205,6 +210,9 @@ export class Roost extends Live {
     if (name.trim().length < 2 && !/[\p{sc=Han}\p{sc=Hangul}\p{sc=Hira}\p{sc=Kana}]/u.test(name)) return []
     return this.#people(await this.#core.http.get('/users', { q: name, limit }))
   }
+
+  /** @param {string} userId */
+  async startCall(userId, { video = false } = {}) { await (await this.#calling.load()).start(userId, video) }
 
   /** @param {string} userId */
   async block(userId) {

@@ -20,6 +20,7 @@ export interface MessageRecord {
   my_votes?: number[]
   /** Ours: which of one's own votes are in the poll's `counts`. */
   counted_votes?: number[]
+  call?: import('../client').CallSummary
   preview?: PreviewRecord
   mentions?: string[]
   attachments?: AttachmentRecord[]

@@ -4,6 +4,7 @@ import { suite, test } from 'node:test'
 
 const root = new URL('..', import.meta.url)
 const files = readdirSync(new URL('client', root)).filter(name => name.endsWith('.js'))
+const ofCalls = readdirSync(new URL('client/calls', root)).map(name => `calls/${name}`)
 const text = name => readFileSync(new URL(name, root), 'utf8')
 
 suite('the sources', () => {
@@ -13,14 +14,14 @@ suite('the sources', () => {
   })
 
   test('decide without clocks, sockets and chance where they should', () => {
-    for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'message-changes', 'conversation-changes', 'pending', 'replies']) {
+    for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'message-changes', 'conversation-changes', 'pending', 'replies', 'calls/call-machine', 'calls/signals']) {
       const [found] = text(`client/${name}.js`).match(/setTimeout|performance|Math\.random\(|fetch|WebSocket|Date\.now\(/) ?? []
       assert.equal(found, undefined, name)
     }
   })
 
   test('have files of one thing, and lines that fit', () => {
-    for (const name of files) {
+    for (const name of [...files, ...ofCalls]) {
       const lines = text(`client/${name}`).split('\n')
       assert.ok(lines.length <= 300, `${name} has ${lines.length} lines`)
       assert.deepEqual(lines.filter(line => line.length > 120), [], name)

@@ -39,6 +39,7 @@ export class ChatMessage extends HTMLElement {
     this.#offerStop(message.streaming && canSend)
     this.#parts.thread.hidden = isInThread || !canSend || !message.seq || message.deleted
     this.#drawOnDemand('poll', '../polls/poll', place.chat, message)
+    this.#drawOnDemand('call', '../calls/line', place.chat, message)
     this.#drawOnDemand('preview', '../previews/card', place.chat, message)
     if (drawn.message === message && drawn.before === before && drawn.unread === unread && drawn.names === names) return
     this.#drawn = { message, before, unread, names, isInThread }
@@ -111,7 +112,7 @@ export class ChatMessage extends HTMLElement {
   #drawText(message, names) {
     const { text } = this.#parts
     const readable = isText(message) && !message.deleted
-    this.classList.toggle('note', !readable)
+    this.classList.toggle('note', !readable && !message.call)
     const isAlone = this.#parts.quote.hidden && !message.attachments[0] && !message.streaming && !message.poll
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))

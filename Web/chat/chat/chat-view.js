@@ -41,6 +41,8 @@ export class ChatView extends Follower {
     this.#route = routeOf(this)
     this.#parts.about.addEventListener('click', () => this.#details())
     this.#parts.threads.addEventListener('click', () => show('../threads/list', this, this.#chat.id))
+    this.#parts.voice.addEventListener('click', () => show('../calls/actions', this.#chat.conversation.peer, false))
+    this.#parts.video.addEventListener('click', () => show('../calls/actions', this.#chat.conversation.peer, true))
     this.#parts.more.addEventListener('click', event => {
       const { conversation } = this.#chat
       conversationMenu(conversation, placeOf(event), [
@@ -150,6 +152,7 @@ export class ChatView extends Follower {
     this.#parts.avatar.show(conversation)
     write(this.#parts.title, titleOf(conversation))
     write(this.#parts.status, statusOf(conversation))
+    this.#parts.voice.hidden = this.#parts.video.hidden = !conversation.peer || !conversation.canSend
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()
   }

@@ -26,7 +26,7 @@ export function messageMenu(chat, message, place, actions) {
 const labelOf = message => `\u2068${nameOf(message.sender)}\u2069: ${summary(message)}`
 
 function entries(chat, message, place, { reply, openThread, edit }) {
-  const copy = message.text && ['copy', t('Copy text'), () => copyText(message.text)]
+  const copy = message.text && !message.call && ['copy', t('Copy text'), () => copyText(message.text)]
   const voice = message.attachments.find(file => kindOf(file) === 'voice')
   const download = voice && ['download', t('Download'), () => show('file', voice, chat, message)]
   if (message.seq === null) {
@@ -50,7 +50,7 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
     there && chat.conversation.canSend && !chat.rootSeq && ['thread', t('Reply in thread'), openThread],
-    isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
+    isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
     isWhole && message.mine && isText(message) && chat.conversation.canSend && ['edit', t('Edit'), edit],

@@ -1,6 +1,7 @@
 import { BARS, peaks, waveform } from '../attachments/waveform.js'
 import { Follower, element, icon, listen, write } from '../dom.js'
 import { t } from '../language.js'
+import { whyNoMicrophone } from '../microphone.js'
 import { note } from '../notes.js'
 import { minutes } from '../text/time.js'
 
@@ -55,7 +56,7 @@ class Recorder extends Follower {
       this.untilRemoved(release)
     } catch (/** @type {any} */ error) {
       release()
-      note(whyNot(error))
+      note(whyNoMicrophone(error))
       this.#end()
     }
   }
@@ -127,13 +128,6 @@ function meter(sound, stream) {
     analyser.getFloatTimeDomainData(samples)
     return Math.min(LOUDEST, Math.round(LOUDEST * Math.hypot(...samples) / Math.sqrt(samples.length)))
   }
-}
-
-/** @param {Error} error */
-function whyNot({ name }) {
-  if (name === 'NotAllowedError') return t('This page may not use the microphone. Allow it in your browser.')
-  return name === 'NotFoundError' ? t('No microphone was found. Connect one and try again.')
-    : t('The microphone does not work. Another app may be using it.')
 }
 
 customElements.define('roost-recorder', Recorder)

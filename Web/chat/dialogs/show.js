@@ -7,6 +7,7 @@ const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
   'new-chat', 'new-group', 'reactions', 'receipts', 'recorder', 'report', 'restrict', 'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
+  '../calls/actions', '../calls/line', '../calls/window',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
   '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../threads/unread-replies',
 ]

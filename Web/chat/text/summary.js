@@ -8,6 +8,7 @@ export const isText = ({ type }) => type === 'text' || type === 'markdown'
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {
   if (message.deleted) return t('Message deleted')
+  if (message.call) return `📞 ${callWords(message.call, message.mine)}`
   if (!isText(message)) return t('Something this page cannot show')
   const text = firstWords(message).replace(/\s+/g, ' ').trim()
   const { attachments: files } = message
@@ -19,6 +20,13 @@ export function summary(message) {
   if (count > 1) return `📎 ${text || t('{count} files', { count })}`
   if (kind === 'voice') return `🎤 ${text || t('Voice message')}`
   return kind === 'video' ? `🎥 ${text || t('Video')}` : `${kind === 'audio' ? '🎵' : '📎'} ${text || files[0].name}`
+}
+
+/** How a call went, for the caller (`isMine`) or for the one who was called. */
+export function callWords({ outcome, video }, isMine) {
+  if (outcome === 'answered') return video ? t('Video call') : t('Voice call')
+  if (outcome === 'declined') return t('Call declined')
+  return !isMine ? t('Missed call') : outcome === 'busy' ? t('Busy') : t('No answer')
 }
 
 const plainWords = text => wordsOf(format(beginning(parse(text), 200)))
@@ -68,7 +76,8 @@ export const mayRestrict = (conversation, { role }) =>
 export const handleOf = ({ username }) => `\u2068@${username}\u2069`
 
 /** Who said it, where that is not plain. */
-export const speaker = (type, { mine, sender }) => mine ? t('You') : type === 'direct' ? '' : nameOf(sender)
+export const speaker = (type, { mine, sender, call }) =>
+  mine && !call ? t('You') : type === 'direct' ? '' : nameOf(sender)
 
 /** Who said it, and where. */
 export const origin = ({ sender: { name } }, { type, title }) =>

@@ -1,0 +1,221 @@
+// Loaded on demand. It is given `RoostError`, since a node joins that class into `client.js`.
+
+import { newId } from '../ids.js'
+import { CallMachine } from './call-machine.js'
+import { Capture } from './capture.js'
+import { Peer } from './peer.js'
+
+/**
+ * @typedef {import('../../client').Call} Call
+ * @typedef {import('./types').CallEvent} CallEvent
+ * @typedef {import('./types').IceAnswer} IceAnswer
+ * @typedef {{ capture: Capture, ice: IceAnswer, peer?: Peer, connectedAt?: number }} Media
+ */
+
+/** A restart of ICE gets new credentials for the relay if the old ones end within so many milliseconds. */
+const RENEW_WITHIN = 60_000
+
+/** @param {IceAnswer} ice @returns {RTCConfiguration} */
+const configurationOf = ice =>
+  ({ iceServers: ice.ice_servers, iceTransportPolicy: ice.ice_transport_policy, bundlePolicy: 'max-bundle' })
+
+/** Does what `CallMachine` decides, and shows its call to the application. Each tab has its own. */
+export class Calls {
+  #core
+  #RoostError
+  #machine = new CallMachine()
+  /** @type {Media | null} From the user's start or answer to the end of the call. */
+  #media = null
+  /** @type {Call | null} */
+  #view = null
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer
+  /** Counts how often the client was closed or signed out, which ends what was being prepared. */
+  #closings = 0
+
+  /** @param {import('../core.js').Core} core @param {typeof import('../errors.js').RoostError} RoostError */
+  constructor(core, RoostError) {
+    this.#core = core
+    this.#RoostError = RoostError
+  }
+
+  /** @param {string} peerId @param {boolean} video */
+  async start(peerId, video) {
+    const inCall = new this.#RoostError('in_call', 'this tab has a call already: hang up first')
+    if (!this.#machine.mayStart(peerId)) throw inCall
+    const media = await this.#prepare(video)
+    if (!this.#machine.mayStart(peerId)) {
+      media.capture.close()
+      throw inCall
+    }
+    this.#begin(media, { type: 'start', id: newId(), peerId, video })
+  }
+
+  /** @param {import('../wire').Frame} frame anything that the tab hears */
+  hear(frame) {
+    switch (frame.op) {
+      case 'call': return this.#feed({ type: 'told', frame: /** @type {any} */ (frame), me: this.#core.state.me ?? '' })
+      case 'call.signal': return this.#feed({ type: 'signalled', id: frame.id, data: frame.data })
+      case 'error': return this.#feed({ type: 'refused', error: /** @type {any} */ (frame) })
+      case 'welcome': return this.#feed({ type: 'welcomed' })
+      case 'closed': case 'cleared': return this.#close()
+    }
+  }
+
+  /** @returns {Call | null} the same object until something changes */
+  view() {
+    const { call } = this.#machine
+    if (!call) return null
+    const { id, conversationId, outgoing, video, phase, ending = null, error } = call
+    const { capture, peer, connectedAt = null } = this.#media ?? {}
+    const known = this.#view?.id === id ? this.#view : null
+    /** @type {Call} */
+    const view = {
+      ...(known ?? this.#methodsFor(id)),
+      id, conversationId, outgoing, video, ending, connectedAt,
+      peer: this.#core.people.get(call.peerId),
+      state: phase === 'starting' ? 'calling' : phase === 'answering' ? 'connecting' : phase,
+      error: known?.error ?? (error ? this.#errorOf(error) : null),
+      muted: capture?.isMuted ?? false,
+      camera: Boolean(capture?.streams.camera),
+      screen: Boolean(capture?.streams.screen),
+      localVideo: capture?.video ?? null,
+      remoteMuted: peer?.status.muted ?? false,
+      remoteAudio: peer?.streams.audio ?? null,
+      remoteVideo: peer?.status.video ? peer.streams.video : null,
+    }
+    const isSame = known && Object.entries(view).every(([key, value]) => Reflect.get(known, key) === value)
+    return this.#view = isSame ? known : view
+  }
+
+  /**
+   * The methods of a call do nothing once it is over, also if another has begun.
+   * @param {string} id
+   * @returns {Pick<Call, 'answer' | 'hangUp' | 'setMuted' | 'setCamera' | 'setScreen' | 'stats'>}
+   */
+  #methodsFor(id) {
+    const isPresent = () => this.#machine.call?.id === id
+    const media = () => isPresent() ? this.#media : null
+    return {
+      answer: options => this.#answer(id, options?.video),
+      hangUp: () => { if (isPresent()) this.#feed({ type: 'hangUp' }) },
+      setMuted: isMuted => media()?.capture.mute(isMuted),
+      setCamera: async isOn => await media()?.capture.turn('camera', isOn),
+      setScreen: async isOn => await media()?.capture.turn('screen', isOn),
+      stats: async () => await media()?.peer?.stats() ?? null,
+    }
+  }
+
+  /** @param {import('./types').Refusal} refusal */
+  #errorOf({ code, detail, retryable, retry_after_ms: retryAfter }) {
+    return new this.#RoostError(code === 'unknown_op' ? 'unsupported' : code, detail, { retryable, retryAfter })
+  }
+
+  /** @param {string} id @param {boolean} [video] */
+  async #answer(id, video = this.#machine.call?.video ?? false) {
+    const rings = () => this.#machine.call?.id === id && this.#machine.call.phase === 'ringing'
+    if (!rings()) return
+    // The microphone comes first: without one, the user's other devices have to go on ringing.
+    const media = await this.#prepare(video)
+    if (rings()) this.#begin(media, { type: 'answer', id: newId() })
+    else media.capture.close()
+  }
+
+  /** @param {boolean} withCamera @returns {Promise<Media>} */
+  async #prepare(withCamera) {
+    if (globalThis.isSecureContext === false) throw new this.#RoostError('insecure', 'calls need a page with HTTPS')
+    if (!globalThis.RTCPeerConnection || !globalThis.navigator?.mediaDevices) {
+      throw new this.#RoostError('no_webrtc', 'calls need a browser with WebRTC')
+    }
+    const closings = this.#closings
+    const ice = await this.#core.http.get('/calls/ice').catch(error => {
+      if (error.status !== 404) throw error
+      throw new this.#RoostError('unsupported', 'calls need Roost 1.2: upgrade the nodes')
+    })
+    const capture = new Capture(() => this.#captureChanged())
+    await capture.open(withCamera)
+    if (closings === this.#closings) return { capture, ice }
+    capture.close()
+    throw new this.#RoostError('closed', 'the client was closed')
+  }
+
+  /** @param {Media} media @param {CallEvent} event */
+  #begin(media, event) {
+    this.#media = media
+    globalThis.addEventListener?.('online', this.#networkChanged)
+    globalThis.addEventListener?.('pagehide', this.#hangUp)
+    this.#feed(event)
+  }
+
+  #networkChanged = () => this.#feed({ type: 'networkChanged' })
+  #hangUp = () => this.#feed({ type: 'hangUp' })
+
+  #captureChanged() {
+    const { capture, peer } = this.#media ?? {}
+    if (capture) peer?.send(capture.tracks, capture.isMuted)
+    this.#core.owner.changed()
+  }
+
+  /** A call that only rings is left to the user's other devices. */
+  #close() {
+    if (this.#media) this.#hangUp()
+    this.#closings++
+    this.#machine = new CallMachine()
+    this.#core.environment.clearTimer(this.#timer)
+    this.#core.owner.changed()
+  }
+
+  /** @param {CallEvent} event */
+  #feed(event) {
+    const { environment, owner } = this.#core
+    const before = this.#machine.call
+    if (event.type === 'connected' && this.#media) this.#media.connectedAt ??= this.#core.now()
+    for (const action of this.#machine.receive(event, environment.now())) this.#perform(action)
+    environment.clearTimer(this.#timer)
+    const delay = this.#machine.wakeAt - environment.now()
+    if (delay < Infinity) this.#timer = environment.setTimer(() => this.#feed({ type: 'wake' }), Math.max(0, delay))
+    if (this.#machine.call !== before) owner.changed()
+  }
+
+  /** @param {import('./types').CallAction} action */
+  #perform(action) {
+    switch (action.do) {
+      case 'send': return this.#core.tabs.ask('say', action.frame)
+      case 'apply': return this.#media?.peer?.apply(action.signal)
+      case 'connect': return this.#media && this.#connect(this.#media)
+      case 'restart': return this.#media && this.#restart(this.#media)
+      case 'release': return this.#release()
+    }
+  }
+
+  /** @param {Media} media */
+  #connect(media) {
+    const isCaller = Boolean(this.#machine.call?.outgoing)
+    try {
+      media.peer = new Peer(configurationOf(media.ice), isCaller, event => this.#feed(event), this.#core.owner.changed)
+      media.peer.send(media.capture.tracks, media.capture.isMuted)
+    } catch (error) {
+      console.warn('Roost: the browser refuses the settings for calls:', error)
+      this.#feed({ type: 'failed' })
+    }
+  }
+
+  /** @param {Media} media */
+  async #restart(media) {
+    // The connection to the node has probably gone with the same network, and the signals need it.
+    this.#core.tabs.ask('hurry')
+    if ((media.ice.expires_at ?? Infinity) * 1_000 < this.#core.now() + RENEW_WITHIN) {
+      media.ice = await this.#core.http.get('/calls/ice').catch(() => media.ice)
+    }
+    media.peer?.restart(configurationOf(media.ice))
+  }
+
+  #release() {
+    const media = this.#media
+    this.#media = null
+    media?.peer?.close()
+    media?.capture.close()
+    globalThis.removeEventListener?.('online', this.#networkChanged)
+    globalThis.removeEventListener?.('pagehide', this.#hangUp)
+  }
+}

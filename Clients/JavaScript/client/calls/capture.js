@@ -1,0 +1,81 @@
+const CAMERA = { facingMode: 'user', width: { ideal: 1280 }, height: { ideal: 720 } }
+
+/** @typedef {'microphone' | 'camera' | 'screen'} Source */
+
+/** @type {Record<Source, () => Promise<MediaStream>>} */
+const OPEN = {
+  microphone: () => navigator.mediaDevices.getUserMedia({ audio: true }),
+  camera: () => navigator.mediaDevices.getUserMedia({ video: CAMERA }),
+  screen: () => navigator.mediaDevices.getDisplayMedia({ video: true }),
+}
+
+/** The microphone, the camera and the shared screen of one call. What is turned off is given back to the system. */
+export class Capture {
+  /** @type {Record<Source, MediaStream | null>} */
+  streams = { microphone: null, camera: null, screen: null }
+  isMuted = false
+  /** Counts the changes of each source, so that one which the user allows late does not undo a later one. */
+  #changes = { microphone: 0, camera: 0, screen: 0 }
+  #changed
+
+  /** @param {() => void} changed */
+  constructor(changed) { this.#changed = changed }
+
+  /** A shared screen takes the camera's place. */
+  get video() { return this.streams.screen ?? this.streams.camera }
+
+  get tracks() {
+    return { audio: this.streams.microphone?.getTracks()[0] ?? null, video: this.video?.getTracks()[0] ?? null }
+  }
+
+  /**
+   * Asks for both in one prompt. A call can do without a camera, but not without a microphone.
+   * @param {boolean} withCamera
+   */
+  async open(withCamera) {
+    const both = withCamera && await navigator.mediaDevices.getUserMedia({ audio: true, video: CAMERA }).catch(() => {})
+    if (!both) return this.turn('microphone', true)
+    this.#use('microphone', new MediaStream(both.getAudioTracks()))
+    this.#use('camera', new MediaStream(both.getVideoTracks()))
+  }
+
+  /** @param {Source} source @param {boolean} isOn */
+  async turn(source, isOn) {
+    const change = ++this.#changes[source]
+    const stream = isOn ? this.streams[source] ?? await OPEN[source]() : null
+    if (change === this.#changes[source]) this.#use(source, stream)
+    else stop(stream)
+  }
+
+  /** @param {boolean} isMuted */
+  mute(isMuted) {
+    this.isMuted = isMuted
+    this.#update()
+  }
+
+  close() {
+    for (const source of /** @type {Source[]} */ (Object.keys(OPEN))) this.turn(source, false)
+  }
+
+  /** @param {Source} source @param {MediaStream | null} stream */
+  #use(source, stream) {
+    if (stream === this.streams[source]) return
+    stop(this.streams[source])
+    this.streams[source] = stream
+    stream?.getTracks()[0].addEventListener('ended', () => {
+      this.#use(source, null)
+      // When a headset is unplugged, the call goes on with another microphone if there is one.
+      if (source === 'microphone') this.turn(source, true).catch(() => {})
+    })
+    this.#update()
+  }
+
+  #update() {
+    const { audio } = this.tracks
+    if (audio) audio.enabled = !this.isMuted
+    this.#changed()
+  }
+}
+
+/** @param {MediaStream | null} stream */
+const stop = stream => stream?.getTracks().forEach(track => track.stop())

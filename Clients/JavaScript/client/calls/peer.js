@@ -1,0 +1,147 @@
+/**
+ * @typedef {import('./types').Signal} Signal
+ * @typedef {import('./types').MediaStatus} MediaStatus
+ * @typedef {{ audio: MediaStreamTrack | null, video: MediaStreamTrack | null }} Tracks
+ */
+
+const KINDS = /** @type {const} */ (['audio', 'video'])
+
+/**
+ * The WebRTC connection of a call. It has a line for audio and one for video from the start, so that turning on a
+ * camera needs no negotiation and no node. Either side may restart ICE. If both do at once, the callee gives way, as in
+ * https://www.w3.org/TR/webrtc/#perfect-negotiation-example.
+ */
+export class Peer {
+  /** @type {{ audio: MediaStream | null, video: MediaStream | null }} */
+  streams = { audio: null, video: null }
+  /** @type {MediaStatus} Of the other side. */
+  status = { muted: false, video: false }
+  #connection
+  #channel
+  #isCaller
+  #tell
+  /** @type {Tracks} */
+  #tracks = { audio: null, video: null }
+  #isMuted = false
+  /** @type {Promise<unknown>} Each step of a negotiation waits for the one before it. */
+  #steps = Promise.resolve()
+
+  /**
+   * @param {RTCConfiguration} configuration @param {boolean} isCaller
+   * @param {(event: import('./types').CallEvent) => void} tell @param {() => void} changed `streams` or `status`
+   */
+  constructor(configuration, isCaller, tell, changed) {
+    const connection = this.#connection = new RTCPeerConnection(configuration)
+    this.#isCaller = isCaller
+    this.#tell = (/** @type {import('./types').CallEvent} */ event) => {
+      if (connection.signalingState !== 'closed') tell(event)
+    }
+    connection.onnegotiationneeded = () => this.#inTurn(() => this.#offer())
+    connection.onicecandidate = ({ candidate }) => candidate && this.#signal({ candidate: candidate.toJSON() })
+    connection.onconnectionstatechange = () => {
+      const state = connection.connectionState
+      if (state === 'connected') this.#tell({ type: 'connected' })
+      if (state === 'disconnected' || state === 'failed') this.#tell({ type: 'interrupted' })
+    }
+    connection.ontrack = ({ track }) => {
+      this.streams = { ...this.streams, [track.kind]: new MediaStream([track]) }
+      changed()
+    }
+    if (isCaller) for (const kind of KINDS) connection.addTransceiver(kind)
+
+    // It closes when the other side hangs up, also while no node can be reached.
+    this.#channel = connection.createDataChannel('status', { negotiated: true, id: 0 })
+    this.#channel.onopen = () => this.#sendStatus()
+    this.#channel.onclose = () => this.#tell({ type: 'peerLeft' })
+    this.#channel.onmessage = ({ data }) => {
+      this.status = statusIn(data) ?? this.status
+      changed()
+    }
+  }
+
+  /** @param {Tracks} tracks what to send from now on @param {boolean} isMuted */
+  send(tracks, isMuted) {
+    this.#tracks = tracks
+    this.#isMuted = isMuted
+    this.#inTurn(() => this.#attachTracks())
+    this.#sendStatus()
+  }
+
+  /** @param {Signal} signal of the other side */
+  apply(signal) {
+    this.#inTurn(async () => {
+      if (signal.description) return await this.#accept(signal.description)
+      // It may belong to an offer that was ignored, or to the time before a restart.
+      await this.#connection.addIceCandidate(signal.candidate).catch(() => {})
+    })
+  }
+
+  /** @param {RTCConfiguration} configuration */
+  restart(configuration) {
+    this.#inTurn(() => {
+      this.#connection.setConfiguration(configuration)
+      this.#connection.restartIce()
+    })
+  }
+
+  stats() { return this.#connection.getStats() }
+
+  close() { this.#connection.close() }
+
+  async #offer() {
+    const connection = this.#connection
+    // The first offer is the caller's. If a negotiation is under way, the browser asks again after it.
+    if (connection.signalingState !== 'stable' || !(this.#isCaller || connection.remoteDescription)) return
+    await this.#describe()
+  }
+
+  /** @param {RTCSessionDescriptionInit} description */
+  async #accept(description) {
+    const isOffer = description.type === 'offer'
+    if (isOffer && this.#isCaller && this.#connection.signalingState !== 'stable') return
+    await this.#connection.setRemoteDescription(description)
+    if (!isOffer) return
+    await this.#attachTracks()
+    await this.#describe()
+  }
+
+  async #describe() {
+    await this.#connection.setLocalDescription()
+    this.#signal({ description: this.#connection.localDescription?.toJSON() })
+  }
+
+  async #attachTracks() {
+    for (const kind of KINDS) {
+      const line = this.#connection.getTransceivers().find(({ receiver }) => receiver.track.kind === kind)
+      if (!line) continue
+      line.direction = 'sendrecv'
+      await line.sender.replaceTrack(this.#tracks[kind])
+    }
+  }
+
+  #sendStatus() {
+    if (this.#channel.readyState !== 'open') return
+    this.#channel.send(JSON.stringify({ muted: this.#isMuted, video: this.#tracks.video !== null }))
+  }
+
+  /** @param {Signal} signal */
+  #signal(signal) { this.#tell({ type: 'signal', signal }) }
+
+  /** @param {() => unknown} step */
+  #inTurn(step) {
+    this.#steps = this.#steps.then(step).catch(error => {
+      if (this.#connection.signalingState !== 'closed') console.warn('Roost: the call has failed:', error)
+      this.#tell({ type: 'failed' })
+    })
+  }
+}
+
+/** @param {string} text @returns {MediaStatus | null} */
+function statusIn(text) {
+  try {
+    const { muted, video } = JSON.parse(text)
+    return { muted: muted === true, video: video === true }
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,68 @@
+import { explain } from '../errors.js'
+import { t } from '../language.js'
+import { whyNoMicrophone } from '../microphone.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+
+// What the user does with a call, and what they are told if it does not work.
+
+/** @typedef {import('/client.js').Call} Call */
+
+/** The browser may be asking for the microphone. A second click must not ask again. */
+let isBeginning = false
+
+/**
+ * Calls somebody. The window opens when the client has the call.
+ * @param {import('/client.js').User} person @param {boolean} video
+ */
+export const show = (person, video) => begin(() => roost.startCall(person.id, { video }), video)
+
+/** @param {Call} call */
+export const answer = call => begin(() => call.answer(), call.video)
+
+/** @param {Call} call */
+export const toggleCamera = call => call.setCamera(!call.camera).catch(noteNoCamera)
+
+/**
+ * Closing the browser's picker is an error too, so none is shown. The button stays as it was.
+ * @param {Call} call
+ */
+export const toggleScreen = call => call.setScreen(!call.screen).catch(() => {})
+
+/**
+ * Says why a call has ended, if that was nobody's choice.
+ * @param {Call} call
+ */
+export function noteFailure({ ending, error }) {
+  if (error) note(whyNoCall(error))
+  else if (ending === 'failed') note(t('The call could not connect. Try another network.'))
+  else if (ending === 'lost') note(t('The connection was lost.'))
+}
+
+/** @param {() => Promise<void>} work @param {boolean} wantsCamera */
+async function begin(work, wantsCamera) {
+  if (isBeginning) return
+  isBeginning = true
+  try {
+    await work()
+    if (wantsCamera && roost.call && roost.call.state !== 'ended' && !roost.call.camera) noteNoCamera()
+  } catch (/** @type {any} */ error) {
+    note(whyNoCall(error))
+  } finally {
+    isBeginning = false
+  }
+}
+
+const noteNoCamera = () => note(t('There is no camera, or this page may not use it.'))
+
+/** @param {Error & { code?: unknown }} error */
+function whyNoCall(error) {
+  if (error instanceof DOMException) return whyNoMicrophone(error)
+  switch (error.code) {
+    case 'insecure': return t('The microphone needs an address that begins with https://.')
+    case 'no_webrtc': return t('This browser cannot make calls.')
+    case 'in_call': case 'not_allowed': return t('You cannot call this person now.')
+    // An error without a code is a module that could not be loaded.
+    default: return explain(error.code ? error : { code: 'unreachable' })
+  }
+}

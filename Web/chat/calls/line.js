@@ -1,0 +1,32 @@
+import { show } from '../dialogs/show.js'
+import { element, icon } from '../dom.js'
+import { t } from '../language.js'
+import { callWords } from '../text/summary.js'
+import { callLength } from './length.js'
+
+export const styles = 'calls'
+
+/**
+ * Draws the message that a call has left, or removes it if the message is deleted.
+ * @param {HTMLElement} place @param {import('/client.js').Chat} chat @param {import('/client.js').Message} message
+ */
+export function draw(place, chat, { call, mine }) {
+  if (!call) return place.replaceChildren()
+  const callBack = () => show('../calls/actions', chat.conversation.peer, call.video)
+  if (!place.firstChild) place.append(lineOf(call, mine, callBack))
+  const button = /** @type {HTMLButtonElement} */ (place.querySelector('button'))
+  button.disabled = !chat.conversation.canSend
+}
+
+/** @param {import('/client.js').CallSummary} call @param {boolean} isMine @param {() => unknown} callBack */
+function lineOf(call, isMine, callBack) {
+  const { outcome, video, duration } = call
+  const detail = outcome === 'answered' ? callLength(duration) : video ? t('Video call') : t('Voice call')
+  const label = t('Call back')
+  const button = element('button', {
+    type: 'button', className: 'icon', tabIndex: -1, ariaLabel: label, title: label, onclick: callBack,
+  }, icon(video ? 'video' : 'phone'))
+  const isMissed = !isMine && (outcome === 'missed' || outcome === 'busy')
+  const words = element('strong', { className: isMissed ? 'danger' : '' }, callWords(call, isMine))
+  return element('div', { className: 'call-line' }, element('p', {}, words, ' ', element('small', {}, detail)), button)
+}

@@ -1,0 +1,25 @@
+import { t } from '../language.js'
+import { inTurn, isOn } from '../notifications.js'
+import { roost } from '../roost.js'
+
+/** The call and state that the notification was last brought in line with. */
+let known = ''
+
+/** Notifies of a ring while the user looks elsewhere, and takes that back. `worker.js` does the same for a push. */
+export function notifyOfRing() {
+  const { call } = roost
+  const state = `${call?.id} ${call?.state} ${call?.peer.name}`
+  if (!call || state === known || !isOn()) return
+  known = state
+  const tag = `call/${call.id}`
+  return inTurn(async (/** @type {ServiceWorkerRegistration | undefined} */ worker) => {
+    for (const shown of await worker?.getNotifications?.() ?? []) {
+      if (shown.data.isRing && (shown.tag !== tag || call.state !== 'ringing')) shown.close()
+    }
+    if (call.state !== 'ringing' || (document.hasFocus() && !document.hidden)) return
+    await worker?.showNotification(call.peer.name || t('Somebody'), {
+      body: call.video ? t('Video call') : t('Voice call'),
+      tag, icon: 'icon.svg', requireInteraction: true, data: { seq: 0, isRing: true },
+    })
+  })
+}

@@ -1,0 +1,214 @@
+import { element, icon, layer, listen, write } from '../dom.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { routeOf } from '../route.js'
+import { callWords, nameOf } from '../text/summary.js'
+import { answer, noteFailure, toggleCamera, toggleScreen } from './actions.js'
+import { callLength } from './length.js'
+import { playTone } from './tones.js'
+
+/** @typedef {import('/client.js').Call} Call */
+
+export const styles = 'calls'
+
+/** How long the window stays to say how a call has ended. */
+const LINGER_MS = 2000
+
+/** These icons are not in the sprite, because a first visit does not need them. */
+const SCREEN = 'M3.5 5h17v11.5h-17zM8 20h8M12 13.5V8M9.5 10.5L12 8l2.5 2.5'
+const ENLARGE = 'M4.5 9.5v-5h5M14.5 4.5h5v5M19.5 14.5v5h-5M9.5 19.5h-5v-5'
+
+/** @type {CallWindow | undefined} A page has one, however many elements it has. */
+let open
+/** The id of the last call whose end the user was told of. */
+let endedId = ''
+
+/**
+ * Opens the window for the client's call, if this is the element that the user has touched last.
+ * @param {HTMLElement} frame @param {AbortSignal} signal ends when the element leaves the page
+ */
+export function showCall(frame, signal) {
+  const { call } = roost
+  if (open || !call || call.id === endedId || signal.aborted) return
+  if ((routeOf() ?? routeOf(frame)) === routeOf(frame)) open = new CallWindow(frame, signal, call)
+}
+
+/** The small window of a call. It stays while the user reads other chats. */
+class CallWindow {
+  #call
+  #frame
+  /** @type {(() => void)[]} */
+  #stops = []
+  #stopTone = () => {}
+  #linger = 0
+  /** @type {Call['state'] | undefined} */
+  #drawnState
+  /** @type {Element | null} */
+  #focusedBefore = null
+
+  #sound = element('audio', { autoplay: true })
+  #remote = element('video', { className: 'remote', autoplay: true, muted: true, playsInline: true })
+  #local = element('video', { className: 'local', autoplay: true, muted: true, playsInline: true })
+  #stage = element('div', { className: 'stage', ariaHidden: true }, this.#remote, this.#local)
+  #avatar = element('roost-avatar')
+  #name = element('strong', { className: 'clip', dir: 'auto' })
+  #status = element('small')
+  #time = element('small', { role: 'timer' })
+  #remoteMuted = element('span', { className: 'off' }, icon('microphone', t('Muted')))
+  #buttons = {
+    enlarge: iconButton(drawing(ENLARGE), t('Enlarge'), () => this.#enlarge(!this.#root.classList.contains('large'))),
+    mute: iconButton(icon('microphone'), t('Mute'), () => this.#call.setMuted(!this.#call.muted)),
+    camera: iconButton(icon('video'), t('Camera'), () => toggleCamera(this.#call)),
+    screen: iconButton(drawing(SCREEN), t('Share screen'), () => toggleScreen(this.#call)),
+    hangUp: iconButton(icon('phone'), t('Hang up'), () => this.#call.hangUp()),
+    decline: wideButton(t('Decline'), () => this.#call.hangUp()),
+    answer: wideButton(t('Answer'), () => answer(this.#call)),
+  }
+  #root = element('section', { className: 'call', tabIndex: -1 }, this.#sound, this.#stage,
+    element('div', { className: 'who' }, this.#avatar,
+      element('div', {}, element('div', { role: 'alert' }, this.#name, this.#status), this.#time), this.#remoteMuted),
+    element('div', { className: 'controls' }, ...Object.values(this.#buttons)))
+
+  /** @param {HTMLElement} frame @param {AbortSignal} signal @param {Call} call */
+  constructor(frame, signal, call) {
+    this.#frame = frame
+    this.#call = call
+    this.#buttons.answer.classList.add('primary')
+    for (const button of [this.#buttons.hangUp, this.#buttons.decline]) button.classList.add('end')
+    this.#root.addEventListener('focusin', (/** @type {FocusEvent} */ { relatedTarget }) => {
+      if (!this.#root.contains(relatedTarget)) this.#focusedBefore = /** @type {Element | null} */ (relatedTarget)
+    })
+    this.#place()
+    const clock = setInterval(() => this.#drawTime(), 250)
+    this.#stops.push(
+      () => clearInterval(clock),
+      listen(routeOf(frame), 'change', () => this.#place()),
+      listen(signal, 'abort', () => this.#leave()),
+      listen(globalThis, 'beforeunload', (/** @type {Event} */ event) => this.#isOn && event.preventDefault()),
+      roost.subscribe(state => this.#draw(state.call)))
+  }
+
+  /** The user takes part in the call. */
+  get #isOn() { return !['ringing', 'ended'].includes(this.#call.state) }
+
+  /** A modal dialog makes everything outside of it inert, so the window moves into the one on top. */
+  #place() {
+    const parent = layer(this.#frame)
+    if (this.#root.parentNode !== parent) parent.prepend(this.#root)
+  }
+
+  /** @param {Call | null} call */
+  #draw(call) {
+    if (!call) return this.#close()
+    const isNewState = call.state !== this.#drawnState || call.id !== this.#call.id
+    const hadFocus = this.#root.matches(':focus-within')
+    this.#call = call
+    this.#drawnState = call.state
+    this.#avatar.show(call.peer)
+    write(this.#name, this.#root.ariaLabel = nameOf(call.peer))
+    write(this.#status, statusOf(call))
+    this.#root.dataset.state = call.state
+    this.#root.hidden = call.state === 'ended' && !statusOf(call)
+    this.#remoteMuted.hidden = !call.remoteMuted
+    this.#drawTime()
+    this.#drawMedia(call)
+    this.#drawButtons(call)
+    if (!isNewState) return
+    // A ring must not take the focus: the next key that the user types would answer it.
+    if (call.state === 'calling' || (hadFocus && call.state === 'connecting')) this.#root.focus()
+    this.#stopTone()
+    this.#stopTone = playTone(call.state)
+    clearTimeout(this.#linger)
+    if (call.state === 'ended') this.#ended(call, hadFocus)
+  }
+
+  #drawTime() {
+    const { state, connectedAt } = this.#call
+    write(this.#time, state === 'connected' && connectedAt ? callLength((roost.now() - connectedAt) / 1000) : '')
+  }
+
+  /** @param {Call} call */
+  #drawMedia({ remoteAudio, remoteVideo, localVideo, screen }) {
+    play(this.#sound, remoteAudio)
+    play(this.#remote, remoteVideo)
+    play(this.#local, localVideo)
+    this.#local.classList.toggle('mirrored', !screen)
+    this.#stage.hidden = !remoteVideo && !localVideo
+    if (this.#stage.hidden) this.#enlarge(false)
+  }
+
+  /** @param {Call} call */
+  #drawButtons(call) {
+    const { enlarge, mute, camera, screen, hangUp, decline, answer } = this.#buttons
+    for (const button of [mute, camera, hangUp]) button.hidden = !this.#isOn
+    answer.hidden = decline.hidden = call.state !== 'ringing'
+    screen.hidden = !this.#isOn || !navigator.mediaDevices.getDisplayMedia
+    enlarge.hidden = this.#stage.hidden
+    mute.ariaPressed = call.muted
+    camera.ariaPressed = call.camera
+    screen.ariaPressed = call.screen
+    mute.classList.toggle('off', call.muted)
+    camera.classList.toggle('off', !call.camera)
+  }
+
+  /** @param {boolean} isLarge */
+  #enlarge(isLarge) { this.#buttons.enlarge.ariaPressed = this.#root.classList.toggle('large', isLarge) }
+
+  /** @param {Call} call @param {boolean} hadFocus */
+  #ended(call, hadFocus) {
+    endedId = call.id
+    if (hadFocus && this.#focusedBefore instanceof HTMLElement) this.#focusedBefore.focus()
+    noteFailure(call)
+    this.#linger = setTimeout(() => this.#close(), LINGER_MS)
+  }
+
+  /** Without the element, nobody could hang up. A call that only rings is left to the user's other devices. */
+  #leave() {
+    if (this.#isOn) this.#call.hangUp()
+    this.#close()
+  }
+
+  #close() {
+    clearTimeout(this.#linger)
+    for (const stop of [this.#stopTone, ...this.#stops.splice(0)]) stop()
+    this.#root.remove()
+    open = undefined
+  }
+}
+
+/**
+ * Empty where the timer says it, and after an end that needs no words here.
+ * @param {Call} call
+ */
+function statusOf({ state, ending, video, outgoing }) {
+  if (state === 'ringing') return video ? t('Video call') : t('Voice call')
+  if (state === 'calling') return t('Calling…')
+  if (state === 'connecting' || state === 'reconnecting') return t('Connecting…')
+  if (ending === 'hung_up') return t('Call ended')
+  const isUnanswered = ending === 'missed' || ending === 'declined' || ending === 'busy'
+  return outgoing && isUnanswered ? callWords({ outcome: ending, video }, true) : ''
+}
+
+/** @param {HTMLMediaElement} player @param {MediaStream | null} stream */
+function play(player, stream) {
+  if (player.srcObject !== stream) player.srcObject = stream
+  player.hidden = !stream
+}
+
+/** @param {Element} picture @param {string} label @param {() => unknown} onclick */
+const iconButton = (picture, label, onclick) =>
+  element('button', { type: 'button', className: 'icon', ariaLabel: label, title: label, onclick }, picture)
+
+/** @param {string} label @param {() => unknown} onclick */
+const wideButton = (label, onclick) =>
+  element('button', { type: 'button', className: 'wide', ariaLabel: label, onclick }, icon('phone'), label)
+
+/** @param {string} outline */
+function drawing(outline) {
+  const svg = icon('')
+  const path = document.createElementNS(svg.namespaceURI, 'path')
+  path.setAttribute('d', outline)
+  svg.setAttribute('viewBox', '0 0 24 24')
+  svg.replaceChildren(path)
+  return svg
+}
