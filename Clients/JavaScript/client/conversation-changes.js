@@ -113,7 +113,7 @@ export function withMessage(conversation, message, me, blocked) {
   if (message.seq <= (next.cleared_to ?? 0)) return next
   if (isNewest || (isLast && !next.last_message?.deleted)) next.last_message = message
   next = withOutlasting(next, isNewest ? conversation.last_message : message)
-  if (message.sender_id === me) return message.thread ? next : read(next, message.seq)
+  if (message.sender_id === me) return message.thread || message.call ? next : read(next, message.seq)
   if (message.deleted) return uncount(next, ({ seq }) => seq === message.seq)
   return count(next, message, me, isNewest, blocked)
 }

@@ -58,7 +58,9 @@ export function seeing({ conversations, timelines }, id, wanted, unread, isCutOf
  * @param {boolean} isNews the numbers do not have it yet @param {Set<string>} [blocked] @returns {ConversationRecord}
  */
 export function count(conversation, message, me, isNews, blocked) {
-  const { seq, sender_id, deleted, expires_at } = message
+  const { seq, sender_id, deleted, expires_at, call } = message
+  // The user has seen a call that they answered or declined.
+  if (call?.outcome === 'answered' || call?.outcome === 'declined') return conversation
   const { read_seq = 0, cleared_to = 0, unread = 0, mentions = 0, counted = [] } = conversation
   if (sender_id === me || deleted || seq <= Math.max(read_seq, cleared_to)) return conversation
   if (!isInMain(message) || counted.some(each => each.seq === seq)) return conversation

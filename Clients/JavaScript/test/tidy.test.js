@@ -10,7 +10,8 @@ const text = name => readFileSync(new URL(name, root), 'utf8')
 suite('the sources', () => {
   test('are all asked for by client.js, but what is for Node alone or for modules that are loaded on demand', () => {
     const named = [...text('client.js').matchAll(/'\.\/client\/(.+)'/g)].map(([, name]) => name)
-    assert.deepEqual(named.sort(), files.filter(name => !name.startsWith('node-') && name !== 'repeater.js').sort())
+    const wanted = files.filter(name => !name.startsWith('node-') && name !== 'repeater.js')
+    assert.deepEqual(named.sort(), [...wanted, 'calls/calls.js'].sort())
   })
 
   test('decide without clocks, sockets and chance where they should', () => {

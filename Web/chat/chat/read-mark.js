@@ -4,8 +4,8 @@ const SEEN_PIXELS = 28
 const LOOK_EVERY_MS = 500
 
 /** The first loaded message that one has not read. */
-export const firstUnread = ({ messages, conversation }) =>
-  messages.find(({ seq, mine, deleted }) => seq > conversation.readSeq && !mine && !deleted)
+export const firstUnread = ({ messages, conversation }) => messages
+  .find(({ seq, mine, deleted, call, silent }) => seq > conversation.readSeq && !mine && !deleted && !(call && silent))
 
 /** Whether the unread messages may begin before those that are loaded. */
 export const hasEarlierUnread = chat =>

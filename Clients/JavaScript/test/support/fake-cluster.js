@@ -217,6 +217,7 @@ class FakeSocket {
     const { cluster } = this
     if (!cluster.sessions.has(this)) return
     if (frame.op === 'ping') return this.tell({ op: 'pong' })
+    if (frame.op.startsWith('call.')) return cluster.hearCall(this, frame)
     if (frame.op === 'read') return cluster.conversations.get(frame.conversation_id).reads.set(this.user, frame.seq)
     if (['send', 'edit', 'delete', 'react', 'pin'].includes(frame.op)) return cluster.take(this, frame)
     if (frame.op !== 'ack') return

@@ -5,12 +5,17 @@ import { ELEMENT, Firefox } from './firefox.js'
 import { WebKit } from './webkit.js'
 
 const { ROOST_BROWSER = 'chromium', ROOST_SCREEN = 'desktop' } = process.env
-const Engine = { chromium: Chromium, firefox: Firefox, webkit: WebKit }[ROOST_BROWSER]
-if (!Engine) throw new Error('ROOST_BROWSER must be chromium, firefox or webkit')
+const ENGINES = { chromium: Chromium, firefox: Firefox, webkit: WebKit }
+if (!ENGINES[ROOST_BROWSER]) throw new Error('ROOST_BROWSER must be chromium, firefox or webkit')
 if (!['desktop', 'phone'].includes(ROOST_SCREEN)) throw new Error('ROOST_SCREEN must be desktop or phone')
 
-/** For `test(name, { skip }, …)`: why there can be no browser here. */
-export const skip = skipUnless(!spawnSync(Engine.driver, ['--version']).error, `no ${Engine.driver}: install it`)
+/** For `test(name, { skip }, …)`: why this browser cannot run here. */
+export function skipWithout(engine) {
+  const { driver } = ENGINES[engine]
+  return skipUnless(!spawnSync(driver, ['--version']).error, `no ${driver}: install it`)
+}
+
+export const skip = skipWithout(ROOST_BROWSER)
 
 export const PHONE = { width: 390, height: 844 }
 /** The screen has a phone's size, and fingers instead of a mouse. */
@@ -27,18 +32,19 @@ const FINDERS = `
 /** A browser of its own, driven by WebDriver (https://www.w3.org/TR/webdriver2/). */
 export class Browser {
   #driver
-  #engine = new Engine((...command) => this.#call(...command))
+  #engine
   #session
 
-  static async open(address, language = 'en-US') {
+  static async open(address, language = 'en-US', engine = ROOST_BROWSER) {
     const browser = new Browser()
-    await browser.#start(language)
+    await browser.#start(ENGINES[engine], language)
     await browser.visit(address)
     return browser
   }
 
-  async #start(language) {
-    const { port } = this.#driver = await (Engine.launch ?? launch)()
+  async #start(Engine, language) {
+    this.#engine = new Engine((...command) => this.#call(...command))
+    const { port } = this.#driver = await (Engine.launch ?? launch)(Engine)
     this.#session = `http://127.0.0.1:${port}/session`
     const alwaysMatch = Engine.capabilities(language, SIZE)
     const { sessionId, capabilities } = await this.#call('POST', '', { capabilities: { alwaysMatch } })
@@ -162,7 +168,7 @@ export class Browser {
   async #clickOn(element) {
     await this.#call('POST', `/element/${element[ELEMENT]}/click`, {}).catch(async error => {
       // WebKit's driver takes the icon of a button for something that covers it.
-      if (Engine !== WebKit || !error.message.includes('intercepted')) throw error
+      if (!(this.#engine instanceof WebKit) || !error.message.includes('intercepted')) throw error
       await this.pressAt(await this.middleOf(element))
     })
   }
@@ -268,7 +274,7 @@ export class Browser {
 }
 
 /** Starts a driver that announces its port. */
-function launch() {
+function launch(Engine) {
   const driver = spawn(Engine.driver, Engine.options, { stdio: ['ignore', 'pipe', 'ignore'] })
   return new Promise((resolve, reject) => {
     let said = ''

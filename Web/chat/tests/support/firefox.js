@@ -9,6 +9,7 @@ const [FINGER, MOUSE] = [1, 6]
 const PREFERENCES = {
   'media.navigator.streams.fake': true,
   'media.navigator.permission.disabled': true,
+  'media.peerconnection.ice.loopback': true,
   'network.dns.localDomains': 'roost.test',
   'alerts.useSystemBackend': false,
   'dom.push.connection.enabled': false,

@@ -1,0 +1,153 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { signUp } from '../../../Clients/JavaScript/test/support/clients.js'
+import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
+import { barriers, skip as noAxe } from './support/axe.js'
+import { Browser, skipWithout } from './support/browser.js'
+import { skip as noCoturn, startCoturn } from './support/coturn.js'
+import { Phone } from './support/phone.js'
+import { skip } from './support/scene.js'
+
+const SECRET = 'a secret that the nodes share with the relay'
+const RELAY_PORT = 22_720
+
+/** Starts a cluster in which Ann and Bob have a chat. `open` gives one of them a device that shows it. */
+async function start(port, nodes, calls) {
+  const cluster = await Cluster.start(port, { nodes, config: { partitions: 2, calls } })
+  const [ann, bob] = await Promise.all(['ann', 'bob'].map(name => signUp(cluster.urls, name)))
+  await ann.connect()
+  await (await ann.openDirect(bob.me.id)).send('Can we talk?')
+  const users = { ann: ann.me, bob: bob.me }
+  await Promise.all([ann.close(), bob.close()])
+  const phones = []
+  return {
+    cluster,
+    async open(name, node, engine) {
+      const phone = new Phone(await Browser.open(cluster.urls[node], 'en-US', engine))
+      phones.push(phone)
+      await phone.signIn(users[name])
+      await phone.page.click('roost-conversation')
+      return phone
+    },
+    async stop() {
+      await Promise.all(phones.map(({ page }) => page.close()))
+      await cluster.stop()
+    },
+  }
+}
+
+const all = (phones, work) => Promise.all(phones.map(work))
+
+describe('calls', { skip, timeout: 600_000 }, () => {
+  let scene, ann, bob, bobsOther
+
+  before(async () => {
+    scene = await start(22_700, 3, {})
+    ;[ann, bob, bobsOther] = await Promise.all([scene.open('ann', 0), scene.open('bob', 1), scene.open('bob', 2)])
+  })
+  after(() => scene?.stop())
+
+  const isAccessible = async ({ page }) => noAxe || assert.deepEqual(await barriers(page), [])
+
+  test('without a microphone the user is told why, and a cancelled call can be called back and declined', async () => {
+    await ann.page.run(() => {
+      const { getUserMedia } = navigator.mediaDevices
+      navigator.mediaDevices.getUserMedia = () => {
+        navigator.mediaDevices.getUserMedia = getUserMedia
+        return Promise.reject(new DOMException('', 'NotAllowedError'))
+      }
+    })
+    await ann.press('Voice call')
+    await ann.page.seeNote('This page may not use the microphone.')
+    await ann.press('Voice call')
+    await bob.page.see('.call', 'Voice call')
+    await isAccessible(bob)
+    await ann.press('Hang up')
+    await bob.page.seeInList('📞 Missed call')
+    await ann.page.see('.call-line', 'No answer')
+    await bob.press('Call back')
+    await ann.press('Decline')
+    await all([ann, bob], ({ page }) => page.see('.call-line', 'Call declined'))
+  })
+
+  test('a pushed ring shows a notification, which its end takes back', async () => {
+    const origin = await bobsOther.page.allowNotifications()
+    const call = { id: 'one', video: true }
+    await bobsOther.page.push(origin, { type: 'push.message', sender: { name: 'Ann' }, call })
+    await bobsOther.page.seeNotifications('call/one', 'Ann: Video call')
+    await bobsOther.page.push(origin, { type: 'push.read', reason: 'withdrawn', call })
+    await bobsOther.page.seeNotifications('call/one')
+  })
+
+  test('two devices ring, one takes the call, and both sides hear and see each other', async () => {
+    await ann.press('Video call')
+    await bobsOther.page.see('.call button', 'Answer')
+    await bob.press('Answer')
+    await bobsOther.page.until(() => client.call.ending === 'elsewhere' && !$('.call')?.checkVisibility())
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
+    await all([ann, bob], phone => phone.seesVideo())
+    await isAccessible(ann)
+  })
+
+  test('the other side follows the microphone, the camera and the screen, also above a dialog', async () => {
+    await ann.page.click('roost-view .about')
+    await ann.page.see('dialog > .call')
+    await ann.press('Mute')
+    await bob.page.see('.call [aria-label=Muted]')
+    await ann.press('Mute')
+    await ann.press('Camera')
+    await bob.page.until(() => $('.call .remote').hidden && !client.call.remoteMuted)
+    await ann.press('Share screen')
+    await bob.seesVideo()
+    await bob.receives('video')
+    await ann.page.run(() => $('dialog').close())
+    await ann.page.until(() => $('#frame > .call audio')?.paused === false)
+  })
+
+  test('the call finds a new way when both networks change at once', async () => {
+    const before = await all([ann, bob], async phone => (await phone.path())[0].usernameFragment)
+    await all([ann, bob], ({ page }) => page.run(() => dispatchEvent(new Event('online'))))
+    for (const [index, phone] of [ann, bob].entries()) {
+      await phone.page.until(async before => [...(await client.call.stats()).values()].some(each =>
+        each.type === 'transport' && each.iceLocalUsernameFragment !== before && each.iceState === 'connected'),
+      before[index])
+      await phone.receives('audio')
+    }
+  })
+
+  test('the media go on when a node is killed, and hanging up still works', async () => {
+    const node = await ann.page.run(() => {
+      client.on('status', () => { globalThis.hasLostNode = true })
+      return client.nodes[0]
+    })
+    scene.cluster.kill(scene.cluster.urls.indexOf(node))
+    await ann.page.until(() => globalThis.hasLostNode)
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
+    await ann.press('Hang up')
+    await bob.reaches('ended')
+    await all([ann, bob, bobsOther], ({ page }) => page.seeInList('📞 Video call'))
+  })
+})
+
+describe('a call through the relay', { skip: skip || noCoturn || skipWithout('firefox'), timeout: 600_000 }, () => {
+  let scene, stopCoturn
+
+  before(async () => {
+    stopCoturn = await startCoturn(RELAY_PORT, SECRET)
+    const turn = { urls: [`turn:127.0.0.1:${RELAY_PORT}?transport=udp`], secret: SECRET }
+    scene = await start(22_710, 1, { turn, relay_only: true })
+  })
+  after(() => Promise.all([scene?.stop(), stopCoturn?.()]))
+
+  test('carries sound and picture between Chromium and Firefox, and shows no address but its own', async () => {
+    const [ann, bob] = await Promise.all([scene.open('ann', 0, 'chromium'), scene.open('bob', 0, 'firefox')])
+    await ann.press('Video call')
+    await bob.press('Answer')
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
+    await all([ann, bob], phone => phone.seesVideo())
+    const ports = (await ann.path()).map(({ port }) => port)
+    assert.deepEqual(ports.map(port => port > RELAY_PORT && port < RELAY_PORT + 40), [true, true], `${ports}`)
+    await bob.press('Hang up')
+    await ann.page.see('.call-line', 'Video call')
+  })
+})

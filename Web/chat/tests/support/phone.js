@@ -1,0 +1,58 @@
+import { Key } from './browser.js'
+
+/** Somebody's device in a call: a browser with a fake microphone and a small fake camera. */
+export class Phone {
+  /** @param {import('./browser.js').Browser} page */
+  constructor(page) { this.page = page }
+
+  /** @param {{ username: string }} user */
+  async signIn({ username }) {
+    const { page } = this
+    await page.type('[name=username]', username)
+    await page.type('[name=password]', 'correct horse battery' + Key.Enter)
+    await page.see('#app')
+    await page.run(async () => {
+      const { roost } = await import('/roost.js')
+      globalThis.client = roost
+      const { mediaDevices } = navigator
+      const open = mediaDevices.getUserMedia.bind(mediaDevices)
+      const small = { width: 160, height: 120, frameRate: 5 }
+      mediaDevices.getUserMedia = ({ audio, video }) => open({ audio, video: video && small })
+      mediaDevices.getDisplayMedia = () => open({ video: small })
+    })
+    await page.until(() => client.status === 'online')
+  }
+
+  /** Presses the button with this name. */
+  press(name) { return this.page.click(`button[aria-label="${name}"]`) }
+
+  async reaches(state) {
+    await this.page.until(state => client.call?.state === state, state).catch(async ({ message }) => {
+      const found = await this.page.run(() => `${client.call?.state} (${client.call?.ending})`)
+      throw new Error(`the call is ${found}, not ${state}: ${message}`)
+    })
+  }
+
+  /** Waits until more bytes of each kind have arrived than there are now. */
+  async receives(...kinds) {
+    await this.reaches('connected')
+    const BYTES = `async kind => [...(await client.call.stats()).values()]
+      .find(each => each.type === 'inbound-rtp' && each.kind === kind)?.bytesReceived ?? 0`
+    for (const kind of kinds) {
+      const before = await this.page.run(BYTES, kind)
+      await this.page.until(`async (kind, before) => await (${BYTES})(kind) > before`, kind, before)
+    }
+  }
+
+  /** Waits until the other side's picture is drawn. */
+  seesVideo() { return this.page.until(() => $('.call .remote:not([hidden])')?.videoWidth > 0) }
+
+  /** The candidates that carry the media, this side's first. Only Chromium tells them. */
+  path() {
+    return this.page.run(async () => {
+      const stats = await client.call.stats()
+      const pair = stats.get([...stats.values()].find(({ type }) => type === 'transport').selectedCandidatePairId)
+      return pair ? [stats.get(pair.localCandidateId), stats.get(pair.remoteCandidateId)] : []
+    })
+  }
+}
