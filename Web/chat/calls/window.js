@@ -54,7 +54,7 @@ class CallWindow {
   #name = element('strong', { className: 'clip', dir: 'auto' })
   #status = element('small')
   #time = element('small', { role: 'timer' })
-  #remoteMuted = element('span', { className: 'off' }, icon('microphone', t('Muted')))
+  #remoteMuted = element('span', { className: 'off', role: 'img', ariaLabel: t('Muted') }, icon('microphone'))
   #buttons = {
     enlarge: iconButton(drawing(ENLARGE), t('Enlarge'), () => this.#enlarge(!this.#root.classList.contains('large'))),
     mute: iconButton(icon('microphone'), t('Mute'), () => this.#call.setMuted(!this.#call.muted)),

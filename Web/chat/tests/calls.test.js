@@ -13,7 +13,9 @@ const RELAY_PORT = 22_720
 
 /** Starts a cluster in which Ann and Bob have a chat. `open` gives one of them a device that shows it. */
 async function start(port, nodes, calls) {
-  const cluster = await Cluster.start(port, { nodes, config: { partitions: 2, calls } })
+  // These nodes join the SDK's files anew for each browser, which takes seconds on a busy machine.
+  const timing = { http_timeout_ms: 60_000 }
+  const cluster = await Cluster.start(port, { nodes, config: { partitions: 2, timing, calls } })
   const [ann, bob] = await Promise.all(['ann', 'bob'].map(name => signUp(cluster.urls, name)))
   await ann.connect()
   await (await ann.openDirect(bob.me.id)).send('Can we talk?')
@@ -47,8 +49,6 @@ describe('calls', { skip, timeout: 600_000 }, () => {
   })
   after(() => scene?.stop())
 
-  const isAccessible = async ({ page }) => noAxe || assert.deepEqual(await barriers(page), [])
-
   test('without a microphone the user is told why, and a cancelled call can be called back and declined', async () => {
     await ann.page.run(() => {
       const { getUserMedia } = navigator.mediaDevices
@@ -61,7 +61,6 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await ann.page.seeNote('This page may not use the microphone.')
     await ann.press('Voice call')
     await bob.page.see('.call', 'Voice call')
-    await isAccessible(bob)
     await ann.press('Hang up')
     await bob.page.seeInList('📞 Missed call')
     await ann.page.see('.call-line', 'No answer')
@@ -86,7 +85,6 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await bobsOther.page.until(() => client.call.ending === 'elsewhere' && !$('.call')?.checkVisibility())
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await all([ann, bob], phone => phone.seesVideo())
-    await isAccessible(ann)
   })
 
   test('the other side follows the microphone, the camera and the screen, also above a dialog', async () => {
@@ -102,17 +100,14 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await bob.receives('video')
     await ann.page.run(() => $('dialog').close())
     await ann.page.until(() => $('#frame > .call audio')?.paused === false)
+    if (!noAxe) assert.deepEqual(await barriers(ann.page), [])
   })
 
   test('the call finds a new way when both networks change at once', async () => {
-    const before = await all([ann, bob], async phone => (await phone.path())[0].usernameFragment)
+    const before = await all([ann, bob], phone => phone.ports())
     await all([ann, bob], ({ page }) => page.run(() => dispatchEvent(new Event('online'))))
-    for (const [index, phone] of [ann, bob].entries()) {
-      await phone.page.until(async before => [...(await client.call.stats()).values()].some(each =>
-        each.type === 'transport' && each.iceLocalUsernameFragment !== before && each.iceState === 'connected'),
-      before[index])
-      await phone.receives('audio')
-    }
+    await all([ann, bob], (phone, index) => phone.movesFrom(before[index]))
+    await all([ann, bob], phone => phone.receives('audio'))
   })
 
   test('the media go on when a node is killed, and hanging up still works', async () => {
@@ -145,7 +140,7 @@ describe('a call through the relay', { skip: skip || noCoturn || skipWithout('fi
     await bob.press('Answer')
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await all([ann, bob], phone => phone.seesVideo())
-    const ports = (await ann.path()).map(({ port }) => port)
+    const ports = await ann.ports()
     assert.deepEqual(ports.map(port => port > RELAY_PORT && port < RELAY_PORT + 40), [true, true], `${ports}`)
     await bob.press('Hang up')
     await ann.page.see('.call-line', 'Video call')

@@ -1,5 +1,16 @@
 import { Key } from './browser.js'
 
+/** In the page. */
+const BYTES = async kind => [...(await client.call.stats()).values()]
+  .find(each => each.type === 'inbound-rtp' && each.kind === kind)?.bytesReceived ?? 0
+
+/** In the page. */
+const PORTS = async () => {
+  const stats = await client.call.stats()
+  const pair = stats.get([...stats.values()].find(({ type }) => type === 'transport').selectedCandidatePairId)
+  return pair ? [pair.localCandidateId, pair.remoteCandidateId].map(id => stats.get(id).port) : []
+}
+
 /** Somebody's device in a call: a browser with a fake microphone and a small fake camera. */
 export class Phone {
   /** @param {import('./browser.js').Browser} page */
@@ -16,8 +27,10 @@ export class Phone {
       globalThis.client = roost
       const { mediaDevices } = navigator
       const open = mediaDevices.getUserMedia.bind(mediaDevices)
-      const small = { width: 160, height: 120, frameRate: 5 }
-      mediaDevices.getUserMedia = ({ audio, video }) => open({ audio, video: video && small })
+      // Filtering sound and drawing frames is what makes a call expensive.
+      const raw = { echoCancellation: false, noiseSuppression: false, autoGainControl: false }
+      const small = { width: 160, height: 120, frameRate: 3 }
+      mediaDevices.getUserMedia = ({ audio, video }) => open({ audio: audio && raw, video: video && small })
       mediaDevices.getDisplayMedia = () => open({ video: small })
     })
     await page.until(() => client.status === 'online')
@@ -36,8 +49,6 @@ export class Phone {
   /** Waits until more bytes of each kind have arrived than there are now. */
   async receives(...kinds) {
     await this.reaches('connected')
-    const BYTES = `async kind => [...(await client.call.stats()).values()]
-      .find(each => each.type === 'inbound-rtp' && each.kind === kind)?.bytesReceived ?? 0`
     for (const kind of kinds) {
       const before = await this.page.run(BYTES, kind)
       await this.page.until(`async (kind, before) => await (${BYTES})(kind) > before`, kind, before)
@@ -47,12 +58,11 @@ export class Phone {
   /** Waits until the other side's picture is drawn. */
   seesVideo() { return this.page.until(() => $('.call .remote:not([hidden])')?.videoWidth > 0) }
 
-  /** The candidates that carry the media, this side's first. Only Chromium tells them. */
-  path() {
-    return this.page.run(async () => {
-      const stats = await client.call.stats()
-      const pair = stats.get([...stats.values()].find(({ type }) => type === 'transport').selectedCandidatePairId)
-      return pair ? [stats.get(pair.localCandidateId), stats.get(pair.remoteCandidateId)] : []
-    })
+  /** The ports of the two candidates that carry the media, this side's first. Only Chromium tells them. */
+  ports() { return this.page.run(PORTS) }
+
+  /** Waits until the media come from another port of this side than `before`. */
+  movesFrom([before]) {
+    return this.page.until(`async before => ![before, undefined].includes((await (${PORTS})())[0])`, before)
   }
 }
