@@ -128,7 +128,7 @@ async function ring({ type, call, sender }) {
   if (call.id === endedCall) return
   const t = await translation()
   await registration.showNotification(sender.name ?? t('Somebody'), {
-    body: call.video ? t('Video call') : t('Voice call'),
+    body: call.video ? t('Incoming video call') : t('Incoming voice call'),
     tag: `call/${call.id}`, icon: 'icon.svg', requireInteraction: true, data: { seq: 0, isRing: true },
   })
 }

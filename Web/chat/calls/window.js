@@ -181,7 +181,7 @@ class CallWindow {
  * @param {Call} call
  */
 function statusOf({ state, ending, video, outgoing }) {
-  if (state === 'ringing') return video ? t('Video call') : t('Voice call')
+  if (state === 'ringing') return video ? t('Incoming video call') : t('Incoming voice call')
   if (state === 'calling') return t('Calling…')
   if (state === 'connecting' || state === 'reconnecting') return t('Connecting…')
   if (ending === 'hung_up') return t('Call ended')

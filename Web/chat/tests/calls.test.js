@@ -60,7 +60,7 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await ann.press('Voice call')
     await ann.page.seeNote('This page may not use the microphone.')
     await ann.press('Voice call')
-    await bob.page.see('.call', 'Voice call')
+    await bob.page.see('.call', 'Incoming voice call')
     await ann.press('Hang up')
     await bob.page.seeInList('📞 Missed call')
     await ann.page.see('.call-line', 'No answer')
@@ -73,7 +73,7 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     const origin = await bobsOther.page.allowNotifications()
     const call = { id: 'one', video: true }
     await bobsOther.page.push(origin, { type: 'push.message', sender: { name: 'Ann' }, call })
-    await bobsOther.page.seeNotifications('call/one', 'Ann: Video call')
+    await bobsOther.page.seeNotifications('call/one', 'Ann: Incoming video call')
     await bobsOther.page.push(origin, { type: 'push.read', reason: 'withdrawn', call })
     await bobsOther.page.seeNotifications('call/one')
   })
