@@ -1,50 +1,14 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { signUp } from '../../../Clients/JavaScript/test/support/clients.js'
-import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
 import { barriers, skip as noAxe } from './support/axe.js'
-import { Browser, skipWithout } from './support/browser.js'
-import { skip as noCoturn, startCoturn } from './support/coturn.js'
-import { Phone } from './support/phone.js'
+import { all, startPhones } from './support/phones.js'
 import { skip } from './support/scene.js'
-
-const SECRET = 'a secret that the nodes share with the relay'
-const RELAY_PORT = 22_720
-
-/** Starts a cluster in which Ann and Bob have a chat. `open` gives one of them a device that shows it. */
-async function start(port, nodes, calls) {
-  // These nodes join the SDK's files anew for each browser, which takes seconds on a busy machine.
-  const timing = { http_timeout_ms: 60_000 }
-  const cluster = await Cluster.start(port, { nodes, config: { partitions: 2, timing, calls } })
-  const [ann, bob] = await Promise.all(['ann', 'bob'].map(name => signUp(cluster.urls, name)))
-  await ann.connect()
-  await (await ann.openDirect(bob.me.id)).send('Can we talk?')
-  const users = { ann: ann.me, bob: bob.me }
-  await Promise.all([ann.close(), bob.close()])
-  const phones = []
-  return {
-    cluster,
-    async open(name, node, engine) {
-      const phone = new Phone(await Browser.open(cluster.urls[node], 'en-US', engine))
-      phones.push(phone)
-      await phone.signIn(users[name])
-      await phone.page.click('roost-conversation')
-      return phone
-    },
-    async stop() {
-      await Promise.all(phones.map(({ page }) => page.close()))
-      await cluster.stop()
-    },
-  }
-}
-
-const all = (phones, work) => Promise.all(phones.map(work))
 
 describe('calls', { skip, timeout: 600_000 }, () => {
   let scene, ann, bob, bobsOther
 
   before(async () => {
-    scene = await start(22_700, 3, {})
+    scene = await startPhones(22_700, 3, {})
     ;[ann, bob, bobsOther] = await Promise.all([scene.open('ann', 0), scene.open('bob', 1), scene.open('bob', 2)])
   })
   after(() => scene?.stop())
@@ -121,28 +85,5 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await ann.press('Hang up')
     await bob.reaches('ended')
     await all([ann, bob, bobsOther], ({ page }) => page.seeInList('📞 Video call'))
-  })
-})
-
-describe('a call through the relay', { skip: skip || noCoturn || skipWithout('firefox'), timeout: 600_000 }, () => {
-  let scene, stopCoturn
-
-  before(async () => {
-    stopCoturn = await startCoturn(RELAY_PORT, SECRET)
-    const turn = { urls: [`turn:127.0.0.1:${RELAY_PORT}?transport=udp`], secret: SECRET }
-    scene = await start(22_710, 1, { turn, relay_only: true })
-  })
-  after(() => Promise.all([scene?.stop(), stopCoturn?.()]))
-
-  test('carries sound and picture between Chromium and Firefox, and shows no address but its own', async () => {
-    const [ann, bob] = await Promise.all([scene.open('ann', 0, 'chromium'), scene.open('bob', 0, 'firefox')])
-    await ann.press('Video call')
-    await bob.press('Answer')
-    await all([ann, bob], phone => phone.receives('audio', 'video'))
-    await all([ann, bob], phone => phone.seesVideo())
-    const ports = await ann.ports()
-    assert.deepEqual(ports.map(port => port > RELAY_PORT && port < RELAY_PORT + 40), [true, true], `${ports}`)
-    await bob.press('Hang up')
-    await ann.page.see('.call-line', 'Video call')
   })
 })

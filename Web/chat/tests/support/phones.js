@@ -1,4 +1,6 @@
-import { Key } from './browser.js'
+import { signUp } from '../../../../Clients/JavaScript/test/support/clients.js'
+import { Cluster } from '../../../../Clients/JavaScript/test/support/cluster.js'
+import { Browser, Key } from './browser.js'
 
 /** In the page. */
 const BYTES = async kind => [...(await client.call.stats()).values()]
@@ -13,7 +15,7 @@ const PORTS = async () => {
 
 /** Somebody's device in a call: a browser with a fake microphone and a small fake camera. */
 export class Phone {
-  /** @param {import('./browser.js').Browser} page */
+  /** @param {Browser} page */
   constructor(page) { this.page = page }
 
   /** @param {{ username: string }} user */
@@ -66,3 +68,32 @@ export class Phone {
     return this.page.until(`async before => ![before, undefined].includes((await (${PORTS})())[0])`, before)
   }
 }
+
+/** Starts a cluster in which Ann and Bob have a chat. `open` gives one of them a device that shows it. */
+export async function startPhones(port, nodes, calls) {
+  // These nodes join the SDK's files anew for each browser, which takes seconds on a busy machine.
+  const timing = { http_timeout_ms: 60_000 }
+  const cluster = await Cluster.start(port, { nodes, config: { partitions: 2, timing, calls } })
+  const [ann, bob] = await Promise.all(['ann', 'bob'].map(name => signUp(cluster.urls, name)))
+  await ann.connect()
+  await (await ann.openDirect(bob.me.id)).send('Can we talk?')
+  const users = { ann: ann.me, bob: bob.me }
+  await Promise.all([ann.close(), bob.close()])
+  const phones = []
+  return {
+    cluster,
+    async open(name, node, engine) {
+      const phone = new Phone(await Browser.open(cluster.urls[node], 'en-US', engine))
+      phones.push(phone)
+      await phone.signIn(users[name])
+      await phone.page.click('roost-conversation')
+      return phone
+    },
+    async stop() {
+      await Promise.all(phones.map(({ page }) => page.close()))
+      await cluster.stop()
+    },
+  }
+}
+
+export const all = (phones, work) => Promise.all(phones.map(work))
