@@ -10,10 +10,11 @@ extension RoostClient {
 
     @discardableResult
     public func changeProfile(
-        name: String?? = nil, avatar: String?? = nil, meta: JSONValue? = nil, hidesReceipts: Bool? = nil, token: String
+        name: String?? = nil, avatar: String?? = nil, about: String?? = nil, meta: JSONValue? = nil,
+        hidesReceipts: Bool? = nil, token: String
     ) async throws(RoostError) -> Profile {
         let fields = [
-            "name": name.map(Self.text), "avatar": avatar.map(Self.text), "meta": meta,
+            "name": name.map(Self.text), "avatar": avatar.map(Self.text), "about": about.map(Self.text), "meta": meta,
             "hide_receipts": hidesReceipts.map(JSONValue.bool),
         ]
         return try await submit("PUT", "/api/me", fields, token).decoded()
@@ -43,6 +44,12 @@ extension RoostClient {
         try await get("/api/users", [("q", text)], token)
     }
 
+    /// Everybody who can be found, by name. `cursor` is the `nextCursor` of the page before.
+    /// - Throws: `people_off` unless the cluster has `auth.list_people`.
+    public func people(cursor: String? = nil, limit: Int = 50, token: String) async throws(RoostError) -> PeoplePage {
+        try await get("/api/people", [("cursor", cursor), ("limit", String(limit))], token)
+    }
+
     public func blockedUsers(token: String) async throws(RoostError) -> [User] {
         try await get("/api/blocks", [], token)
     }
@@ -62,13 +69,14 @@ extension RoostClient {
     ///   - visibility: like `history` and `slowSeconds`, one of the conversation's `rules`.
     @discardableResult
     public func changeConversation(
-        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, ttl: UInt32?? = nil,
-        visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
+        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, description: String?? = nil,
+        ttl: UInt32?? = nil, visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
         slowSeconds: UInt32? = nil, token: String
     ) async throws(RoostError) -> Conversation {
         let seconds: JSONValue? = ttl.map { $0.map(JSONValue.count) ?? .null }
         let fields: [String: JSONValue?] = [
             "name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds,
+            "description": description.map(Self.text),
             "visibility": visibility.map { .string($0.name) }, "history": history.map { .string($0.name) },
             "slow_seconds": slowSeconds.map(JSONValue.count),
         ]
@@ -129,6 +137,27 @@ extension RoostClient {
         try Self.selected(await page(of: id, [("files", "true"), ("before", before?.description)], size, token)) {
             !$0.attachments.isEmpty
         }
+    }
+
+    /// Up to 100 messages in which others mention the user or everybody, also in threads. They are newest first, or
+    /// oldest first with `after`.
+    public func mentions(
+        in id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
+    ) async throws(RoostError) -> [StoredMessage] {
+        let place: [(String, String?)] = [("before", before?.description), ("after", after?.description)]
+        let found: [StoredMessage] = try await page(of: id, place + [("mentions", "true")], size, token)
+        // Nodes before version 1.2 answer with all messages.
+        guard found.allSatisfy({ !$0.mentions.isEmpty }) else {
+            throw RoostError(.unsupported, "the list of mentions needs nodes of version 1.2: upgrade the cluster")
+        }
+        return found
+    }
+
+    /// Who has last pinned or unpinned each message: up to 100 changes, newest first. It needs nodes of version 1.2.
+    public func pinChanges(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
+        async throws(RoostError) -> [PinChange]
+    {
+        try await page(of: id, [("pin_changes", "true"), ("before", before?.description)], size, token)
     }
 
     /// A node of version 1.0 ignores what is asked for, and answers with all messages.

@@ -76,6 +76,8 @@ private struct Club {
         _ = try await session.submit(.pin(true), of: copy.seq, in: id).accepted()
         let pinned = try await client.pinnedMessages(in: id, token: ada.token)
         #expect(pinned.map(\.isForwarded) == [true] && pinned.first?.attachments == [voice])
+        let pin = try #require(try await client.pinChanges(in: id, token: ada.token).first)
+        #expect(pin.target == copy.seq && pin.isPinned && pin.sender == bob.userID)
 
         let photo = try await client.upload([3], name: "pot.png", type: "image/png", token: ada.token)
         let changed = try await client.changeConversation(id, avatar: photo.avatar, history: .all, token: ada.token)
@@ -87,6 +89,11 @@ private struct Club {
             }
         }
         #expect(lines == [["avatar", "history"], ["listen"], ["listen"], ["\(bob.userID)"]])
+
+        let details: MessageDetails = MessageDetails(mentions: [ada.userID])
+        let call = try await session.submit(content: ByteBuffer(string: "1"), to: .conversation(id), details: details)
+            .accepted()
+        #expect(try await client.mentions(in: id, token: ada.token).map(\.seq) == [call.seq])
     }
 
     func slowMode() async throws {
@@ -110,5 +117,12 @@ private struct Club {
         try await client.restrict([bob.userID], in: id, .unban, token: ada.token)
         #expect(try await client.directory(matching: "お茶", token: bob.token).conversations.map(\.id) == [id])
         #expect(try await client.join(id, token: bob.token).silencedUntil == nil)
+        let made: Conversation = try await client.createConversation(
+            type: .channel, name: "News", description: "Daily", rules: .init(visibility: .open), users: [],
+            token: ada.token)
+        #expect(made.description == "Daily" && made.rules.visibility == .open)
+        try await client.changeConversation(made.id, description: "Weekly", token: ada.token)
+        let found: DirectoryPage = try await client.directory(matching: "news", token: bob.token)
+        #expect(found.conversations.map(\.description) == ["Weekly"])
     }
 }

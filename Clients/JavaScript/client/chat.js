@@ -3,7 +3,7 @@ import { RoostError, unsupported } from './errors.js'
 import { Invites } from './invites.js'
 import { Members } from './members.js'
 import { countsAfter, MessageList } from './message-list.js'
-import { selected } from './search.js'
+import { pinChanges, repliesWithoutRoot, selected } from './search.js'
 import { forgetMarks, markThread } from './thread-marks.js'
 import { reading } from './unread.js'
 
@@ -50,8 +50,13 @@ export class Chat extends MessageList {
     return thread
   }
 
+  repliesWithoutRoot() { return repliesWithoutRoot(this.#core, this.id) }
+
   /** @param {import('../client').PageOptions} [options] */
   pinned(options) { return selected(this.#core, this.id, 'pinned', options) }
+
+  /** @param {import('../client').PageOptions} [options] */
+  pinChanges(options) { return pinChanges(this.#core, this.id, options) }
 
   /** @param {import('../client').PageOptions} [options] */
   withFiles(options) { return selected(this.#core, this.id, 'files', options) }
@@ -72,6 +77,11 @@ export class Chat extends MessageList {
   /** @param {string} name */
   rename(name) {
     return this.#change({ name })
+  }
+
+  /** @param {string | null} description */
+  setDescription(description) {
+    return this.#change({ description })
   }
 
   /** @param {Blob | string | null} avatar */

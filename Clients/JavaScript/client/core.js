@@ -29,7 +29,7 @@ import { WriteBuffer } from './write-buffer.js'
  * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
- * @property {(event: 'gone' | 'edited', what: object) => void} outdated copies that the application may hold
+ * @property {(event: 'gone' | 'edited' | 'pinned', what: object) => void} outdated copies that the application may hold
  */
 
 /** Those who type are forgotten after this time without news. */
@@ -71,7 +71,7 @@ export class Core {
     this.state = new State(this.clock.date, gone => {
       this.files.forget()
       owner.outdated('gone', gone)
-    }, edit => owner.outdated('edited', this.views.edit(edit)))
+    }, edit => owner.outdated('edited', this.views.edit(edit)), pinned => owner.outdated('pinned', pinned))
     this.state.hasEvents = options.events ?? false
     this.state.hasThreads = options.threads ?? false
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed(), user => this.#keepPerson(user))
@@ -140,9 +140,9 @@ export class Core {
 
   // -------------------------------------------------------------------------------------------------- signing in
 
-  /** @param {string} username @param {string} password */
-  async login(username, password) {
-    const user = await this.account.login(this.http, username, password)
+  /** @param {Promise<import('./wire').UserRecord>} entering a login of `account` */
+  async login(entering) {
+    const user = await entering
     this.tabs.ask('stop')
     this.tell([{ op: 'cleared' }, { op: 'me', user }])
   }
@@ -280,9 +280,9 @@ export class Core {
    * So that they have their name without a connection too.
    * @param {import('./people.js').Told} told
    */
-  #keepPerson({ user_id, username, name, avatar, deleted }) {
+  #keepPerson({ user_id, username, name, avatar, about, bot, deleted }) {
     if (!this.tabs.isLeader) return
-    this.buffer.put('people', user_id, { user_id, username, name, avatar, deleted })
+    this.buffer.put('people', user_id, { user_id, username, name, avatar, about, bot, deleted })
     this.buffer.flush()
   }
 }

@@ -16,7 +16,7 @@ import { storeName } from './nodes.js'
 import { previewLink } from './previews.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
-import { devices, settings, updateSettings } from './settings.js'
+import { devices, nameDevice, settings, updateSettings } from './settings.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -30,6 +30,8 @@ export class Roost extends Live {
   #chats = new Map()
   /** @type {Set<{ changed(): void }>} the open lists of threads */
   #threadLists = new Set()
+  /** @type {Set<{ changed(): void }>} */
+  #watchedPeople = new Set()
   /** @type {import('../client').Status} */
   #status = 'idle'
   /** @type {number | null} */
@@ -86,7 +88,13 @@ export class Roost extends Live {
 
   /** @param {string} username @param {string} password */
   async login(username, password) {
-    await this.#core.login(username, password)
+    await this.#core.login(this.#core.account.login(this.#core.http, username, password))
+    return /** @type {import('../client').Me} */ (this.me)
+  }
+
+  /** @param {{ ticket: string, url: string, invite?: string }} login */
+  async finishLogin(login) {
+    await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login))
     return /** @type {import('../client').Me} */ (this.me)
   }
 
@@ -159,9 +167,10 @@ export class Roost extends Live {
     return this.#create({ type: isSelf ? 'self' : 'direct', user_ids: isSelf ? [] : [user] }, options)
   }
 
-  /** @param {{ name: string, people: string[], type?: 'group' | 'channel' }} options */
-  createGroup({ name, people, type = 'group' }) {
-    return this.#create({ id: newId(), type, name, user_ids: people })
+  /** @param {import('../client').NewGroup} options */
+  createGroup({ name, people, type = 'group', description, visibility, history, slowSeconds }) {
+    const setup = { description, visibility, history, slow_seconds: slowSeconds }
+    return this.#create({ id: newId(), type, name, user_ids: people, ...setup })
   }
 
   /** @param {Record<string, any>} wanted @param {{ history?: number }} [options] */
@@ -211,6 +220,27 @@ export class Roost extends Live {
     return this.#people(await this.#core.http.get('/users', { q: name, limit }))
   }
 
+  /** @param {{ cursor?: string | null, limit?: number }} options */
+  async listPeople({ cursor, limit } = {}) {
+    const page = await this.#core.http.get('/people', { cursor, limit })
+    return { items: this.#people(page.users), cursor: page.next_cursor, incomplete: page.incomplete }
+  }
+
+  /** @param {string} id @param {(person: Record<string, any>) => void} listener */
+  watchPerson(id, listener) {
+    const { people, state, views } = this.#core
+    const person = new Live()
+    person.snapshot = () => ({ ...views.person(id), blocked: state.blocked.has(id) })
+    this.#watchedPeople.add(person)
+    // Nodes announce a new profile only to those who share a conversation.
+    people.refresh(id)
+    const stop = person.subscribe(listener)
+    return () => {
+      stop()
+      this.#watchedPeople.delete(person)
+    }
+  }
+
   /** @param {string} userId */
   async startCall(userId, { video = false } = {}) { await (await this.#calling.load()).start(userId, video) }
 
@@ -242,7 +272,7 @@ export class Roost extends Live {
 
   // ------------------------------------------------------------------------------------------------- the account
 
-  /** @param {{ name?: string | null, avatar?: Blob | string | null, meta?: import('../client').Json }} profile */
+  /** @param {import('../client').ProfileChange} profile */
   async updateProfile(profile) {
     const avatar = await this.#core.files.avatar(profile.avatar)
     const user = await this.#core.account.keepUser(await this.#core.http.put('/me', { ...profile, avatar }))
@@ -267,6 +297,9 @@ export class Roost extends Live {
 
   devices() { return devices(this.#core) }
 
+  /** @param {string} name */
+  nameDevice(name) { return nameDevice(this.#core, name) }
+
   /** @param {string} deviceId */
   async removeDevice(deviceId) {
     await this.#core.http.delete(`/devices/${deviceId}`)
@@ -282,7 +315,7 @@ export class Roost extends Live {
   /** @param {string} [conversation] */
   #changed(conversation) {
     for (const [id, chat] of this.#chats) if (!conversation || conversation === id) chat.changed()
-    for (const list of [this.#conversations, ...this.#threadLists]) list.changed()
+    for (const live of [this.#conversations, ...this.#threadLists, ...this.#watchedPeople]) live.changed()
     this.changed()
   }
 

@@ -27,11 +27,13 @@ def test_an_invite_admits_until_it_is_used_up(cluster: Cluster) -> None:
             sign_in(cluster, somebody("bob")) as bob,
             sign_in(cluster, somebody("eve")) as eve,
         ):
-            group = await ann.conversations.create("お茶", [])
+            group = await ann.conversations.create("お茶", [], description="Tea at five", history="all")
+            assert (group.description, group.history) == ("Tea at five", "all")
+            await ann.conversations.update(group.id, description="五時に")
             invite = await ann.invites.create(group.id, max_uses=1)
             assert invite.link == f"{cluster.urls[0]}/#invite={invite.code}"
             assert await bob.invites.preview(invite.code) == Listing(
-                id=group.id, type="group", name="お茶", member_count=1
+                id=group.id, type="group", name="お茶", description="五時に", member_count=1
             )
             assert (await bob.invites.accept(invite.code)).member_count == 2
             for code in invite.code, "a/b?ü":
@@ -97,6 +99,21 @@ def test_slow_mode_holds_back_only_the_messages_of_its_conversation(cluster: Clu
     run(test())
 
 
+def test_mentions_and_pins_are_listed(cluster: Cluster) -> None:
+    async def test() -> None:
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
+            group = await ann.conversations.create("Team", [bob.user_id])
+            first = await ann.send(group.id, "you", mentions=[bob.user_id])
+            await ann.send(group.id, "nobody")
+            await ann.send(group.id, "everybody", mentions=["all"])
+            assert [each.text for each in await every(bob.history.mentions(group.id))] == ["everybody", "you"]
+            await ann.pin(first)
+            (change,) = await every(bob.history.pin_changes(group.id))
+            assert (change.target, change.sender_id, change.pinned) == (first.seq, ann.user_id, True)
+
+    run(test())
+
+
 def test_a_voice_note_is_forwarded_and_a_photo_is_seen_by_all(cluster: Cluster) -> None:
     async def test() -> None:
         async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
@@ -130,4 +147,15 @@ def test_an_operators_invite_admits_to_a_closed_cluster(tmp_path: Path) -> None:
             assert (await ann.account.me()).username == "ann"
 
     with Cluster(tmp_path, port=19_130, count=1, registration="closed") as closed:
+        run(test())
+
+
+def test_people_are_listed_by_name_with_what_they_say_about_themselves(tmp_path: Path) -> None:
+    async def test() -> None:
+        async with sign_in(listed, "яна") as yana, sign_in(listed, "bob") as bob:
+            await yana.account.update(about="в отпуске")
+            people = [(user.username, user.about, user.bot) async for user in bob.people.all()]
+            assert people == [("bob", None, False), ("яна", "в отпуске", False)]
+
+    with Cluster(tmp_path, port=22_120, count=1, list_people=True) as listed:
         run(test())

@@ -9,7 +9,7 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, ResetPassword.self, InviteCommand.self,
+            EnableUser.self, MarkBot.self, ResetPassword.self, DeleteUser.self, InviteCommand.self,
         ])
 }
 
@@ -58,9 +58,11 @@ private struct CreateUser: AsyncParsableCommand {
 private let accountHeader = ["USERNAME", "ROLE", "STATUS", "USER ID"]
 
 private func accountRow(_ user: JSONValue) -> [String] {
-    [
-        user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
-        user["disabled"] == .bool(true) ? "disabled" : "active", user["user_id"]?.stringValue ?? "?",
+    let role: String = user["role"]?.stringValue ?? "-"
+    return [
+        user["username"]?.stringValue ?? "?", user["bot"] == .bool(true) ? "\(role), bot" : role,
+        user["deleted"] == .bool(true) ? "deleted" : user["disabled"] == .bool(true) ? "disabled" : "active",
+        user["user_id"]?.stringValue ?? "?",
     ]
 }
 
@@ -162,6 +164,22 @@ private struct EnableUser: AsyncParsableCommand {
     }
 }
 
+private struct MarkBot: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "mark-bot", abstract: "Show an account to everybody as a bot.")
+
+    @OptionGroup var account: NamedAccount
+    @Flag(help: "Take the mark away.")
+    var remove: Bool = false
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        try await account.change(remove ? "unmarked" : "marked", options) {
+            try await $0.put($1 + "/bot", ["bot": !remove])
+        }
+    }
+}
+
 private struct ResetPassword: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reset-password", abstract: "Set an account's password, and log it out everywhere.")
@@ -175,6 +193,21 @@ private struct ResetPassword: AsyncParsableCommand {
         try await account.change("reset the password of", options) { client, path in
             try await client.post(path + "/password", ["password": AccountOptions.password(given: password)])
         }
+    }
+}
+
+private struct DeleteUser: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "delete", abstract: "Delete an account for good. Its name cannot be used again.")
+
+    @OptionGroup var account: NamedAccount
+    @Flag(help: "Also delete all of its messages, for everybody.")
+    var removeMessages: Bool = false
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        let query: String = "?messages=" + (removeMessages ? "remove" : "keep")
+        try await account.change("deleted", options) { try await $0.delete($1 + query) }
     }
 }
 

@@ -208,7 +208,8 @@ struct ChatState: Sendable {
 
     mutating func learn(_ told: PersonRecord) {
         let person = PersonRecord(
-            id: told.id, username: told.username, name: told.name, avatar: told.avatar, deleted: told.deleted)
+            id: told.id, username: told.username, name: told.name, avatar: told.avatar, about: told.about,
+            bot: told.bot, deleted: told.deleted)
         guard told.username != nil, people.updateValue(person, forKey: told.id) != person else { return }
         effects.writes.append(.person(person))
         effects.changed.formUnion(conversations.keys)
@@ -311,7 +312,9 @@ struct ChatState: Sendable {
             }
             return answer - 1 > known.readSeq ? answer - 1 : nil
         }
-        let rest = messages(in: id).count { !$0.isMine && !$0.isDeleted && $0.isInMain && $0.seq ?? 0 > seen }
+        let rest = messages(in: id).count {
+            !$0.isMine && !$0.isDeleted && $0.isInMain && $0.call?.isMissed != false && $0.seq ?? 0 > seen
+        }
         let isKnown = seq == nil || timelines[id]?.hasNewer == false
         update(id) { $0.read(to: seen, leaving: isKnown ? rest : nil) }
         return seen

@@ -15,6 +15,7 @@ struct PasswordRoutes: FeaturePart {
     private func renew(_ caller: Caller) async throws -> Response {
         // Otherwise a token of minutes would buy access that the provider can never end.
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
+        guard caller.isRenewable else { throw Problem.forbidden("sign in at your identity provider again") }
         return try await token(for: services.gate.confirm(caller), caller)
     }
 
@@ -45,12 +46,7 @@ struct PasswordRoutes: FeaturePart {
     private func delete(_ request: Request) async throws -> Response {
         let caller = try request.caller()
         let body = try request.json(mayBeEmpty: true)
-        let cleanup: AccountCleanup =
-            switch try request.query("messages") ?? body.optional("messages") {
-            case nil, "keep": .keepMessages
-            case "remove": .removeMessages
-            default: throw Problem.invalid("messages must be keep or remove")
-            }
+        let cleanup: AccountCleanup = try request.accountCleanup()
         if let password: String = try body.optional("password") {
             _ = try await account(of: caller, with: password, as: "password", request)
         }
@@ -68,5 +64,16 @@ struct PasswordRoutes: FeaturePart {
             throw Problem.forbidden("\(field) is not the password")
         }
         return account
+    }
+}
+
+extension Request {
+    /// What becomes of a deleted account's messages, by `messages` in the query or the body.
+    func accountCleanup() throws -> AccountCleanup {
+        switch try query("messages") ?? json(mayBeEmpty: true).optional("messages") {
+        case nil, "keep": .keepMessages
+        case "remove": .removeMessages
+        default: throw Problem.invalid("messages must be keep or remove")
+        }
     }
 }
