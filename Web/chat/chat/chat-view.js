@@ -173,7 +173,8 @@ export class ChatView extends Follower {
     this.#parts.avatar.show(conversation)
     writeName(this.#parts.title, titleOf(conversation), conversation.peer)
     write(this.#parts.status, statusOf(conversation))
-    this.#parts.voice.hidden = this.#parts.video.hidden = !conversation.peer || conversation.peer.bot || !conversation.canSend
+    const { peer, canSend } = conversation
+    this.#parts.voice.hidden = this.#parts.video.hidden = !peer || peer.bot || !canSend
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()
   }
