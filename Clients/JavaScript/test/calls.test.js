@@ -75,6 +75,16 @@ suite('a call', () => {
     assert.deepEqual(browser.connections.map(each => each.negotiations), [2, 2])
   })
 
+  test('restarts ICE for a callee alone, and gets over offers that cross', async context => {
+    const { browser: { connections }, ann, bob } = await people(context)
+    await talk(ann, bob)
+    connections[1].become('disconnected')
+    await until(bob, () => connections.every(each => each.negotiations === 2))
+    for (const connection of connections) connection.restartIce()
+    await until(bob, () => connections.every(each => each.negotiations === 3))
+    await reach('connected', ann, bob)
+  })
+
   test('does without a camera, and goes on ringing without a microphone', async context => {
     const { browser, ann, bob } = await people(context)
     browser.missing = ['video']

@@ -67,10 +67,10 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     if (!noAxe) assert.deepEqual(await barriers(ann.page), [])
   })
 
-  test('the call finds a new way when both networks change at once', async () => {
-    const before = await all([ann, bob], phone => phone.ports())
+  test('both sides restart ICE when their networks change at once', async () => {
+    const before = await all([ann, bob], phone => phone.iceName())
     await all([ann, bob], ({ page }) => page.run(() => dispatchEvent(new Event('online'))))
-    await all([ann, bob], (phone, index) => phone.movesFrom(before[index]))
+    await all([ann, bob], (phone, index) => phone.iceName(before[index]))
     await all([ann, bob], phone => phone.receives('audio'))
   })
 

@@ -8,7 +8,7 @@ const KINDS = /** @type {const} */ (['audio', 'video'])
 
 /**
  * The WebRTC connection of a call. It has a line for audio and one for video from the start, so that turning on a
- * camera needs no negotiation and no node. Either side may restart ICE. If both do at once, the callee gives way, as in
+ * camera needs no negotiation and no node. If two offers cross, the callee gives way, as in
  * https://www.w3.org/TR/webrtc/#perfect-negotiation-example.
  */
 export class Peer {
@@ -71,16 +71,22 @@ export class Peer {
   apply(signal) {
     this.#inTurn(async () => {
       if (signal.description) return await this.#accept(signal.description)
+      // An offer that is under way restarts both sides already.
+      if (signal.restart) return this.#connection.signalingState === 'stable' && this.#connection.restartIce()
       // It may belong to an offer that was ignored, or to the time before a restart.
       await this.#connection.addIceCandidate(signal.candidate).catch(() => {})
     })
   }
 
-  /** @param {RTCConfiguration} configuration */
+  /**
+   * Restarts ICE. Both sides usually want that at once, so the callee asks the caller, and no offers cross.
+   * @param {RTCConfiguration} configuration
+   */
   restart(configuration) {
     this.#inTurn(() => {
       this.#connection.setConfiguration(configuration)
-      this.#connection.restartIce()
+      if (this.#isCaller) this.#connection.restartIce()
+      else this.#signal({ restart: true })
     })
   }
 

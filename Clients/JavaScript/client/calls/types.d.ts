@@ -44,6 +44,8 @@ export interface Refusal {
 export interface Signal {
   description?: RTCSessionDescriptionInit
   candidate?: RTCIceCandidateInit
+  /** The callee asks for a restart of ICE. */
+  restart?: true
 }
 
 /** The `data` of a `call.signal`. Each side numbers its signals from 0. */

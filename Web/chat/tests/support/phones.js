@@ -6,13 +6,6 @@ import { Browser, Key } from './browser.js'
 const BYTES = async kind => [...(await client.call.stats()).values()]
   .find(each => each.type === 'inbound-rtp' && each.kind === kind)?.bytesReceived ?? 0
 
-/** In the page. */
-const PORTS = async () => {
-  const stats = await client.call.stats()
-  const pair = stats.get([...stats.values()].find(({ type }) => type === 'transport').selectedCandidatePairId)
-  return pair ? [pair.localCandidateId, pair.remoteCandidateId].map(id => stats.get(id).port) : []
-}
-
 /** Somebody's device in a call: a browser with a fake microphone and a small fake camera. */
 export class Phone {
   /** @param {Browser} page */
@@ -60,12 +53,21 @@ export class Phone {
   /** Waits until the other side's picture is drawn. */
   seesVideo() { return this.page.until(() => $('.call .remote:not([hidden])')?.videoWidth > 0) }
 
-  /** The ports of the two candidates that carry the media, this side's first. Only Chromium tells them. */
-  ports() { return this.page.run(PORTS) }
+  /** The ports of the two candidates that carry the media. Only Chromium tells them. */
+  ports() {
+    return this.page.run(async () => {
+      const stats = await client.call.stats()
+      const pair = stats.get([...stats.values()].find(({ type }) => type === 'transport').selectedCandidatePairId)
+      return [pair.localCandidateId, pair.remoteCandidateId].map(id => stats.get(id).port)
+    })
+  }
 
-  /** Waits until the media come from another port of this side than `before`. */
-  movesFrom([before]) {
-    return this.page.until(`async before => ![before, undefined].includes((await (${PORTS})())[0])`, before)
+  /** Waits until this side's name in ICE is another than `before`, and returns it. Each restart makes a new one. */
+  iceName(before = '') {
+    return this.page.until(async before => {
+      const transport = [...(await client.call.stats()).values()].find(({ type }) => type === 'transport')
+      return transport.iceLocalUsernameFragment !== before && transport.iceLocalUsernameFragment
+    }, before)
   }
 }
 
