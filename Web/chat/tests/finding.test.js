@@ -91,6 +91,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     const secret = await closed.send('secret')
     await follow(`${closed.id}/0/${secret.seq}`)
     await page.seeNote('you may not see it')
+    await page.until(() => !location.hash)
     await closed.addPeople([ann.me.id])
     await follow(`${closed.id}/0/${secret.seq}`)
     await page.seeNote('before you joined')
@@ -105,7 +106,8 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     const { seq } = await notes.send('remember this')
     await fill(notes, 30)
     await page.run(async () => void (await import('/roost.js')).roost.logout())
-    await page.see('[name=username]')
+    // The page reloads, which ends a script that runs in it.
+    await page.see('[name=username]').catch(() => page.see('[name=username]'))
     await follow(`${notes.id}/0/${seq}`)
     await scene.signIn(dan)
     await seeInView('remember this')
