@@ -30,6 +30,8 @@ export function callAttention(chat) {
   otherTabs.onmessage = () => withModule('../sound', sound => sound.soundForOtherTab())
   // Only Safari has this.
   if ('audioSession' in navigator) withModule('../sound', sound => sound.prepareAtFirstTouch())
+  roost.subscribe(({ call }) => call &&
+    import('./calls/notification.js').then(({ notifyOfRing }) => notifyOfRing()).catch(() => {}))
   roost.on('gone', ({ conversationId, from, to }) => takeBack(conversationId, from, to))
   roost.on('edited', ({ conversationId, seq, done }) => {
     // Another tab has just shown the notification of a streamed message when this one hears of its end.

@@ -46,6 +46,8 @@ export class ChatView extends Follower {
     this.#route = routeOf(this)
     this.#parts.about.addEventListener('click', () => this.#details())
     this.#parts.threads.addEventListener('click', () => show('../threads/list', this, this.#chat.id))
+    this.#parts.voice.addEventListener('click', () => show('../calls/actions', this.#chat.conversation.peer, false))
+    this.#parts.video.addEventListener('click', () => show('../calls/actions', this.#chat.conversation.peer, true))
     this.#parts.more.addEventListener('click', event => {
       const { conversation } = this.#chat
       conversationMenu(conversation, placeOf(event), [
@@ -171,6 +173,8 @@ export class ChatView extends Follower {
     this.#parts.avatar.show(conversation)
     writeName(this.#parts.title, titleOf(conversation), conversation.peer)
     write(this.#parts.status, statusOf(conversation))
+    const { peer, canSend } = conversation
+    this.#parts.voice.hidden = this.#parts.video.hidden = !peer || peer.bot || !canSend
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()
   }

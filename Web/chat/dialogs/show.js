@@ -9,6 +9,7 @@ const NAMES = [
   'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../mentions/jump', '../pins/bar',
+  '../calls/actions', '../calls/line', '../calls/window',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
   '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',
   '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../threads/unread-replies',

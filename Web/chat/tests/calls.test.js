@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { barriers, skip as noAxe } from './support/axe.js'
+import { all, startPhones } from './support/phones.js'
+import { skip } from './support/scene.js'
+
+describe('calls', { skip, timeout: 600_000 }, () => {
+  let scene, ann, bob, bobsOther
+
+  before(async () => {
+    scene = await startPhones(22_700, 3, {})
+    ;[ann, bob, bobsOther] = await Promise.all([scene.open('ann', 0), scene.open('bob', 1), scene.open('bob', 2)])
+  })
+  after(() => scene?.stop())
+
+  test('without a microphone the user is told why, and a cancelled call can be called back and declined', async () => {
+    await ann.page.run(() => {
+      const { getUserMedia } = navigator.mediaDevices
+      navigator.mediaDevices.getUserMedia = () => {
+        navigator.mediaDevices.getUserMedia = getUserMedia
+        return Promise.reject(new DOMException('', 'NotAllowedError'))
+      }
+    })
+    await ann.press('Voice call')
+    await ann.page.seeNote('This page may not use the microphone.')
+    await ann.press('Voice call')
+    await bob.page.see('.call', 'Incoming voice call')
+    await ann.press('Hang up')
+    await bob.page.seeInList('📞 Missed call')
+    await ann.page.see('.call-line', 'No answer')
+    await bob.press('Call back')
+    await ann.press('Decline')
+    await all([ann, bob], ({ page }) => page.see('.call-line', 'Call declined'))
+  })
+
+  test('a pushed ring shows a notification, which its end takes back', async () => {
+    const origin = await bobsOther.page.allowNotifications()
+    const call = { id: 'one', video: true }
+    await bobsOther.page.push(origin, { type: 'push.message', sender: { name: 'Ann' }, call })
+    await bobsOther.page.seeNotifications('call/one', 'Ann: Incoming video call')
+    await bobsOther.page.push(origin, { type: 'push.read', reason: 'withdrawn', call })
+    await bobsOther.page.seeNotifications('call/one')
+  })
+
+  test('two devices ring, one takes the call, and both sides hear and see each other', async () => {
+    await ann.press('Video call')
+    await bobsOther.page.see('.call button', 'Answer')
+    await bob.press('Answer')
+    await bobsOther.page.until(() => client.call.ending === 'elsewhere' && !$('.call')?.checkVisibility())
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
+    await all([ann, bob], phone => phone.seesVideo())
+  })
+
+  test('the other side follows the microphone, the camera and the screen, also above a dialog', async () => {
+    await ann.page.click('roost-view .about')
+    await ann.page.see('dialog > .call')
+    await ann.press('Mute')
+    await bob.page.see('.call [aria-label=Muted]')
+    await ann.press('Mute')
+    await ann.press('Camera')
+    await bob.page.until(() => $('.call .remote').hidden && !client.call.remoteMuted)
+    await ann.press('Share screen')
+    await bob.seesVideo()
+    await bob.receives('video')
+    await ann.page.run(() => $('dialog').close())
+    await ann.page.until(() => $('#frame > .call audio')?.paused === false)
+    if (!noAxe) assert.deepEqual(await barriers(ann.page), [])
+  })
+
+  test('both sides restart ICE when their networks change at once', async () => {
+    const before = await all([ann, bob], phone => phone.iceName())
+    await all([ann, bob], ({ page }) => page.run(() => dispatchEvent(new Event('online'))))
+    await all([ann, bob], (phone, index) => phone.iceName(before[index]))
+    await all([ann, bob], phone => phone.receives('audio'))
+  })
+
+  test('the media go on when a node is killed, and hanging up still works', async () => {
+    const node = await ann.page.run(() => {
+      client.on('status', () => { globalThis.hasLostNode = true })
+      return client.nodes[0]
+    })
+    scene.cluster.kill(scene.cluster.urls.indexOf(node))
+    await ann.page.until(() => globalThis.hasLostNode)
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
+    await ann.press('Hang up')
+    await bob.reaches('ended')
+    await all([ann, bob, bobsOther], ({ page }) => page.seeInList('📞 Video call'))
+  })
+})
