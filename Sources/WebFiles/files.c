@@ -106,6 +106,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/contacts.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/contacts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/conversation-changes.js"
         };
         return (struct web_file){"Clients/JavaScript/client/conversation-changes.js", bytes, sizeof bytes};

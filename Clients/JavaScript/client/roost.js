@@ -1,6 +1,7 @@
 import { signOut } from './account.js'
 import { Calling } from './calling.js'
 import { Chat } from './chat.js'
+import { Contacts } from './contacts.js'
 import { Conversations } from './conversations.js'
 import { Core } from './core.js'
 import { forward } from './drafts.js'
@@ -16,12 +17,13 @@ import { storeName } from './nodes.js'
 import { previewLink } from './previews.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
-import { devices, nameDevice, settings, updateSettings } from './settings.js'
+import { devices, nameDevice, settings, updateProfile, updateSettings } from './settings.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
   #core
   #conversations
+  #contacts
   #calling
   /**
    * The open ones.
@@ -30,8 +32,6 @@ export class Roost extends Live {
   #chats = new Map()
   /** @type {Set<{ changed(): void }>} the open lists of threads */
   #threadLists = new Set()
-  /** @type {Set<{ changed(): void }>} */
-  #watchedPeople = new Set()
   /** @type {import('../client').Status} */
   #status = 'idle'
   /** @type {number | null} */
@@ -51,6 +51,7 @@ export class Roost extends Live {
       outdated: (event, what) => queueMicrotask(() => this.emit(event, what)),
     })
     this.#conversations = new Conversations(this.#core)
+    this.#contacts = new Contacts(this.#core)
     this.#calling = new Calling(this.#core)
   }
 
@@ -213,57 +214,25 @@ export class Roost extends Live {
 
   // ------------------------------------------------------------------------------------------------------ people
 
-  /** @param {string} name @param {{ limit?: number }} options */
-  async findPeople(name, { limit } = {}) {
-    // One character is a whole name in Chinese, Japanese and Korean.
-    if (name.trim().length < 2 && !/[\p{sc=Han}\p{sc=Hangul}\p{sc=Hira}\p{sc=Kana}]/u.test(name)) return []
-    return this.#people(await this.#core.http.get('/users', { q: name, limit }))
-  }
+  /** @param {string} name @param {{ limit?: number }} [options] */
+  findPeople(name, options) { return this.#contacts.find(name, options) }
 
-  /** @param {{ cursor?: string | null, limit?: number }} options */
-  async listPeople({ cursor, limit } = {}) {
-    const page = await this.#core.http.get('/people', { cursor, limit })
-    return { items: this.#people(page.users), cursor: page.next_cursor, incomplete: page.incomplete }
-  }
+  /** @param {{ cursor?: string | null, limit?: number }} [options] */
+  listPeople(options) { return this.#contacts.list(options) }
 
-  /** @param {string} id @param {(person: Record<string, any>) => void} listener */
-  watchPerson(id, listener) {
-    const { people, state, views } = this.#core
-    const person = new Live()
-    person.snapshot = () => ({ ...views.person(id), blocked: state.blocked.has(id) })
-    this.#watchedPeople.add(person)
-    // Nodes announce a new profile only to those who share a conversation.
-    people.refresh(id)
-    const stop = person.subscribe(listener)
-    return () => {
-      stop()
-      this.#watchedPeople.delete(person)
-    }
-  }
+  /** @param {string} id @param {(person: import('./contacts.js').Watched) => void} listener */
+  watchPerson(id, listener) { return this.#contacts.watch(id, listener) }
 
   /** @param {string} userId */
   async startCall(userId, { video = false } = {}) { await (await this.#calling.load()).start(userId, video) }
 
   /** @param {string} userId */
-  async block(userId) {
-    await this.#core.http.put(`/blocks/${userId}`, {})
-    await this.#core.blocks.load()
-  }
+  block(userId) { return this.#contacts.block(userId) }
 
   /** @param {string} userId */
-  async unblock(userId) {
-    await this.#core.http.delete(`/blocks/${userId}`)
-    await this.#core.blocks.load()
-  }
+  unblock(userId) { return this.#contacts.unblock(userId) }
 
-  async blocked() {
-    return this.#people(await this.#core.blocks.load())
-  }
-
-  /** @param {import('./people.js').Told[]} users */
-  #people(users) {
-    return users.map(user => this.#core.people.learn(user))
-  }
+  blocked() { return this.#contacts.blocked() }
 
   /** @param {import('../client').Message} message @param {string} reason */
   async report({ conversationId, seq }, reason = '') {
@@ -274,9 +243,7 @@ export class Roost extends Live {
 
   /** @param {import('../client').ProfileChange} profile */
   async updateProfile(profile) {
-    const avatar = await this.#core.files.avatar(profile.avatar)
-    const user = await this.#core.account.keepUser(await this.#core.http.put('/me', { ...profile, avatar }))
-    this.#core.learn([{ op: 'me', user }])
+    await updateProfile(this.#core, profile)
     return /** @type {import('../client').Me} */ (this.me)
   }
 
@@ -315,7 +282,7 @@ export class Roost extends Live {
   /** @param {string} [conversation] */
   #changed(conversation) {
     for (const [id, chat] of this.#chats) if (!conversation || conversation === id) chat.changed()
-    for (const live of [this.#conversations, ...this.#threadLists, ...this.#watchedPeople]) live.changed()
+    for (const live of [this.#conversations, ...this.#threadLists, this.#contacts]) live.changed()
     this.changed()
   }
 

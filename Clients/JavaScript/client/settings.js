@@ -55,3 +55,10 @@ export async function nameDevice({ account, http, state }, name) {
   const others = all.map(({ device_id }) => [device_id, nameIn(meta, device_id)]).filter(([, known]) => known)
   await http.put('/me', { meta: { ...meta, roost_devices: Object.fromEntries([...others, [id, name]]) } })
 }
+
+/** @param {import('./core.js').Core} core @param {import('../client').ProfileChange} profile */
+export async function updateProfile(core, profile) {
+  const avatar = await core.files.avatar(profile.avatar)
+  const user = await core.account.keepUser(await core.http.put('/me', { ...profile, avatar }))
+  core.learn([{ op: 'me', user }])
+}
