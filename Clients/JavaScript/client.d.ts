@@ -862,6 +862,8 @@ export interface Message {
   readonly preview: LinkPreview | null
   readonly attachments: Attachment[]
   readonly mentions: string[]
+  /** The users in `mentions` whose names this device knows. */
+  readonly mentioned: User[]
   /** Never true if the user has blocked the sender. */
   readonly mentionsMe: boolean
   readonly editedAt: number | null

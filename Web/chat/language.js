@@ -11,7 +11,7 @@ export const LANGUAGES = ['en', 'de', 'es', 'ja', 'ar']
 export const CHOSEN_LANGUAGE = own('roost.language')
 
 const ATTRIBUTES = ['aria-label', 'placeholder', 'title']
-const RIGHT_TO_LEFT = /[\u0590-\u08ff]/
+export const RIGHT_TO_LEFT = /[\u0590-\u08ff]/
 
 /** One of `LANGUAGES`, and the same with the user's region. */
 export let language = 'en', locale = 'en'

@@ -63,13 +63,17 @@ export class SignIn extends HTMLElement {
 
   async readInvite() { return this.#invite = await inviteInAddress() }
 
-  /** Once signed in, joins the group that the form has shown. After a refusal the link stays, and the chat says why. */
+  /**
+   * Once signed in, joins the group that the form has shown. After a refusal the link stays, and the chat says why.
+   * A sign-up link has joined its groups already, and if that is one, it is opened.
+   */
   async followInvite() {
     const { code, group } = this.#invite
     if (group === undefined) return
     try {
       if (group) (await roost.acceptInvite(code, { history: 0 })).close()
-      history.replaceState(null, '', group ? `#${group.id}` : location.pathname + location.search)
+      const target = group ?? onlyGroup()
+      history.replaceState(null, '', target ? `#${target.id}` : location.pathname + location.search)
     } catch (error) {
       if (error.retryable) await new Promise(resolve => setTimeout(resolve, RETRY_MS)).then(() => this.followInvite())
     }
@@ -133,6 +137,11 @@ export class SignIn extends HTMLElement {
     this.#wasCutOff = true
     await roost.updateProfile({ name })
   }
+}
+
+function onlyGroup() {
+  const groups = roost.conversations().items.filter(({ type }) => type === 'group' || type === 'channel')
+  return groups.length === 1 ? groups[0] : null
 }
 
 /** @returns {Promise<Invite>} */

@@ -40,6 +40,7 @@ export function messageOf(record, sender, { me, blocked }, more) {
     preview: record.preview ? previewOf(record.preview) : null,
     attachments: record.attachments?.map(attachment) ?? [],
     mentions: record.mentions ?? [],
+    mentioned: more.mentioned ?? [],
     mentionsMe: isMentioned(record, me) && !blocked.has(sender.id),
     editedAt: record.done ? null : milliseconds(record.edited_at),
     streaming: record.streaming ?? false,

@@ -43,6 +43,14 @@ export class People {
     return nobody
   }
 
+  /**
+   * Those whose names are known. Nobody is looked up.
+   * @param {string[]} ids @returns {User[]}
+   */
+  known(ids = []) {
+    return [ids].flat().flatMap(id => this.#users.get(id) ?? []).filter(({ username }) => username)
+  }
+
   /** @param {string} id */
   refresh(id) {
     if (this.#missing.size === 0) queueMicrotask(() => this.#find())

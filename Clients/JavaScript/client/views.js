@@ -123,11 +123,12 @@ export class Views {
     // The end of this answer will not come.
     const isCut = record.streaming && isCutOff(state, record.conversation_id)
     const inputs = [sender, delivery, replyTo, replies, soFar, isCut, state.blocked.has(sender.id), ...changes]
-    return this.#messages.get(record, inputs, () => {
+    return this.#messages.get(record, [...inputs, ...people.known(record.mentions)], () => {
       const ended = isCut ? { ...record, streaming: false, interrupted: true } : record
       const grown = soFar ? { ...ended, content: soFar } : ended
       const changed = changes.reduce((old, change) => withChange(old, asChange(change), state.me), grown)
-      return messageOf(changed, sender, state, { state: delivery, replyTo, replies })
+      const mentioned = people.known(changed.mentions)
+      return messageOf(changed, sender, state, { state: delivery, replyTo, replies, mentioned })
     })
   }
 
@@ -138,7 +139,9 @@ export class Views {
   #quote(record) {
     if (!record) return undefined
     const sender = this.people.get(record.sender_id)
-    return this.#quotes.get(record, [sender], () => messageOf(record, sender, this.state, { state: 'sent' }))
+    const mentioned = this.people.known(record.mentions)
+    return this.#quotes.get(record, [sender, ...mentioned], () =>
+      messageOf(record, sender, this.state, { state: 'sent', mentioned }))
   }
 
   /** @param {import('./wire').Change} change @returns {import('../client').Edited} */
@@ -175,6 +178,7 @@ export class Views {
             error: error ? new RoostError(error.code, error.detail) : null,
             waiting: until ? { reason: 'slow_mode', until } : null,
             replyTo,
+            mentioned: this.people.known(changed.mentions),
             progress: !error && operation.attachments?.some(file => !file.file_id) ? progress : null,
           })
         })

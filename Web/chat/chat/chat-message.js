@@ -53,6 +53,7 @@ export class ChatMessage extends HTMLElement {
     this.#parts.unread.hidden = !unread
     this.classList.toggle('mine', message.mine)
     this.#parts.bubble.part.toggle('mine', message.mine)
+    this.classList.toggle('mentions-me', message.mentionsMe)
     this.classList.toggle('group', group)
     this.classList.toggle('joined', joined)
     this.classList.toggle('failed', message.state === 'failed')

@@ -23,11 +23,18 @@ export function completions(groups, word) {
 }
 
 /**
- * The same, as choices for the list above the field.
+ * Whether a word is the whole code or name of an emoji.
+ * @param {Entry} entry @param {string} word
+ */
+export const isNamed = ([emoji, name], word) => name.toLowerCase() === word.toLowerCase().replaceAll('_', ' ') ||
+  SHORTCODES.some(([code, wanted]) => code === word.toLowerCase() && wanted === emoji)
+
+/**
+ * The completions as choices for the list above the field.
  * @param {string} word @param {number} count
  */
 export const emojiChoices = async (word, count) => completions(await loadEmoji(), word).slice(0, count)
-  .map(entry => ({ label: toned(entry), detail: entry[1], take: () => take(entry) }))
+  .map(entry => ({ label: toned(entry), detail: entry[1], isExact: isNamed(entry, word), take: () => take(entry) }))
 
 /** @param {Entry} entry */
 function take(entry) {

@@ -42,7 +42,10 @@ export class MentionList {
     this.#offered = before
     const choices = await load('../chat/emoji-completion')
       .then(({ emojiChoices }) => emojiChoices(word, SHOWN)).catch(() => [])
-    if (this.#offered === before) this.#offer(t('Emoji'), before, start, choices)
+    // A closing colon completes an exact name, also if more was typed while the emoji were loaded.
+    const exact = before.endsWith(':') && this.#input.value.startsWith(before) && choices.find(each => each.isExact)
+    if (exact) this.#replace(exact.take(), start, before.length)
+    else if (this.#offered === before) this.#offer(t('Emoji'), before, start, choices)
   }
 
   /** A choice's `take` gives the text that replaces what was typed from `start` on. */
@@ -98,7 +101,14 @@ export class MentionList {
   #choose(option) {
     // The caret may have been moved since.
     if (!option || this.#offered !== this.#beforeCaret) return this.close()
-    this.#input.setRangeText(option.take(), option.start, this.#input.selectionStart, 'end')
+    this.#replace(option.take(), option.start, this.#input.selectionStart)
+  }
+
+  /** The caret stays with the text that follows. */
+  #replace(text, start, end) {
+    const caret = this.#input.selectionStart + text.length - (end - start)
+    this.#input.setRangeText(text, start, end)
+    this.#input.setSelectionRange(caret, caret)
     this.#input.dispatchEvent(new Event('input', { bubbles: true }))
     this.close()
   }

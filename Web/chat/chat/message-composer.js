@@ -9,7 +9,6 @@ import { isFixedPoll, leads, lifetime, slowMode } from '../text/summary.js'
 import { when } from '../text/time.js'
 import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
 import { current } from './gone.js'
-import { MentionList } from './mention-list.js'
 import { edit, learnPeople, peopleIn, send } from './outgoing.js'
 import { placeholderOf } from './unstarted-chat.js'
 import { WritingAbout } from './writing-about.js'
@@ -19,7 +18,8 @@ const typesOnGlass = matchMedia('(pointer: coarse)')
 /** Where one writes: a new message, an answer, or another version of an old one. */
 export class MessageComposer extends Follower {
   #parts = parts(this)
-  #mentions = new MentionList(this.#parts.input, this.#parts.mentions, () => peopleIn(this.#chat))
+  /** @type {import('./mention-list.js').MentionList | undefined} */
+  #mentions
   #about = new WritingAbout(this.#parts)
   #chat
 
@@ -49,7 +49,7 @@ export class MessageComposer extends Follower {
     this.querySelector('roost-recorder')?.remove()
     this.#chat = chat
     this.#about.editing = null
-    this.#mentions.close()
+    this.#mentions?.close()
     this.restore()
     if (chat && mayFocus && !typesOnGlass.matches) this.focus()
   }
@@ -150,15 +150,25 @@ export class MessageComposer extends Follower {
   #typed() {
     const { value } = this.#parts.input
     this.#grow()
-    this.#mentions.update()
-    learnPeople(this.#chat, value).then(isNew => isNew && this.#chat && this.#mentions.update())
+    this.#suggest()
+    learnPeople(this.#chat, value).then(isNew => isNew && this.#suggest())
     if (this.#about.editing) return
     keepDraft(this.#chat.id, { text: value })
     if (value) this.#chat.keystroke?.()
   }
 
+  /** The code that offers people and emoji is loaded with the first @ or colon that is typed. */
+  #suggest() {
+    const { input, mentions } = this.#parts
+    if (!this.#mentions && !/[@＠:：]/.test(input.value)) return
+    withModule('../chat/mention-list', ({ MentionList }) => {
+      this.#mentions ??= new MentionList(input, mentions, () => peopleIn(this.#chat))
+      if (this.#chat) this.#mentions.update()
+    })
+  }
+
   #key(event) {
-    if (this.#mentions.key(event)) return
+    if (this.#mentions?.key(event)) return
     if (event.key === 'Enter' && !event.shiftKey && !typesOnGlass.matches) {
       event.preventDefault()
       this.#send()
@@ -180,7 +190,7 @@ export class MessageComposer extends Follower {
     this.#about.editing = null
     if (editing) this.#sendEdit(this.#chat, current(this.#chat, editing), text)
     else this.#sendNew(this.#chat, { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview })
-    this.#mentions.close()
+    this.#mentions?.close()
     this.restore()
     this.focus()
   }

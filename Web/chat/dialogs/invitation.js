@@ -22,7 +22,7 @@ export function show(route, code) {
     try {
       const group = await roost.previewInvite(code)
       problem.replaceChildren()
-      if (!group) content.replaceChildren(t('This link is for creating an account, and you have one already.'))
+      if (!group) content.replaceChildren(...onlyForNewcomers())
       else if (roost.conversations().get(group.id)?.role) enter(group)
       else content.replaceChildren(form({}, [invitationTo(group)], t('Join'), join))
     } catch (/** @type {any} */ error) {
@@ -41,3 +41,8 @@ export function show(route, code) {
   /** @param {unknown} error */
   function fail(error) { problem.replaceChildren(explain(error, 'join')) }
 }
+
+const onlyForNewcomers = () => [
+  element('p', {}, t('This link is for creating an account, and you have one already.')),
+  element('p', {}, t('To join a group, ask a member to add you or to send you its link.')),
+]

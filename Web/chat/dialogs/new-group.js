@@ -13,11 +13,7 @@ export function show(wantsLink = false) {
   const route = routeOf()
   const picker = document.createElement('roost-people')
   const name = field(t('Name'), { name: 'name', required: true, maxLength: 256, autocomplete: 'off' })
-  const rules = element('div', {},
-    option(t('Open group'), { name: 'visibility', value: 'open' }, t('Anybody can find and join this group')),
-    option(t('New members see earlier messages'), { name: 'history', value: 'all' }),
-    option(t('Only admins may write'), { name: 'type', value: 'channel' }))
-  const fields = [name, descriptionField(), rules, picker]
+  const fields = [name, descriptionField(), rules(), picker]
   const dialog = openDialog(t('New group'), form({}, fields, t('Create group'), async values => {
     const people = [...picker.chosen.keys()]
     // Nodes of version 1.1 refuse even an empty description.
@@ -31,4 +27,19 @@ export function show(wantsLink = false) {
   // A stray click beside the dialog must not throw the choice away.
   dialog.closedBy = 'closerequest'
   name.querySelector('input').focus()
+}
+
+/** People join an open group or a channel to read it, so those show their history unless the user has decided. */
+function rules() {
+  let isDecided = false
+  const onchange = () => {
+    if (!isDecided) history.control.checked = open.control.checked || channel.control.checked
+  }
+  const open = option(t('Open group'), { name: 'visibility', value: 'open', onchange },
+    t('Anybody can find and join this group'))
+  const history = option(t('New members see earlier messages'), {
+    name: 'history', value: 'all', onchange: () => { isDecided = true },
+  })
+  const channel = option(t('Only admins may write'), { name: 'type', value: 'channel', onchange })
+  return element('div', {}, open, history, channel)
 }

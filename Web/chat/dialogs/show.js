@@ -8,7 +8,7 @@ const NAMES = [
   'new-chat', 'new-group', 'people', 'person', 'reactions', 'receipts', 'recorder', 'report', 'restrict',
   'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
-  '../mentions/jump', '../pins/bar',
+  '../chat/mention-list', '../mentions/jump', '../pins/bar',
   '../calls/actions', '../calls/line', '../calls/window',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
   '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',

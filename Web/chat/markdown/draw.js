@@ -1,6 +1,7 @@
 import { copyText } from '../clipboard.js'
 import { element, icon } from '../dom.js'
 import { t } from '../language.js'
+import { classOfMention } from '../text/rich-text.js'
 
 /**
  * @typedef {import('./parts.js').Part} Part
@@ -93,6 +94,7 @@ const make = part => typeof part === 'string' ? new Text() : MAKERS[part.kind](p
 function fill(node, span) {
   node.span = span
   draw(node.inside ?? node, span.children)
+  if (span.kind === 'mention') node.className = classOfMention(node.textContent ?? '')
 }
 
 /** @param {Text} node @param {string} text */

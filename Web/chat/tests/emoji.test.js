@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { completions } from '../chat/emoji-completion.js'
+import { completions, isNamed } from '../chat/emoji-completion.js'
 import { TONES, chooseTone, findEmoji, toned } from '../dialogs/emoji.js'
 import { LANGUAGES } from '../language.js'
 import { isEmoji, lastShortcode } from '../text/parse.js'
@@ -46,4 +46,11 @@ test('a skin tone applies to everybody in an emoji, and to nothing else', () => 
   const shown = ['👍', '☝️', '🧑‍🤝‍🧑', '👨‍🦰', '🐈'].map(wanted => toned(all.find(([emoji]) => emoji === wanted)))
   assert.deepEqual(shown, ['👍🏽', '☝🏽', '🧑🏽‍🤝‍🧑🏽', '👨🏽‍🦰', '🐈'])
   assert.ok(shown.every(isEmoji))
+})
+
+test('only a whole code or name is exact', () => {
+  const groups = groupsOf('en')
+  for (const [word, emoji] of [['smile', '😄'], ['+1', '👍'], ['Thumbs_up', '👍'], ['sunfl', undefined]]) {
+    assert.equal(completions(groups, word).find(entry => isNamed(entry, word))?.[0], emoji, word)
+  }
 })

@@ -65,8 +65,10 @@ describe('what people expect every day', { skip, timeout: 600_000 }, () => {
     await page.see('[role=option][aria-selected=true]', '😄')
     await page.type('textarea', `${Key.Enter} :sunfl`)
     await page.click('[role=option]', 'sunflower')
+    await page.type('textarea', ' :tada: :sunfl:')
+    await page.until(() => $('textarea').value.includes('🎉'))
     const { text } = await scene.say(chat, ' ann@example.org +49 30 1234567')
-    assert.equal(text, 'at 12:30 😄 🌻 ann@example.org +49 30 1234567')
+    assert.equal(text, 'at 12:30 😄 🌻 🎉 :sunfl: ann@example.org +49 30 1234567')
     await page.see('roost-message a')
     assert.deepEqual(await page.run(() => $$('roost-message a').map(({ href }) => href)),
       ['mailto:ann@example.org', 'tel:+49301234567'])

@@ -49,7 +49,13 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     await page.click('dialog button', 'New group')
     await page.type('dialog [name=name]', 'Notices')
     await page.type('dialog [name=description]', '<i>Daily</i>')
-    for (const rule of ['Open group', 'see earlier messages', 'Only admins']) await page.click('.option', rule)
+    const [open, history, channel] = ['Open group', 'see earlier messages', 'Only admins']
+    // The history follows the other two until it is set by hand.
+    const clicks = [[open, true], [open, false], [channel, true], [history, false], [open, false], [history, true]]
+    for (const [rule, showsHistory] of clicks) {
+      await page.click('.option', rule)
+      assert.equal(await page.run(() => $('dialog [name=history]').checked), showsHistory)
+    }
     await isAccessible()
     await page.click('dialog button', 'Create group')
     await page.see('dialog h2', 'Invite to Notices')

@@ -177,6 +177,14 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await page.visit(link)
     await page.click('dialog button', 'Join')
     await page.see('roost-view header', 'Staff')
+
+    const body = JSON.stringify({ conversation_ids: [host.conversations().items[0].id] })
+    const intoStaff = await (await fetch(`${cluster.adminURLs[0]}/admin/invites`, { ...request, body })).json()
+    await follow(intoStaff.code)
+    await page.see('dialog', 'ask a member to add you')
+    await guest.visit(`${proxy.url}/chat/#invite=${intoStaff.code}`)
+    await signUp(guest, 'سارة')
+    await guest.see('roost-view header', 'Staff')
   })
 })
 

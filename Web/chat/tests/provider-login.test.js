@@ -148,8 +148,8 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.see('sign-in p', 'You are invited')
     await begin()
     await enter('cem')
-    await page.seeInList('Chess')
-    assert.equal(await page.run(() => location.hash), '')
+    await page.see('roost-view header', 'Chess')
+    assert.equal(await page.run(() => location.hash), `#${chess.id}`)
   })
 
   test('only an operator gets into the dashboard, at the page that they came for', async () => {

@@ -13,6 +13,14 @@ test('a message in one line has no fence and no half of an emoji', () => {
   assert.equal(line(`${'a'.repeat(199)}😀`), 'a'.repeat(199))
 })
 
+test('a mention does not decide the direction of a line', () => {
+  const mentioned = [{ name: 'ليلى حسن', username: 'layla' }]
+  const line = text => summary({ type: 'text', text, attachments: [], mentioned })
+  assert.equal(line('@ليلى حسن tea?'), '\u200e\u2068@ليلى حسن\u2069 tea?')
+  assert.equal(line('@layla @all شاي؟'), '\u200f\u2068@layla\u2069 \u2068@all\u2069 شاي؟')
+  for (const text of ['@layla tea?', '@ليلى حسن', 'شاي tea']) assert.equal(line(text), text)
+})
+
 test('a duration is exact', () => {
   assert.deepEqual([5, 60, 5400, 86_400, 1_209_600].map(duration),
     ['5 seconds', '1 minute', '90 minutes', '1 day', '2 weeks'])

@@ -26,13 +26,32 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.see('roost-message mark', cem.me.username)
   })
 
+  test('mentions of the reader stand out, and none decides the direction of a quote or of the list', async () => {
+    const layla = await scene.join('layla')
+    await layla.updateProfile({ name: 'ليلى حسن' })
+    const { me } = scene.ann
+    const chat = await bob.createGroup({ name: 'Tea', people: [me.id, layla.me.id] })
+    const draft = { text: `@ليلى حسن tea for @${me.username} and @all?`, mentions: [layla.me.id, me.id, 'all'] }
+    await scene.open('Tea')
+    const replyTo = await chat.send(draft)
+    await chat.send({ ...draft, type: 'markdown', replyTo })
+    await page.see('.markdown mark')
+    await page.see('[data-part=quoteText]:dir(ltr)', 'tea for')
+    await page.until(() => $$('[data-part=last]').some(line => line.textContent.includes('\u200e\u2068@ليلى')))
+    const isColoured = mark => getComputedStyle(mark).backgroundColor !== 'rgba(0, 0, 0, 0)'
+    assert.deepEqual(await page.run(`() => $$('roost-message mark').map(${isColoured})`),
+      [false, true, true, false, true, true])
+  })
+
   test('a draft keeps its mention, reply and file through another chat and a reload', async () => {
     await cem.updateProfile({ name: 'Cem Işık' })
     await scene.group('Elsewhere')
     const chat = await scene.openGroup('Drafts')
     const question = await chat.send('who has the list?')
     await scene.press('who has', 'Reply')
-    await page.type('textarea', `@isi${Key.Enter}has`)
+    await page.type('textarea', '@isi')
+    await page.see('[role=option]')
+    await page.type('textarea', `${Key.Enter}has`)
     await scene.drop('list.txt', 'text/plain', Buffer.from('milk'))
     await scene.open('Elsewhere')
     assert.equal(await scene.field(), '')

@@ -1,7 +1,9 @@
 import { withModule } from '../dialogs/show.js'
 import { element } from '../dom.js'
+import { roost } from '../roost.js'
 import { format } from './format.js'
 import { targetOf } from './links.js'
+import { EVERYBODY, mentionsIn } from './mentions.js'
 import { beginning, parse } from './parse.js'
 
 /** Only a text with such an @, or with many digits, needs the code that finds e-mail addresses and phone numbers. */
@@ -16,11 +18,17 @@ function plain(text, isCut) {
   return span
 }
 
+/**
+ * The class of a mention: `me` if it names the user, or everybody.
+ * @param {string} text
+ */
+export const classOfMention = text => roost.me && mentionsIn(text, [roost.me, EVERYBODY]).length ? 'me' : ''
+
 const draw = {
   text: plain,
   code: text => element('code', {}, text),
   block: text => element('pre', { dir: 'ltr' }, element('code', {}, text)),
-  mention: text => element('mark', { dir: 'auto', role: 'button', tabIndex: -1 }, text),
+  mention: text => element('mark', { className: classOfMention(text), dir: 'auto', role: 'button', tabIndex: -1 }, text),
   link: text => link(targetOf(text), text),
 }
 

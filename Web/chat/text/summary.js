@@ -1,5 +1,6 @@
-import { locale, t } from '../language.js'
+import { RIGHT_TO_LEFT, locale, t } from '../language.js'
 import { format, wordsOf } from './format.js'
+import { findNames } from './names.js'
 import { beginning, cut, parse } from './parse.js'
 
 /** Whether the page knows how to show the type of a message. */
@@ -13,7 +14,7 @@ export function summary(message) {
   if (message.deleted) return t('Message deleted')
   if (message.call) return `📞 ${callWords(message.call, message.mine)}`
   if (!isText(message)) return t('Something this page cannot show')
-  const text = firstWords(message).replace(/\s+/g, ' ').trim()
+  const text = isolateMentions(firstWords(message).replace(/\s+/g, ' ').trim(), message)
   const { attachments: files } = message
   if (message.poll) return `📊 ${text}`
   if (message.interrupted) return `${text} (${t('Interrupted')})`.trim()
@@ -30,6 +31,20 @@ export function callWords({ outcome, video }, isMine) {
   if (outcome === 'answered') return video ? t('Video call') : t('Voice call')
   if (outcome === 'declined') return t('Call declined')
   return !isMine ? t('Missed call') : outcome === 'busy' ? t('Busy') : t('No answer')
+}
+
+/**
+ * As in the message itself, mentions do not decide the direction of a line. `dir="auto"` looks into isolated text too,
+ * so an invisible mark in front tells it the direction of the other words.
+ * @param {string} line @param {{ mentioned?: import('/client.js').User[] }} message
+ */
+function isolateMentions(line, { mentioned = [] }) {
+  const names = ['all', ...mentioned.flatMap(({ name, username }) => [name, username])]
+  const found = RIGHT_TO_LEFT.test(line) ? findNames(line, names) : []
+  const isolated = found.reduceRight((text, { start, end }) =>
+    `${text.slice(0, start)}\u2068${text.slice(start, end)}\u2069${text.slice(end)}`, line)
+  const letter = found.length && /\p{L}/u.exec(isolated.replace(/\u2068.*?\u2069/g, ''))?.[0]
+  return letter ? (RIGHT_TO_LEFT.test(letter) ? '\u200f' : '\u200e') + isolated : line
 }
 
 const plainWords = text => wordsOf(format(beginning(parse(text), 200)))

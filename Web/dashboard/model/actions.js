@@ -146,7 +146,9 @@ export const invite = (chat, groups = []) => ({
   title: 'Invite people',
   button: 'Create link',
   done: 'The invite is created.',
-  what: 'Whoever has the link can sign up, even while registration is closed.',
+  what:
+    'Whoever has the link can sign up, even while registration is closed. ' +
+    'It is only for people without an account: those who have one need the group’s own link, from the chat.',
   fields: [
     {
       name: 'expires_in',

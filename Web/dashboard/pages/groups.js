@@ -66,7 +66,8 @@ function search(event) {
 /** @param {string} text @param {string} cursor */
 function whyEmpty(text, cursor) {
   if (cursor) return 'There are no more groups.'
-  return text ? ['No group’s name has words that begin with “', bdi(text), '”.'] : 'Nobody has made a group yet.'
+  if (text) return ['No group’s name has words that begin with “', bdi(text), '”.']
+  return 'Nobody has made a group yet. Groups are made in the chat, with “New chat” and then “New group”.'
 }
 
 /** @param {Group[]} list @param {(group: Group) => void} inviteTo */

@@ -88,7 +88,7 @@ const accounts = (list, change) =>
   tableOf('Accounts', list, (account) => account.user_id, {
     Username: (account) => toUser(account.user_id, bdi(account.username)),
     Name: ({ name }) => bdi(name || '–'),
-    Role: ({ role }) => role,
+    Role: ({ role, bot }) => (bot ? `${role}, bot` : role),
     Account: ({ deleted, disabled }) => (deleted ? 'deleted' : disabled ? missing('disabled') : 'active'),
     Created: (account) => time(account.created_at),
     '': (account) => div({ class: 'choices' }, accountButtons(account, change)),

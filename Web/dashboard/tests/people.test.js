@@ -48,6 +48,7 @@ after(async () => {
 test('the first person is invited by a link, which can be revoked', options, async () => {
   await browser.see('.people p', 'Nobody has signed up yet')
   await browser.click('.tools button', 'Invite')
+  await browser.see('dialog', 'only for people without an account')
   assert.deepEqual(await barriers(browser), [])
   await browser.click('dialog button', 'Create link')
   const [chat, invite] = (await secret()).split('/#invite=')
@@ -175,6 +176,12 @@ test('an API key is made, and shown once', options, async () => {
   await browser.see('tbody th', 'shop')
   await browser.seeNo(key)
   assert.equal((await call('GET', '/api/me', undefined, 'hana')).body.username, 'hana')
+})
+
+test('the list marks bots', options, async () => {
+  await call('PUT', '/api/server/users/helper', { bot: true }, 'helper')
+  await browser.run(() => void (location.hash = '#/people/helper'))
+  await browser.see('[data-heading=Role]', 'user, bot')
 })
 
 test('the list fits a phone', options, async () => {
