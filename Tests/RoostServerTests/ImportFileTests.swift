@@ -240,7 +240,7 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
         (picture, "preview_file.file_id must be preview.file_id"),
         (preview + picture.replacing("image/png", with: "text/html"), "preview_file.type must begin with image/"),
         (#","also_in_main":true"#, "also_in_main needs thread"),
-        (#","poll":{"options":["a"]}"#, "poll.options must be 2 to 12 different texts of 1 to 400 bytes"),
+        (#","poll":{"options":["a"]}"#, "poll.options must be an array of 2 to 12 texts"),
         (#","poll":{"options":["a","b"],"counts":[1]}"#, "poll.counts must have 2 numbers"),
         (#","votes_by_user":[]"#, "votes_by_user needs a poll"),
         (poll + #","votes_by_user":[{"user_id":"ada"}]"#, "votes_by_user.options is missing"),

@@ -22,7 +22,9 @@ import Testing
     /// Backups hold these bytes. If the tables' columns change, raise the format and keep reading this one.
     @Test func theFormatIsFrozen() throws {
         let piece = SnapshotPiece(items: [
-            .row(ReactionChange.table, [.uuid(conversation(1).uuid), .integer(300), .blob(ByteBuffer(bytes: [7])), .text("x")]),
+            .row(
+                ReactionChange.table,
+                [.uuid(conversation(1).uuid), .integer(300), .blob(ByteBuffer(bytes: [7])), .text("x")]),
             .row(FeedCursor.table, [.text(""), .integer(0), .blob(nil)]), .entry(entry(2, "b")),
         ])
         let hex = piece.encoded.hexDump(format: .compact)
