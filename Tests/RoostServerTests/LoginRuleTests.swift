@@ -146,6 +146,8 @@ import Testing
         #expect(nur.username == "shop:nur@shop.example" && nur.name == "نور")
         #expect(try outcome { try identity(verified: false) }.contains("not verified"))
         #expect(try outcome { try identity(verified: "false") }.contains("not verified"))
+        let parts = try token(["given_name": "Sam", "family_name": "Lee", "preferred_username": "sl"], without: "name")
+        #expect(try ticket.identity(in: parts, by: issuer, login, now: Double(TestProvider.now)).name == "Sam Lee")
     }
 
     @Test func operatorsAreThoseWhomTheConfigurationNames() throws {

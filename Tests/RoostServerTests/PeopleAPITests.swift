@@ -23,6 +23,8 @@ import Testing
             }
             #expect(try await put(#"" في إجازة\n<b>🌴</b> ""#).status == 200)
             #expect(try await seen() == "في إجازة\n<b>🌴</b>")
+            #expect(try await put(#""\u202eabc\u0000""#).status == 200)
+            #expect(try await seen() == "abc")
             for long in [String(repeating: "a", count: 257), String(repeating: "👩‍👩‍👧", count: 60)] {
                 #expect(try await put(#""\#(long)""#).text.contains("about must have at most 256 characters and 1024"))
             }

@@ -82,7 +82,7 @@ export class Route extends EventTarget {
    * of 0, the last is a message of the chat itself.
    */
   go(place, dialogsKept = 0) {
-    const [conversationId, ...seqs] = place?.split('/') ?? [null]
+    const [conversationId, ...seqs] = place?.replace(/^[\da-f-]{36}/i, id => id.toLowerCase()).split('/') ?? [null]
     const [thread = 0, reply = 0] = seqs.map(seq => /^\d{1,15}$/.test(seq) ? Number(seq) : 0)
     for (const dialog of this.dialogs.splice(dialogsKept)) dialog.close()
     if (this.#frame?.querySelector('[popover]')) hidePopover()

@@ -12,6 +12,8 @@ struct SignUpInvite: Sendable {
 
     let id: InviteID
     let groups: [ConversationID]
+    /// Whether the sign-up fails without it.
+    private var isRequired: Bool = true
 
     /// Uses nothing up.
     /// - Throws: 404 if the invite does not admit the user, 503.
@@ -28,7 +30,8 @@ struct SignUpInvite: Sendable {
         let text: String? = try? request.json().optional("invite")
         guard let code = text.flatMap({ InviteCode($0) }), code.conversation == nil else { return nil }
         do {
-            let invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
+            var invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
+            invite.isRequired = false
             return invite.groups.isEmpty ? nil : invite
         } catch let problem as Problem where problem.status == .notFound {
             return nil
@@ -40,11 +43,18 @@ struct SignUpInvite: Sendable {
     }
 
     /// Call this before the account is stored.
-    func use(for account: AccountRecord, at node: any NodeService) async throws(Problem) {
-        try await node.apply(UseSignUpInviteCommand(id, for: account.user))
-        guard !groups.isEmpty else { return }
+    /// - Returns: nil if somebody else has just used it up, and the sign-up goes on without it.
+    func use(for account: AccountRecord, at node: any NodeService) async throws(Problem) -> SignUpInvite? {
+        do {
+            try await node.apply(UseSignUpInviteCommand(id, for: account.user))
+        } catch {
+            if isRequired || error.status != .notFound { throw error }
+            return nil
+        }
+        guard !groups.isEmpty else { return self }
         let busy: Problem = .unavailable("too many new users are waiting to join their groups: try again later")
         try await node.apply(Newcomer(account, joining: groups), explaining: [.limitExceeded: busy])
+        return self
     }
 
     /// Call this after the account is stored, so that the user's first list has the groups. It cannot fail, because

@@ -39,9 +39,9 @@ package struct Accounts: Sendable {
             user: user, username: UsernameRules.shown(username),
             passwordHash: try await passwords.hash(password, for: .init(address, user)), role: role,
             createdAt: node.wall())
-        try await invite?.use(for: account, at: node)
+        let used: SignUpInvite? = try await invite?.use(for: account, at: node)
         let stored: AccountRecord = try await store(account)
-        await invite?.admit(stored, at: node)
+        await used?.admit(stored, at: node)
         return stored
     }
 

@@ -88,9 +88,9 @@ extension NodeService {
         let account = AccountRecord(
             user: user, username: username, passwordHash: "", role: .user, profile: UserProfile(name: name),
             createdAt: wall())
-        try await invite?.use(for: account, at: self)
+        let used: SignUpInvite? = try await invite?.use(for: account, at: self)
         guard case .rejected(let rejection) = await propose(Command(account)) else {
-            await invite?.admit(account, at: self)
+            await used?.admit(account, at: self)
             return true
         }
         if rejection == .conflict { return false }

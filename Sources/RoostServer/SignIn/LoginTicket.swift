@@ -132,8 +132,9 @@ struct LoginTicket: Codable, Equatable, Sendable {
         client.audiences = [login.clientID]
         do {
             var identity: ProviderToken.Identity = try token.identity(by: client, now: now)
-            identity.name =
-                identity.name ?? token.texts(of: "preferred_username").first.flatMap(DisplayName.cleaned(_:))
+            let parts: [String] = token.texts(of: "given_name") + token.texts(of: "family_name")
+            let others: [String] = [parts.joined(separator: " ")] + token.texts(of: "preferred_username")
+            identity.name = identity.name ?? others.compactMap(DisplayName.cleaned(_:)).first
             return identity
         } catch {
             guard [ProviderToken.expired, ProviderToken.notValidYet].contains(error) else {
