@@ -28,7 +28,8 @@ const draw = {
   text: plain,
   code: text => element('code', {}, text),
   block: text => element('pre', { dir: 'ltr' }, element('code', {}, text)),
-  mention: text => element('mark', { className: classOfMention(text), dir: 'auto', role: 'button', tabIndex: -1 }, text),
+  mention: text =>
+    element('mark', { className: classOfMention(text), dir: 'auto', role: 'button', tabIndex: -1 }, text),
   link: text => link(targetOf(text), text),
 }
 
