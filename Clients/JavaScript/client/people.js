@@ -44,7 +44,7 @@ export class People {
   }
 
   /**
-   * Those whose names are known. Nobody is looked up.
+   * Returns the users whose names this device already knows. It makes no request.
    * @param {string[]} ids @returns {User[]}
    */
   known(ids = []) {

@@ -10,7 +10,7 @@ package struct Newcomer: Sendable, Equatable, StoredCommand, WireRecord, BinaryC
 
     package struct Key: Sendable, Hashable, Comparable, WireRecord {
         package var user: UserID
-        /// That of the account. It tells the account apart from one that somebody else has made with the same name.
+        /// When the account was made. This tells it apart from one that somebody else has made with the same name.
         package var createdAt: Int64
 
         package static func < (a: Self, b: Self) -> Bool { (a.user, a.createdAt) < (b.user, b.createdAt) }

@@ -19,7 +19,7 @@ package struct PeoplePlace: Sendable, Equatable, Comparable, WireRecord, BinaryC
 }
 
 package struct ListedPerson: Sendable, Equatable, WireRecord {
-    /// That of their place.
+    /// The text by which the person is sorted into the list.
     package var key: String
     package var person: Person
 
@@ -31,7 +31,7 @@ package struct ListedPerson: Sendable, Equatable, WireRecord {
 }
 
 package protocol PeopleStore {
-    /// Those whom `viewer` can find, in the order of their places.
+    /// Returns the people whom `viewer` can find, sorted by key and then by id.
     func people(partition: PartitionID, for viewer: UserID, after: PeoplePlace?, limit: Int) throws(StoreError)
         -> [ListedPerson]
 }

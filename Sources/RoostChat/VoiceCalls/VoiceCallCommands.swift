@@ -35,7 +35,7 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
         let others: ArraySlice<VoiceCall> = state.voiceCalls(in: key.conversation)
         if others.contains(where: { $0.goesBy(key.id) }) { return .done }
         var call: VoiceCall = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: stamp)
-        // Whoever may not write the call's message may not call.
+        // A call leaves a message, so it is refused if that message would be.
         let message: SendCommand = call.message(CallSummary(.missed, isVideo: isVideo), order: .none)
         if let refusal = state.refusal(of: message, at: stamp) { return refusal }
 

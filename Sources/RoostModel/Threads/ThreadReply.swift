@@ -5,7 +5,7 @@ public struct ThreadReply: Sendable, Equatable {
     public var isAlsoInMain: Bool
     /// Who follows the thread because of its root. It is nil until a node has looked the root up.
     package var rootFollowers: [UserID]?
-    /// Whom this reply or edit mentions anew. Unlike the message's mentions, they outlast its text.
+    /// The users whom this reply or edit newly mentions. Unlike the message's mentions, they are kept without its text.
     package var mentioned: [UserID] = []
 
     public init(root: UInt64, isAlsoInMain: Bool = false) { (self.root, self.isAlsoInMain) = (root, isAlsoInMain) }

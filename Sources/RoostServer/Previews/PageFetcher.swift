@@ -6,7 +6,7 @@ internal import RoostNode
 
 /// Fetches pages and pictures from addresses that users and strangers choose. Every failure is nil, whatever its cause.
 struct PageFetcher: Sendable {
-    /// Of a longer page only the beginning is read.
+    /// The most bytes that are read of a page. The rest of a longer page is ignored.
     static let maxPageBytes: Int = 1 << 20
     static let maxPictureBytes: Int = 4 << 20
     static let maxRedirects: Int = 5

@@ -157,7 +157,7 @@ export class CallMachine {
   #called(frame, now) {
     const { call } = this
     if (!call || this.#isIn('ended')) return this.#ring(frame, now)
-    // Of two rings the later one stays, on every device. The earlier one may have ended while this one was offline.
+    // If two calls ring, every device keeps the later one. The earlier may have ended while the device was offline.
     const replaces = this.#isIn('ringing') && frame.started_at > (call.startedAt ?? 0)
     const [id, conversation_id] = replaces ? [call.id, call.conversationId] : [frame.id, frame.conversation_id]
     this.#askToEnd({ op: 'call.decline', id, conversation_id, busy: true }, now)
