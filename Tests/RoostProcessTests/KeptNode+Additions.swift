@@ -8,11 +8,11 @@ extension KeptNode {
     private static let streams = WireSession.Options(query: "&features=changes,streams")
 
     /// The logs stay whole, so that they can be replayed. A subscription to APNs needs a key, which is not kept.
-    static func recordingSettings() async throws -> String {
+    static func recordingSettings(pushingTo receiver: PushReceiver) async throws -> String {
         let key = NSTemporaryDirectory() + "roost-kept-key.p8"
         let arguments = ["genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", key]
         try #require(try await ChildProcess("openssl", arguments, log: key).exited() == .code(0))
-        return settings + """
+        return settings(pushingTo: receiver) + """
             ,"durability":{"compaction_ms":0},
             "push":{"apns":{"key_file":"\(key)","key_id":"K","team_id":"T","topic":"a.b","url":"http://127.0.0.1:9"}}
             """
@@ -71,8 +71,7 @@ extension KeptNode {
 
     /// Call first: the node ends the answer after a minute.
     func continueAnswer(_ kept: JSON) async throws {
-        let login = try await call("POST", "/api/login", ProcessCluster.credentials("ivy")).json
-        let ivy = Account(name: "ivy", id: login["user_id"].string ?? "", token: login["access_token"].string ?? "")
+        let ivy = try await logIn("ivy")
         let desk = try await cluster.live(ivy, "desk", at: 0, options: Self.streams)
         let phone = try await cluster.live(ivy, "phone", at: 0, options: Self.streams)
         let place = #""conversation_id":"\#(kept["notes"].string ?? "")","seq":\#(kept["open"].int ?? 0)"#
@@ -82,7 +81,8 @@ extension KeptNode {
 
     /// Leaves it beside `data`, as `compacted`. The node must have stopped.
     func keepCompactedCopy() async throws {
-        let copy = try ProcessCluster(nodes: 1, settings: Self.settings + #","durability":{"compaction_ms":100}"#)
+        let settings: String = Self.settings(pushingTo: receiver) + #","durability":{"compaction_ms":100}"#
+        let copy = try ProcessCluster(nodes: 1, settings: settings)
         defer { copy.remove() }
         let (files, data) = (FileManager.default, copy.directory + "/data")
         try? files.removeItem(atPath: data)

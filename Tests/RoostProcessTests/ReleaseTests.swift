@@ -11,27 +11,46 @@ extension ProcessSuite {
     /// See `Tests/Releases/README.md`.
     @Suite("Data of released versions") struct ReleaseTests {
         enum Source { case tables, log, backup, compacted }
-        static let cases: [(String, Source)] =
-            [.tables, .log, .backup].map { ("1.0", $0) } + [.tables, .log, .backup, .compacted].map { ("1.1", $0) }
 
         @Test(
-            "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(6)),
-            arguments: cases)
-        func opens(release: String, from source: Source) async throws {
+            "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(10)),
+            arguments: ["1.0", "1.1", "1.2"])
+        func opens(release: String) async throws {
             let folder = releases.appending(path: release)
-            if release == newRelease, source == .tables { try await KeptNode.record(into: folder) }
+            if release == newRelease { try await KeptNode.record(into: folder) }
             var answers = try String(contentsOf: folder.appending(path: "answers.json"), encoding: .utf8)
             // A wrong result of 1.0: it counted the deleted message among Bob's unread ones.
             if release == "1.0" { answers = answers.replacingOccurrences(of: #""unread":4"#, with: #""unread":3"#) }
-            // It also kept the username of a deleted account. The data of 1.1 has one whose erasure is still due.
+            // It also kept the username of a deleted account. Later releases have one whose erasure is still due.
             answers = answers.replacingOccurrences(of: #""username":"dan""#, with: #""username":"deleted user""#)
             let kept = try JSON(Array(answers.utf8))
-            // An account is erased after twice this time.
-            let timing = #","timing":{"proposal_timeout_ms":5000}"#
-            let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings + timing)
-            defer { cluster.remove() }
+            try #require(kept["answers"].array.count > 15)
+
+            // Each node waits ten seconds before it erases that account, so all are started before any is checked.
+            let sources: [Source] = [.tables, .log, .backup] + (release.isAtLeast("1.1") ? [.compacted] : [])
+            var nodes: [KeptNode] = []
+            defer { for node in nodes { node.cluster.remove() } }
+            for source in sources {
+                let node: KeptNode = try await KeptNode(key: #require(kept["api_key"].string))
+                nodes.append(node)
+                print("Starting a node on the data of \(release): \(source)")
+                try await start(node.cluster, on: source, in: folder)
+                if release.isAtLeast("1.1") { try await node.continueAnswer(kept["more"]) }
+            }
+            for (source, node) in zip(sources, nodes) {
+                print("Checking the node on the data of \(release): \(source)")
+                try await compareAnswers(of: node, with: kept)
+                try await node.carryOn(group: #require(kept["group"].string), file: #require(kept["file"].string))
+                if release.isAtLeast("1.1") { try await node.joinByInvite(kept["more"]) }
+                if release.isAtLeast("1.2") { try await node.carryOnWithThreadsAndCalls(kept["threads_and_calls"]) }
+                #expect(node.cluster.logs.contains("damaged") == (source == .log), "\(node.cluster.logs)")
+            }
+            try await backUpAndRestore(nodes[0], kept)
+        }
+
+        private func start(_ cluster: ProcessCluster, on source: Source, in folder: URL) async throws {
             try await cluster.tar("-xzf", folder.appending(path: "data.tar.gz").path)
-            let data = URL(fileURLWithPath: cluster.directory + "/data/node-1")
+            let data = URL(fileURLWithPath: cluster.data(of: 0))
             if source == .backup {
                 try FileManager.default.removeItem(at: data)
                 try await cluster.useBackup("restore", "--from")
@@ -44,9 +63,9 @@ extension ProcessSuite {
                 try FileManager.default.removeItem(at: data.appending(path: "search.db"))
             }
             try await cluster.startAll()
-            let node = KeptNode(cluster: cluster, key: try #require(kept["api_key"].string))
-            try #require(kept["answers"].array.count > 15)
-            if release != "1.0" { try await node.continueAnswer(kept["more"]) }
+        }
+
+        private func compareAnswers(of node: KeptNode, with kept: JSON) async throws {
             try await eventually("the deleted account is erased") {
                 try await !String(decoding: node.call("GET", "/admin/users").body, as: UTF8.self).contains(#""dan""#)
             }
@@ -55,14 +74,10 @@ extension ProcessSuite {
                 let now = try await node.call("GET", path, as: old["as"].string).json
                 #expect(old["answer"].losses(in: now, at: path) == [])
             }
-            try await node.carryOn(group: try #require(kept["group"].string), file: try #require(kept["file"].string))
-            if release != "1.0" { try await node.joinByInvite(kept["more"]) }
-            #expect(cluster.logs.contains("damaged") == (source == .log), "\(cluster.logs)")
-            if source == .tables { try await backUpAndRestore(node, kept, data: data) }
         }
 
         /// Into the place that has the release's backup.
-        private func backUpAndRestore(_ node: KeptNode, _ kept: JSON, data: URL) async throws {
+        private func backUpAndRestore(_ node: KeptNode, _ kept: JSON) async throws {
             func answers() async throws -> [JSON] {
                 var all: [JSON] = []
                 for old in kept["answers"].array {
@@ -81,7 +96,7 @@ extension ProcessSuite {
             try await node.cluster.useBackup("backup", "--to")
             try await node.cluster.useBackup("restore", "--check", "--backup", "1", "--from")
             try await node.cluster.kill(0)
-            try FileManager.default.removeItem(at: data)
+            try FileManager.default.removeItem(atPath: node.cluster.data(of: 0))
             try await node.cluster.useBackup("restore", "--from")
             try await node.cluster.startAll()
             try await eventually("the restored cluster speaks the newest version again") {
@@ -97,14 +112,19 @@ struct KeptNode {
     let cluster: ProcessCluster
     /// Unlike a token, an API key does not expire.
     let key: String
+    let receiver: PushReceiver
 
     /// Devices expire ten years after the recording, which is the longest allowed.
-    static let settings = """
-        ,"partitions":2,"security":{"scrypt_log_n":10},"files":{"min_free_bytes":0},
-        "limits":{"device_expiry_seconds":315360000},
-        "hooks":[{"name":"shop","url":"http://127.0.0.1:9/","events":["message.*"],"allow_private":true,
-        "secret":"whsec_b25seS1mb3ItdGhpcy10ZXN0LW5ldmVyLXVzZS1pdA=="}]
-        """
+    static func settings(pushingTo receiver: PushReceiver) -> String {
+        let common: String = #""allow_private":true,"secret":"whsec_b25seS1mb3ItdGhpcy10ZXN0LW5ldmVyLXVzZS1pdA==""#
+        return """
+            ,"partitions":2,"security":{"scrypt_log_n":10},"files":{"min_free_bytes":0},
+            "limits":{"device_expiry_seconds":315360000},"auth":{"list_people":true},
+            "hooks":[{"name":"shop","url":"http://127.0.0.1:9/","events":["message.*"],\(common)},
+            {"name":"pushes","url":"\(receiver.url)","events":["push.*"],\(common)}]
+            """
+    }
+
     private static let firstMessage = #""id":"00000000-0000-4000-8000-000000000001","content":"apple Ünïcödé 🐓""#
 
     @discardableResult
@@ -128,17 +148,27 @@ struct KeptNode {
         return try await call("POST", "/api/server/messages", body, as: user).json["seq"].int
     }
 
+    func logIn(_ name: String) async throws -> Account {
+        let login: JSON = try await call("POST", "/api/login", ProcessCluster.credentials(name)).json
+        return Account(name: name, id: login["user_id"].string ?? "", token: login["access_token"].string ?? "")
+    }
+
     /// Checks what no recorded answer shows: the file, the password, the device's cursor and the message ids.
     func carryOn(group: String, file: String) async throws {
         let address = try #require(try await call("GET", "/api/files/\(file)", as: "bob").headers["location"])
         #expect(try await call("GET", address).body == Array("recipe".utf8))
-        let login = try await call("POST", "/api/login", ProcessCluster.credentials("bob")).json
-        let bob = Account(name: "bob", id: login["user_id"].string ?? "", token: login["access_token"].string ?? "")
+        let bob = try await logIn("bob")
         // The indexes of 1.0 have neither emoji, nor the names of files, nor the parts of a username.
         for path in ["search?q=%F0%9F%90%93", "search?q=a.txt", "users?q=1%20shop"] {
             try await eventually("\(path) finds one") {
                 let found = try await call("GET", "/api/" + path, as: "bob").json
                 return found.array.count + found["messages"].array.count == 1
+            }
+        }
+        // Before 1.2, accounts had no place in the list of people.
+        try await eventually("Bob is listed") {
+            try await call("GET", "/api/people", as: "ada").json["users"].array.contains {
+                $0["username"].string == "bob"
             }
         }
         let phone = try await cluster.live(bob, "phone", at: 0)
@@ -151,17 +181,22 @@ struct KeptNode {
     // MARK: Recording
 
     static func record(into folder: URL) async throws {
-        try await ProcessCluster.run(nodes: 1, settings: recordingSettings()) { cluster in
+        let receiver: PushReceiver = try await PushReceiver()
+        try await ProcessCluster.run(nodes: 1, settings: recordingSettings(pushingTo: receiver)) { cluster in
             let key = try await cluster.admin(0, "/admin/apikeys", post: #"{"name":"kept"}"#).json["key"].string
-            let node = KeptNode(cluster: cluster, key: try #require(key))
+            let node = KeptNode(cluster: cluster, key: try #require(key), receiver: receiver)
+            // This is slow, so it comes before what must still be under way when the node stops.
+            let (fields, questions): (String, [Question]) = try await node.fillThreadsAndCalls()
             let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
             let group = try await cluster.conversation("group", ada, with: [bob])
             try await node.fillAccounts()
             let file = try await node.fill(group, ada, bob)
             let (more, calls) = try await node.fillAccessAndAnswers()
+            let activeCall: String = try await node.beginCall()
             let answers = """
-                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),"answers":[
-                \(try await node.answers(group, and: calls).joined(separator: ",\n"))
+                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),
+                "threads_and_calls":{\(fields),"call":\(activeCall)},"answers":[
+                \(try await node.answers(group, and: calls + questions).joined(separator: ",\n"))
                 ]}
 
                 """
@@ -244,6 +279,22 @@ struct KeptNode {
         }
         return answers
     }
+}
+
+extension KeptNode {
+    /// Makes a node that has no data yet and is not started.
+    fileprivate init(key: String) async throws {
+        let receiver: PushReceiver = try await PushReceiver()
+        // An account is erased after twice this time.
+        let timing: String = #","timing":{"proposal_timeout_ms":5000}"#
+        let cluster: ProcessCluster = try ProcessCluster(
+            nodes: 1, settings: Self.settings(pushingTo: receiver) + timing)
+        self.init(cluster: cluster, key: key, receiver: receiver)
+    }
+}
+
+extension String {
+    fileprivate func isAtLeast(_ release: String) -> Bool { compare(release, options: .numeric) != .orderedAscending }
 }
 
 extension ProcessCluster {

@@ -14,17 +14,19 @@ extension ProcessCluster {
     static func credentials(_ name: String) -> String { #"{"username":"\#(name)","password":"\#(password)"}"# }
 
     /// Registers and logs in.
-    func account(_ name: String, at node: Int = 0) async throws -> Account {
+    func account(_ name: String, at node: Int = 0, invite: String? = nil) async throws -> Account {
+        let credentials: String = Self.credentials(name)
+        let signUp: String = invite.map { credentials.dropLast() + #","invite":"\#($0)"}"# } ?? credentials
         var calls = 0
         let registered = try await served {
             calls += 1
-            return try await api(node, "POST", "register", body: Self.credentials(name))
+            return try await api(node, "POST", "register", body: signUp)
         }
         // 409: what was answered by 503 was done.
         guard registered.status == 200 || registered.status == 409 && calls > 1 else {
             throw HarnessError("register \(name): \(registered.status)")
         }
-        let login = try await served { try await api(node, "POST", "login", body: Self.credentials(name)) }
+        let login = try await served { try await api(node, "POST", "login", body: credentials) }
         guard let id = login.json["user_id"].string, let token = login.json["access_token"].string else {
             throw HarnessError("login \(name): \(login.status)")
         }
