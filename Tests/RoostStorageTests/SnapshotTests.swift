@@ -30,10 +30,12 @@ import Testing
         let hex = piece.encoded.hexDump(format: .compact)
         #expect(hex == "010e04000000000000cccc000000000000000101ac020301070201781502000100000002010001623986587f")
         #expect(try SnapshotPiece.decoded(piece.encoded) == piece)
-        let columns = CheckedTable.inSnapshots.filter { $0.number <= 34 }.map { "\($0.number):\($0.columns.count)" }
+        let columns = CheckedTable.inSnapshots.filter { $0.number <= 61 }.map { "\($0.number):\($0.columns.count)" }
         let frozen = """
             4:4 5:8 6:5 7:2 9:12 10:6 11:4 12:8 13:5 14:4 15:3 16:5 17:6 18:4 19:7 21:4 22:2 24:6 25:2 26:3 27:3 28:6 \
-            29:3 30:4 31:4 34:3
+            29:3 30:4 31:4 34:3 \
+            40:3 41:3 42:2 43:3 44:3 45:3 46:6 47:2 48:4 \
+            49:4 50:8 51:5 52:4 55:2 56:4 60:4 61:4
             """
         #expect(columns.joined(separator: " ") == frozen)
     }
