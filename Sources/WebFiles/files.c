@@ -58,6 +58,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/call-timers.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/call-timers.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/calls/calls.js"
         };
         return (struct web_file){"Clients/JavaScript/client/calls/calls.js", bytes, sizeof bytes};

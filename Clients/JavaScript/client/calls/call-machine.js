@@ -1,3 +1,4 @@
+import { CallTimers } from './call-timers.js'
 import { Signals } from './signals.js'
 
 /**
@@ -10,22 +11,8 @@ import { Signals } from './signals.js'
  * @typedef {import('../../client').CallEnding} Ending
  */
 
-/** Milliseconds between the signs of life that nodes expect, and between repetitions of what has no answer. */
-const ALIVE_EVERY = 5_000, REPEAT_EVERY = 2_000
-/** Milliseconds between two restarts of ICE while the media are interrupted. */
-const RESTART_EVERY = 8_000
 /** A node ends the call of a side that has been silent for 25 s, so a hang-up need not be repeated for longer. */
 const REPEAT_END_FOR = 30_000
-
-/**
- * How long each phase may last. Nodes end a ring after 45 s, so these two are for a device without a connection.
- * Browsers take about 5 s to notice an interruption, so a side that vanishes ends the call within 30 s.
- * @type {Record<Phase, number>}
- */
-const LASTS = {
-  starting: 15_000, calling: 50_000, ringing: 50_000, answering: 20_000,
-  connecting: 30_000, connected: Infinity, reconnecting: 20_000, ended: Infinity,
-}
 
 /** @type {Phase[]} */
 const WITH_MEDIA = ['connecting', 'connected', 'reconnecting']
@@ -37,10 +24,7 @@ const WITH_MEDIA = ['connecting', 'connected', 'reconnecting']
 export class CallMachine {
   /** @type {CallRecord | null} The present call, or the last one. */
   call = null
-  #deadline = Infinity
-  #aliveAt = Infinity
-  #restartAt = Infinity
-  #repeatAt = Infinity
+  #timers = new CallTimers()
   #signals = new Signals()
   /** @type {Map<string, { frame: Frame, until: number }>} Hang-ups that no node has confirmed. */
   #ends = new Map()
@@ -49,7 +33,7 @@ export class CallMachine {
   /** @type {Action[]} */
   #actions = []
 
-  get wakeAt() { return Math.min(this.#deadline, this.#aliveAt, this.#restartAt, this.#repeatAt) }
+  get wakeAt() { return this.#timers.next }
 
   /**
    * Whether the user can call this person now. Calling somebody whose call rings here answers it.
@@ -63,8 +47,7 @@ export class CallMachine {
   receive(event, now) {
     this.#actions = []
     this.#handle(event, now)
-    const isWaiting = this.#ends.size > 0 || this.#isIn('answering') || this.#signals.isWaiting
-    this.#repeatAt = isWaiting ? Math.min(this.#repeatAt, now + REPEAT_EVERY) : Infinity
+    this.#timers.planRepeat(this.#ends.size > 0 || this.#isIn('answering') || this.#signals.isWaiting, now)
     return this.#actions
   }
 
@@ -228,12 +211,12 @@ export class CallMachine {
   #interrupted(now) {
     if (!this.#isIn('connecting', 'connected')) return
     if (this.#isIn('connected')) this.#enter('reconnecting', now)
-    if (this.#restartAt === Infinity) this.#restart(now)
+    if (this.#timers.restartAt === Infinity) this.#restart(now)
   }
 
   /** @param {number} now */
   #restart(now) {
-    this.#restartAt = this.#isIn('connected') ? Infinity : now + RESTART_EVERY
+    if (!this.#isIn('connected')) this.#timers.planRestart(now)
     this.#actions.push({ do: 'restart' })
   }
 
@@ -241,11 +224,11 @@ export class CallMachine {
 
   /** @param {number} now */
   #wake(now) {
-    if (now >= this.#deadline) this.#giveUp(now)
-    if (now >= this.#restartAt) this.#restart(now)
-    if (now >= this.#repeatAt) this.#repeat(now)
-    if (now < this.#aliveAt) return
-    this.#aliveAt = now + ALIVE_EVERY
+    if (now >= this.#timers.giveUpAt) this.#giveUp(now)
+    if (now >= this.#timers.restartAt) this.#restart(now)
+    if (now >= this.#timers.repeatAt) this.#repeat(now)
+    if (now < this.#timers.aliveAt) return
+    this.#timers.planAlive(now)
     this.#send('call.alive')
   }
 
@@ -259,7 +242,7 @@ export class CallMachine {
 
   /** @param {number} now */
   #repeat(now) {
-    this.#repeatAt = Infinity
+    this.#timers.repeatAt = Infinity
     for (const [id, { frame, until }] of this.#ends) {
       if (now < until) this.#actions.push({ do: 'send', frame })
       else this.#ends.delete(id)
@@ -276,9 +259,7 @@ export class CallMachine {
   /** @param {Phase} phase @param {number} now */
   #enter(phase, now) {
     this.call = { .../** @type {CallRecord} */ (this.call), phase }
-    this.#deadline = now + LASTS[phase]
-    this.#restartAt = Infinity
-    this.#aliveAt = this.#isIn('calling', ...WITH_MEDIA) ? Math.min(this.#aliveAt, now + ALIVE_EVERY) : Infinity
+    this.#timers.entered(phase, now)
   }
 
   /** @param {Ending} ending @param {number} now */
