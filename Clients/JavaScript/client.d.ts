@@ -1077,7 +1077,11 @@ export interface Call {
   answer(options?: { video?: boolean }): Promise<void>
   /** Cancels, declines or ends it. That takes effect here at once, also without a connection. */
   hangUp(): void
-  setMuted(muted: boolean): void
+  /**
+   * A call mutes itself when its last microphone is unplugged. Unmuting looks for one, and rejects with the
+   * `DOMException` of `getUserMedia` if there is none.
+   */
+  setMuted(muted: boolean): Promise<void>
   /** Rejects with the `DOMException` of `getUserMedia`. */
   setCamera(on: boolean): Promise<void>
   /** Call it from a click. Rejects with the `DOMException` of `getDisplayMedia`, which phones do not have. */

@@ -201,6 +201,8 @@ function claims(token) {
 /** @param {import('./core.js').Core} core @param {string} status @param {() => Promise<unknown>} tellNode */
 export async function signOut(core, status, tellNode) {
   const wasConnected = ['connecting', 'online'].includes(status)
+  // A call is hung up while a node can still be told.
+  for (const hear of core.listeners) hear({ op: 'signingOut' })
   // First, so that nothing arrives when the store is emptied, and `signedOut` does not overtake the node's answer.
   if (wasConnected) core.tabs.ask('stop')
   await tellNode().catch(error => {

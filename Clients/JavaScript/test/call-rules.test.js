@@ -107,6 +107,21 @@ suite('the rules of a call', () => {
     assert.equal(bob.state, 'declined')
   })
 
+  test('a hang-up that was lost goes before the start of the next call', () => {
+    const bob = Bob.talking()
+    bob.feed('hangUp')
+    bob.start()
+    assert.deepEqual(bob.feed('welcomed'), ['call.end a', 'call.start mine'])
+  })
+
+  test('blocking the other hangs up, and silences a ring without declining it', () => {
+    const [talking, ringing] = [Bob.talking(), new Bob()]
+    ringing.hear('a', 'ringing')
+    assert.deepEqual(talking.feed('blocked', { userIds: ['cem'] }), [])
+    assert.deepEqual(talking.feed('blocked', { userIds: ['ann'] }), ['call.end a', 'release'])
+    assert.deepEqual([ringing.feed('blocked', { userIds: ['ann'] }), ringing.state], [['release'], 'missed'])
+  })
+
   test('a start that is cancelled before its answer ends whichever call it has made', () => {
     for (const [id, state, more] of [['mine', 'ringing', OUTGOING], ['a', 'active', { answer_id: 'mine' }]]) {
       const bob = new Bob()

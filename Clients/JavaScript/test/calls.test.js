@@ -85,6 +85,30 @@ suite('a call', () => {
     await reach('connected', ann, bob)
   })
 
+  test('leaves a node that has fallen silent, long before the other nodes give the call up', async context => {
+    const { cluster, ann, bob } = await people(context)
+    await talk(ann, bob)
+    const silent = Object.assign(cluster.sessionOf(ann), { hear() {} })
+    cluster.skip(5_000)
+    cluster.skip(5_000)
+    assert.notEqual(cluster.sessionOf(ann), silent)
+    await until(ann, () => ann.status === 'online')
+    assert.equal(ann.call.state, 'connected')
+  })
+
+  test('that outlasts its credentials for the relay restarts ICE with new ones on both sides', async context => {
+    const { cluster, browser: { connections }, ann, bob } = await people(context)
+    await talk(ann, bob)
+    const expiries = () => connections.map(({ configuration }) => Number(configuration.iceServers[0].username))
+    const before = expiries()
+    cluster.skip(3_600_000)
+    // The cluster answers requests in their order, so the credentials have arrived before these answers.
+    await Promise.all([ann, bob].map(client => client.blocked()))
+    connections[1].become('disconnected')
+    await until(bob, () => connections.every(each => each.negotiations === 2))
+    assert.deepEqual(expiries().map((expiry, side) => expiry >= before[side] + 3_600), [true, true])
+  })
+
   test('does without a camera, and goes on ringing without a microphone', async context => {
     const { browser, ann, bob } = await people(context)
     browser.missing = ['video']
@@ -108,6 +132,47 @@ suite('a call', () => {
     const [, microphone, camera] = browser.tracks
     assert.deepEqual([microphone.enabled, microphone.isStopped, camera.isStopped], [false, false, true])
     assert.deepEqual([ann.call.muted, ann.call.camera], [true, false])
+  })
+
+  test('is muted when its last microphone is unplugged, and unmuting finds one that is plugged in', async context => {
+    const { browser, ann, bob } = await people(context)
+    await ann.startCall(bob.me.id)
+    browser.missing = ['audio']
+    browser.tracks[0].dispatchEvent(new Event('ended'))
+    await new Promise(setImmediate)
+    assert.equal(ann.call.muted, true)
+    await assert.rejects(ann.call.setMuted(false), { name: 'NotFoundError' })
+    assert.equal(ann.call.muted, true)
+    browser.missing = []
+    await ann.call.setMuted(false)
+    assert.deepEqual([ann.call.muted, browser.tracks[1].enabled, browser.tracks[1].isStopped], [false, true, false])
+  })
+
+  test('ends when the other is blocked', async context => {
+    const { cluster, ann, bob } = await people(context)
+    await talk(ann, bob)
+    cluster.blocked = [cluster.users.get(bob.me.id)]
+    await ann.blocked()
+    assert.equal(ann.call.ending, 'hung_up')
+  })
+
+  test('stops ringing when the caller signs out', async context => {
+    const { cluster, ann, bob } = await people(context)
+    await ann.startCall(bob.me.id)
+    await reach('ringing', bob)
+    await until(ann, () => ann.call.conversationId)
+    const sent = []
+    cluster.cut = (way, { op }) => void (way === 'in' && sent.push(op))
+    await ann.logout()
+    assert.ok(sent.includes('call.end'))
+  })
+
+  test('gives the microphone and the camera back when a node signs its user out', async context => {
+    const { cluster, browser, ann, bob } = await people(context)
+    await talk(ann, bob)
+    cluster.sessionOf(ann).closed(4403)
+    await until(ann, () => ann.status === 'signedOut')
+    assert.deepEqual([ann.call, browser.tracks[0].isStopped, browser.tracks[1].isStopped], [null, true, true])
   })
 
   test('that a node refuses says why', async context => {

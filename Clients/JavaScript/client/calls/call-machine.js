@@ -57,6 +57,7 @@ export class CallMachine {
       case 'start': return this.#start(event, now)
       case 'answer': return this.#isIn('ringing') && this.#answer(event.id, now)
       case 'hangUp': return this.#hangUp(this.#isIn('ringing') ? 'declined' : 'hung_up', now)
+      case 'blocked': return this.#blocked(event.userIds, now)
       case 'told': return this.#told(event.frame, event.me, now)
       case 'refused': return this.#refused(event.error, now)
       case 'welcomed': return this.#welcomed(now)
@@ -103,6 +104,15 @@ export class CallMachine {
     if (this.#isIn('starting')) this.#abandoned = id
     else this.#askToEnd({ op: this.#isIn('ringing') ? 'call.decline' : 'call.end', id, conversation_id }, now)
     this.#end(ending, now)
+  }
+
+  /** @param {string[]} userIds all whom the user has blocked @param {number} now */
+  #blocked(userIds, now) {
+    // A node refuses a start to somebody who is blocked, and says why.
+    if (!this.call || this.#isIn('starting') || !userIds.includes(this.call.peerId)) return
+    // A ring is not declined, because to the caller a block must look like a missed call.
+    if (this.#isIn('ringing')) this.#end('missed', now)
+    else this.#hangUp('hung_up', now)
   }
 
   /** @param {Frame} frame @param {number} now */
@@ -188,9 +198,10 @@ export class CallMachine {
    * @param {number} now
    */
   #welcomed(now) {
+    // Hang-ups go first, because a node refuses a start while the two still have a call.
+    this.#repeat(now)
     if (this.#isIn('starting')) this.#askToStart()
     else if (this.call && !this.#isIn('ended')) this.#send('call.alive')
-    this.#repeat(now)
   }
 
   // ------------------------------------------------------------------------------------------------------- media

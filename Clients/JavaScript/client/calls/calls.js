@@ -9,11 +9,11 @@ import { Peer } from './peer.js'
  * @typedef {import('../../client').Call} Call
  * @typedef {import('./types').CallEvent} CallEvent
  * @typedef {import('./types').IceAnswer} IceAnswer
- * @typedef {{ capture: Capture, ice: IceAnswer, peer?: Peer, connectedAt?: number }} Media
+ * @typedef {{ capture: Capture, ice: IceAnswer, renewAt: number, peer?: Peer, connectedAt?: number }} Media
  */
 
-/** A restart of ICE gets new credentials for the relay if the old ones end within so many milliseconds. */
-const RENEW_WITHIN = 60_000
+/** Milliseconds after which a request for new credentials for the relay is repeated if it has not succeeded. */
+const RENEW_AGAIN_AFTER = 15_000
 
 /** @param {IceAnswer} ice @returns {RTCConfiguration} */
 const configurationOf = ice =>
@@ -58,6 +58,9 @@ export class Calls {
       case 'call.signal': return this.#feed({ type: 'signalled', id: frame.id, data: frame.data })
       case 'error': return this.#feed({ type: 'refused', error: /** @type {any} */ (frame) })
       case 'welcome': return this.#feed({ type: 'welcomed' })
+      case 'blocked': return this.#feed({ type: 'blocked', userIds: frame.user_ids })
+      case 'signingOut': return this.#media && this.#hangUp()
+      case 'status': return frame.status === 'signedOut' && this.#close()
       case 'closed': case 'cleared': return this.#close()
     }
   }
@@ -99,7 +102,7 @@ export class Calls {
     return {
       answer: options => this.#answer(id, options?.video),
       hangUp: () => { if (isPresent()) this.#feed({ type: 'hangUp' }) },
-      setMuted: isMuted => media()?.capture.mute(isMuted),
+      setMuted: async isMuted => await media()?.capture.mute(isMuted),
       setCamera: async isOn => await media()?.capture.turn('camera', isOn),
       setScreen: async isOn => await media()?.capture.turn('screen', isOn),
       stats: async () => await media()?.peer?.stats() ?? null,
@@ -132,9 +135,10 @@ export class Calls {
       if (error.status !== 404) throw error
       throw new this.#RoostError('unsupported', 'calls need Roost 1.2: upgrade the nodes')
     })
+    const renewAt = this.#halfLifeOf(ice)
     const capture = new Capture(() => this.#captureChanged())
     await capture.open(withCamera)
-    if (closings === this.#closings) return { capture, ice }
+    if (closings === this.#closings) return { capture, ice, renewAt }
     capture.close()
     throw new this.#RoostError('closed', 'the client was closed')
   }
@@ -145,6 +149,7 @@ export class Calls {
     globalThis.addEventListener?.('online', this.#networkChanged)
     globalThis.addEventListener?.('pagehide', this.#hangUp)
     this.#feed(event)
+    this.#checkConnection()
   }
 
   #networkChanged = () => this.#feed({ type: 'networkChanged' })
@@ -171,6 +176,10 @@ export class Calls {
     const before = this.#machine.call
     if (event.type === 'connected' && this.#media) this.#media.connectedAt ??= this.#core.now()
     for (const action of this.#machine.receive(event, environment.now())) this.#perform(action)
+    if (event.type === 'wake' && this.#media) {
+      this.#checkConnection()
+      this.#renewCredentials(this.#media)
+    }
     environment.clearTimer(this.#timer)
     const delay = this.#machine.wakeAt - environment.now()
     if (delay < Infinity) this.#timer = environment.setTimer(() => this.#feed({ type: 'wake' }), Math.max(0, delay))
@@ -201,14 +210,34 @@ export class Calls {
   }
 
   /** @param {Media} media */
-  async #restart(media) {
+  #restart(media) {
     // The connection to the node has probably gone with the same network, and the signals need it.
-    this.#core.tabs.ask('hurry')
-    if ((media.ice.expires_at ?? Infinity) * 1_000 < this.#core.now() + RENEW_WITHIN) {
-      media.ice = await this.#core.http.get('/calls/ice').catch(() => media.ice)
-    }
-    media.peer?.restart(configurationOf(media.ice))
+    this.#checkConnection()
+    media.peer?.restart()
   }
+
+  /**
+   * Pings the node, or connects again without the usual pause. By itself a session takes longer to notice a node that
+   * has fallen silent than the other nodes wait for a side of a call.
+   */
+  #checkConnection() { this.#core.tabs.ask('hurry') }
+
+  /**
+   * A restart of ICE needs valid credentials for the relay on both sides. They are fetched ahead of time, because
+   * either side may begin a restart, and usually does so when no node can be reached.
+   * @param {Media} media
+   */
+  async #renewCredentials(media) {
+    if (this.#core.now() < media.renewAt) return
+    media.renewAt = this.#core.now() + RENEW_AGAIN_AFTER
+    const ice = await this.#core.http.get('/calls/ice').catch(() => null)
+    if (!ice) return
+    Object.assign(media, { ice, renewAt: this.#halfLifeOf(ice) })
+    media.peer?.reconfigure(configurationOf(ice))
+  }
+
+  /** @param {IceAnswer} ice just fetched @returns {number} when half of its time is over, by the cluster's clock */
+  #halfLifeOf(ice) { return (this.#core.now() + (ice.expires_at ?? Infinity) * 1_000) / 2 }
 
   #release() {
     const media = this.#media

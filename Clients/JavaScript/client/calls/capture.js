@@ -48,9 +48,10 @@ export class Capture {
   }
 
   /** @param {boolean} isMuted */
-  mute(isMuted) {
+  async mute(isMuted) {
     this.isMuted = isMuted
     this.#update()
+    if (!isMuted) await this.#findMicrophone()
   }
 
   close() {
@@ -65,9 +66,19 @@ export class Capture {
     stream?.getTracks()[0].addEventListener('ended', () => {
       this.#use(source, null)
       // When a headset is unplugged, the call goes on with another microphone if there is one.
-      if (source === 'microphone') this.turn(source, true).catch(() => {})
+      if (source === 'microphone') this.#findMicrophone().catch(() => {})
     })
     this.#update()
+  }
+
+  /** Without a microphone the call is muted, so that both sides see why it is silent. Unmuting looks for one again. */
+  async #findMicrophone() {
+    try {
+      await this.turn('microphone', true)
+    } catch (error) {
+      if (!this.streams.microphone) this.mute(true)
+      throw error
+    }
   }
 
   #update() {

@@ -23,6 +23,8 @@ export class Peer {
   /** @type {Tracks} */
   #tracks = { audio: null, video: null }
   #isMuted = false
+  /** @type {RTCConfiguration | null} What the next negotiation uses in place of the present configuration. */
+  #nextConfiguration = null
   /** @type {Promise<unknown>} Each step of a negotiation waits for the one before it. */
   #steps = Promise.resolve()
 
@@ -78,13 +80,12 @@ export class Peer {
     })
   }
 
-  /**
-   * Restarts ICE. Both sides usually want that at once, so the callee asks the caller, and no offers cross.
-   * @param {RTCConfiguration} configuration
-   */
-  restart(configuration) {
+  /** @param {RTCConfiguration} configuration takes effect with the next restart of ICE, whichever side begins it */
+  reconfigure(configuration) { this.#nextConfiguration = configuration }
+
+  /** Restarts ICE. Both sides usually want that at once, so the callee asks the caller, and no offers cross. */
+  restart() {
     this.#inTurn(() => {
-      this.#connection.setConfiguration(configuration)
       if (this.#isCaller) this.#connection.restartIce()
       else this.#signal({ restart: true })
     })
@@ -98,6 +99,7 @@ export class Peer {
     const connection = this.#connection
     // The first offer is the caller's. If a negotiation is under way, the browser asks again after it.
     if (connection.signalingState !== 'stable' || !(this.#isCaller || connection.remoteDescription)) return
+    this.#configure()
     await this.#describe()
   }
 
@@ -105,10 +107,16 @@ export class Peer {
   async #accept(description) {
     const isOffer = description.type === 'offer'
     if (isOffer && this.#isCaller && this.#connection.signalingState !== 'stable') return
+    if (isOffer) this.#configure()
     await this.#connection.setRemoteDescription(description)
     if (!isOffer) return
     await this.#attachTracks()
     await this.#describe()
+  }
+
+  #configure() {
+    if (this.#nextConfiguration) this.#connection.setConfiguration(this.#nextConfiguration)
+    this.#nextConfiguration = null
   }
 
   async #describe() {

@@ -75,6 +75,7 @@ export type CallEvent =
   | { type: 'start'; id: string; peerId: string; video: boolean }
   | { type: 'answer'; id: string }
   | { type: 'hangUp' }
+  | { type: 'blocked'; userIds: string[] }
   // From a node.
   | { type: 'told'; frame: CallFrame; me: string }
   | { type: 'refused'; error: Refusal }

@@ -3,10 +3,43 @@ import { FakeCluster } from './fake-cluster.js'
 /** A cluster in memory that also knows the calls of docs/client-protocol.md, without their deadlines. */
 export class CallingCluster extends FakeCluster {
   calls = new Map()
+  blocked = []
+  #skipped = 0
+  #timers = new Map()
+
+  world() {
+    const now = () => performance.now() + this.#skipped
+    const clearTimer = timer => {
+      clearTimeout(timer)
+      this.#timers.delete(timer)
+    }
+    const setTimer = (work, delay) => {
+      const run = () => {
+        clearTimer(timer)
+        work()
+      }
+      const timer = setTimeout(run, delay)
+      this.#timers.set(timer, { run, at: now() + delay })
+      return timer
+    }
+    return super.world({ now, date: () => Date.now() + this.#skipped, setTimer, clearTimer })
+  }
+
+  /** Moves the clients' clocks forward, and runs the timers that are due then. */
+  skip(milliseconds) {
+    this.#skipped += milliseconds
+    for (const [timer, { run, at }] of [...this.#timers]) {
+      if (at <= performance.now() + this.#skipped && this.#timers.has(timer)) run()
+    }
+  }
+
+  sessionOf({ me }) { return [...this.sessions].find(({ user }) => user === me.id) }
 
   answer(me, method, resource, ...rest) {
-    if (resource === 'calls') return { ice_servers: [], ice_transport_policy: 'relay' }
-    return super.answer(me, method, resource, ...rest)
+    if (resource === 'blocks') return this.blocked
+    if (resource !== 'calls') return super.answer(me, method, resource, ...rest)
+    const expires_at = (Date.now() + this.#skipped) / 1_000 + 3_600
+    return { ice_servers: [{ username: `${expires_at}` }], ice_transport_policy: 'relay', expires_at }
   }
 
   hearCall(session, frame) {
