@@ -664,6 +664,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/wake-lock.js"
+        };
+        return (struct web_file){"Web/chat/calls/wake-lock.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/calls/window.js"
         };
         return (struct web_file){"Web/chat/calls/window.js", bytes, sizeof bytes};

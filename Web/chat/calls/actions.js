@@ -8,17 +8,23 @@ import { roost } from '../roost.js'
 
 /** @typedef {import('/client.js').Call} Call */
 
-/** The browser may be asking for the microphone. A second click must not ask again. */
-let isBeginning = false
+/**
+ * The people and rings for which the browser may be asking for the microphone. A second click must not ask again.
+ * @type {Set<string>}
+ */
+const beginning = new Set()
 
 /**
  * Calls somebody. The window opens when the client has the call.
  * @param {import('/client.js').User} person @param {boolean} video
  */
-export const show = (person, video) => begin(() => roost.startCall(person.id, { video }), video)
+export const show = (person, video) => begin(person.id, () => roost.startCall(person.id, { video }), video)
 
 /** @param {Call} call */
-export const answer = call => begin(() => call.answer(), call.video)
+export const answer = call => begin(call.id, () => call.answer(), call.video)
+
+/** @param {Call} call */
+export const toggleMute = call => call.setMuted(!call.muted).catch(error => note(whyNoMicrophone(error)))
 
 /** @param {Call} call */
 export const toggleCamera = call => call.setCamera(!call.camera).catch(noteNoCamera)
@@ -39,17 +45,18 @@ export function noteFailure({ ending, error }) {
   else if (ending === 'lost') note(t('The connection was lost.'))
 }
 
-/** @param {() => Promise<void>} work @param {boolean} wantsCamera */
-async function begin(work, wantsCamera) {
-  if (isBeginning) return
-  isBeginning = true
+/** @param {string} id of the person or the ring @param {() => Promise<void>} work @param {boolean} wantsCamera */
+async function begin(id, work, wantsCamera) {
+  if (beginning.has(id)) return
+  beginning.add(id)
   try {
     await work()
-    if (wantsCamera && roost.call && roost.call.state !== 'ended' && !roost.call.camera) noteNoCamera()
+    const { call } = roost
+    if (wantsCamera && call && !['ringing', 'ended'].includes(call.state) && !call.camera) noteNoCamera()
   } catch (/** @type {any} */ error) {
     note(whyNoCall(error))
   } finally {
-    isBeginning = false
+    beginning.delete(id)
   }
 }
 

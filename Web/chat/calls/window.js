@@ -3,9 +3,10 @@ import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { callWords, nameOf } from '../text/summary.js'
-import { answer, noteFailure, toggleCamera, toggleScreen } from './actions.js'
+import { answer, noteFailure, toggleCamera, toggleMute, toggleScreen } from './actions.js'
 import { callLength } from './length.js'
 import { playTone } from './tones.js'
+import { keepAwake } from './wake-lock.js'
 
 /** @typedef {import('/client.js').Call} Call */
 
@@ -57,7 +58,7 @@ class CallWindow {
   #remoteMuted = element('span', { className: 'off', role: 'img', ariaLabel: t('Muted') }, icon('microphone'))
   #buttons = {
     enlarge: iconButton(drawing(ENLARGE), t('Enlarge'), () => this.#enlarge(!this.#root.classList.contains('large'))),
-    mute: iconButton(icon('microphone'), t('Mute'), () => this.#call.setMuted(!this.#call.muted)),
+    mute: iconButton(icon('microphone'), t('Mute'), () => toggleMute(this.#call)),
     camera: iconButton(icon('video'), t('Camera'), () => toggleCamera(this.#call)),
     screen: iconButton(drawing(SCREEN), t('Share screen'), () => toggleScreen(this.#call)),
     hangUp: iconButton(icon('phone'), t('Hang up'), () => this.#call.hangUp()),
@@ -79,9 +80,13 @@ class CallWindow {
       if (!this.#root.contains(relatedTarget)) this.#focusedBefore = /** @type {Element | null} */ (relatedTarget)
     })
     this.#place()
-    const clock = setInterval(() => this.#drawTime(), 250)
+    const clock = setInterval(() => {
+      this.#drawTime()
+      for (const player of [this.#sound, this.#remote, this.#local]) resume(player)
+    }, 250)
     this.#stops.push(
       () => clearInterval(clock),
+      keepAwake(),
       listen(routeOf(frame), 'change', () => this.#place()),
       listen(signal, 'abort', () => this.#leave()),
       listen(globalThis, 'beforeunload', (/** @type {Event} */ event) => this.#isOn && event.preventDefault()),
@@ -193,6 +198,15 @@ function statusOf({ state, ending, video, outgoing }) {
 function play(player, stream) {
   if (player.srcObject !== stream) player.srcObject = stream
   player.hidden = !stream
+}
+
+/**
+ * The system pauses a player like any other, for example when headphones are taken off, and the window has no button
+ * to play it again.
+ * @param {HTMLMediaElement} player
+ */
+function resume(player) {
+  if (player.paused && player.srcObject) player.play().catch(() => {})
 }
 
 /** @param {Element} picture @param {string} label @param {() => unknown} onclick */

@@ -43,6 +43,16 @@ describe('calls', { skip, timeout: 600_000 }, () => {
   })
 
   test('two devices ring, one takes the call, and both sides hear and see each other', async () => {
+    // Bob has left the prompt of a call of his own open, which must not keep him from answering.
+    await bob.page.run(() => {
+      const { getUserMedia } = navigator.mediaDevices
+      navigator.mediaDevices.getUserMedia = () => new Promise(() => {
+        navigator.mediaDevices.getUserMedia = getUserMedia
+        globalThis.isAsking = true
+      })
+    })
+    await bob.press('Voice call')
+    await bob.page.until(() => globalThis.isAsking)
     await ann.press('Video call')
     await bobsOther.page.see('.call button', 'Answer')
     await bob.press('Answer')
@@ -67,6 +77,12 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     if (!noAxe) assert.deepEqual(await barriers(ann.page), [])
   })
 
+  test('the sound goes on after the system has paused it, and the screen stays on', async () => {
+    await bob.page.run(() => $('.call audio').pause())
+    await bob.page.until(() => !$('.call audio').paused)
+    assert.equal(await bob.page.run(() => wakeLocks.size), 1)
+  })
+
   test('both sides restart ICE when their networks change at once', async () => {
     const before = await all([ann, bob], phone => phone.iceName())
     await all([ann, bob], ({ page }) => page.run(() => dispatchEvent(new Event('online'))))
@@ -75,15 +91,11 @@ describe('calls', { skip, timeout: 600_000 }, () => {
   })
 
   test('the media go on when a node is killed, and hanging up still works', async () => {
-    const node = await ann.page.run(() => {
-      client.on('status', () => { globalThis.hasLostNode = true })
-      return client.nodes[0]
-    })
-    scene.cluster.kill(scene.cluster.urls.indexOf(node))
-    await ann.page.until(() => globalThis.hasLostNode)
+    await scene.killNodeOf(ann)
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await ann.press('Hang up')
     await bob.reaches('ended')
     await all([ann, bob, bobsOther], ({ page }) => page.seeInList('📞 Video call'))
+    await bobsOther.page.until(() => wakeLocks.size === 0)
   })
 })

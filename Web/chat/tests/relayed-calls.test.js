@@ -9,23 +9,28 @@ const SECRET = 'a secret that the nodes share with the relay'
 const RELAY_PORT = 22_720
 
 describe('a call through the relay', { skip: skip || noCoturn || skipWithout('firefox'), timeout: 600_000 }, () => {
-  let scene, stopCoturn
+  let scene, stopCoturn, ann, bob
 
   before(async () => {
     stopCoturn = await startCoturn(RELAY_PORT, SECRET)
     const turn = { urls: [`turn:127.0.0.1:${RELAY_PORT}?transport=udp`], secret: SECRET }
     scene = await startPhones(22_710, 1, { turn, relay_only: true })
+    ;[ann, bob] = await Promise.all([scene.open('ann', 0, 'chromium'), scene.open('bob', 0, 'firefox')])
   })
   after(() => Promise.all([scene?.stop(), stopCoturn?.()]))
 
   test('carries sound and picture between Chromium and Firefox, and shows no address but its own', async () => {
-    const [ann, bob] = await Promise.all([scene.open('ann', 0, 'chromium'), scene.open('bob', 0, 'firefox')])
     await ann.press('Video call')
     await bob.press('Answer')
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await all([ann, bob], phone => phone.seesVideo())
     const ports = await ann.ports()
     assert.deepEqual(ports.map(port => port > RELAY_PORT && port < RELAY_PORT + 40), [true, true], `${ports}`)
+  })
+
+  test('goes on when the node is killed, and hanging up still works', async () => {
+    await scene.killNodeOf(bob)
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
     await bob.press('Hang up')
     await ann.page.see('.call-line', 'Video call')
   })

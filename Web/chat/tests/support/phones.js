@@ -27,6 +27,14 @@ export class Phone {
       const small = { width: 160, height: 120, frameRate: 3 }
       mediaDevices.getUserMedia = ({ audio, video }) => open({ audio: audio && raw, video: video && small })
       mediaDevices.getDisplayMedia = () => open({ video: small })
+      // A browser without a screen may refuse the real lock.
+      const locks = globalThis.wakeLocks = new Set()
+      const request = () => {
+        const lock = { release: () => locks.delete(lock) }
+        locks.add(lock)
+        return Promise.resolve(lock)
+      }
+      Object.defineProperty(navigator, 'wakeLock', { value: { request } })
     })
     await page.until(() => client.status === 'online')
   }
@@ -83,13 +91,21 @@ export async function startPhones(port, nodes, calls) {
   await Promise.all([ann.close(), bob.close()])
   const phones = []
   return {
-    cluster,
     async open(name, node, engine) {
       const phone = new Phone(await Browser.open(cluster.urls[node], 'en-US', engine))
       phones.push(phone)
       await phone.signIn(users[name])
       await phone.page.click('roost-conversation')
       return phone
+    },
+    /** Resolves when the phone has noticed. */
+    async killNodeOf({ page }) {
+      const node = await page.run(() => {
+        client.on('status', () => { globalThis.hasLostNode = true })
+        return client.nodes[0]
+      })
+      cluster.kill(cluster.urls.indexOf(node))
+      await page.until(() => globalThis.hasLostNode)
     },
     async stop() {
       await Promise.all(phones.map(({ page }) => page.close()))
