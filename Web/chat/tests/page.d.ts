@@ -44,6 +44,7 @@ declare global {
   interface Navigator {
     setAppBadge?(count: number): Promise<void>
     clearAppBadge?(): Promise<void>
+    wakeLock?: { request(type: 'screen'): Promise<{ release(): Promise<void> }> }
   }
   interface HTMLElementEventMap {
     sent: CustomEvent<string>
