@@ -58,6 +58,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/calls/call-timers.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/calls/call-timers.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/calls/calls.js"
         };
         return (struct web_file){"Clients/JavaScript/client/calls/calls.js", bytes, sizeof bytes};
@@ -655,6 +661,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/calls/tones.js"
         };
         return (struct web_file){"Web/chat/calls/tones.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/wake-lock.js"
+        };
+        return (struct web_file){"Web/chat/calls/wake-lock.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
