@@ -53,4 +53,10 @@ import Testing
         let error: ConfigError? = #expect(throws: ConfigError.self) { try parse(section) }
         #expect(error?.path == path)
     }
+
+    @Test func aPublicRelayMustNotHandOutAPrivateAddress() {
+        #expect(IceCheck.remedy(forRelayAt: "10.0.0.7", of: "203.0.113.7")?.contains("external-ip") == true)
+        #expect(IceCheck.remedy(forRelayAt: "203.0.113.7", of: "203.0.113.7") == nil)
+        #expect(IceCheck.remedy(forRelayAt: "10.0.0.7", of: "10.0.0.7") == nil)
+    }
 }

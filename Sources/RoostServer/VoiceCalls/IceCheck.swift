@@ -64,7 +64,7 @@ package struct IceCheck: Sendable, Equatable {
         let response: STUNMessage = try await connection.ask(request.signed(by: login, answering: challenge))
         if let address = response.address(.relayedAddress) {
             _ = try? await connection.ask(release.signed(by: login, answering: challenge))
-            return ("it allocates a relay at \(address)", nil)
+            return ("it allocates a relay at \(address)", remedy(forRelayAt: address, of: connection.serverAddress))
         }
         guard response.errorCode == 401 else {
             return (
@@ -76,5 +76,15 @@ package struct IceCheck: Sendable, Equatable {
             "it refuses the credentials",
             "calls.turn.secret must be coturn's static-auth-secret, with use-auth-secret. Check both clocks too."
         )
+    }
+
+    /// Behind NAT, coturn hands out its private address unless it is told the public one. A server that is itself
+    /// reached at a private address may be meant for that network only.
+    static func remedy(forRelayAt relay: String, of server: String?) -> String? {
+        func isPublic(_ address: String?) -> Bool? {
+            address.flatMap { try? SocketAddress(ipAddress: $0, port: 0) }.map { ClientAddress($0).isPublic }
+        }
+        guard isPublic(server) == true, isPublic(relay) == false else { return nil }
+        return "Clients on the internet cannot reach that address. Set external-ip=PUBLIC/PRIVATE in coturn."
     }
 }

@@ -40,6 +40,8 @@ struct STUNConnection: Sendable {
         }
     }
 
+    var serverAddress: String? { channel.remoteAddress?.ipAddress }
+
     func close() { channel.close(promise: nil) }
 
     func ask(_ request: STUNMessage) async throws -> STUNMessage {
