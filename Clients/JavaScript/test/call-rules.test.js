@@ -60,6 +60,22 @@ suite('the rules of a call', () => {
     assert.deepEqual([bob.wait(1), bob.state, bob.machine.wakeAt], [['release'], 'missed', Infinity])
   })
 
+  test('a call that the other side ends has failed if it was connecting for long', () => {
+    const endings = [[Bob.answered(), 9_999], [Bob.answered(), 10_000], [Bob.talking(), 10_000]].map(([bob, time]) => {
+      bob.wait(time)
+      bob.hear('a', 'ended', { outcome: 'answered' })
+      return bob.state
+    })
+    assert.deepEqual(endings, ['hung_up', 'failed', 'hung_up'])
+  })
+
+  test('a call by username learns the id of who is called', () => {
+    const bob = new Bob()
+    bob.feed('start', { id: 'mine', peerId: 'the username', video: false })
+    bob.hear('mine', 'ringing', OUTGOING)
+    assert.equal(bob.machine.call.peerId, 'ann')
+  })
+
   test('the calls of one\'s other devices neither ring nor are ended', () => {
     const bob = new Bob()
     assert.deepEqual([...bob.hear('a', 'ringing', OUTGOING), ...bob.hear('b', 'active', { answer_id: 'x' })], [])

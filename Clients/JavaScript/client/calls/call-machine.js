@@ -13,6 +13,8 @@ import { Signals } from './signals.js'
 
 /** A node ends the call of a side that has been silent for 25 s, so a hang-up need not be repeated for longer. */
 const REPEAT_END_FOR = 30_000
+/** A call that the other side ends after so many milliseconds of connecting has failed, whoever gave up first. */
+const FAILED_AFTER = 10_000
 
 /** @type {Phase[]} */
 const WITH_MEDIA = ['connecting', 'connected', 'reconnecting']
@@ -167,9 +169,11 @@ export class CallMachine {
    * Follows the state of the present call.
    * @param {CallFrame} frame @param {number} now
    */
-  #follow({ state, outcome, answer_id: answerId, conversation_id: conversationId }, now) {
+  #follow({ state, outcome, answer_id: answerId, conversation_id: conversationId, callee_id: calleeId }, now) {
     const call = this.call = { .../** @type {CallRecord} */ (this.call), conversationId }
-    if (state === 'ended') return this.#end(this.#endingOf(outcome), now)
+    // The user may have called by username. The frame of a call that is long over names nobody.
+    if (call.outgoing && calleeId) call.peerId = calleeId
+    if (state === 'ended') return this.#end(this.#endingOf(outcome, now), now)
     if (state === 'ringing') return this.#isIn('starting') && this.#enter('calling', now)
     if (this.#isIn(...WITH_MEDIA)) return
     if (!call.outgoing && !(this.#isIn('answering') && answerId === call.answerId)) return this.#end('elsewhere', now)
@@ -177,10 +181,14 @@ export class CallMachine {
     this.#actions.push({ do: 'connect' })
   }
 
-  /** @param {CallFrame['outcome']} outcome is missing if the call has been over for long @returns {Ending} */
-  #endingOf(outcome) {
+  /**
+   * @param {CallFrame['outcome']} outcome is missing if the call has been over for long
+   * @param {number} now @returns {Ending}
+   */
+  #endingOf(outcome, now) {
     if (outcome && outcome !== 'answered') return outcome
     if (this.#isIn('ringing')) return outcome ? 'elsewhere' : 'missed'
+    if (this.#isIn('connecting') && now - this.#timers.enteredAt >= FAILED_AFTER) return 'failed'
     return this.#isIn('reconnecting') ? 'lost' : 'hung_up'
   }
 

@@ -20,6 +20,8 @@ const WATCHED = ['calling', 'connecting', 'connected', 'reconnecting']
 
 /** When each of a call's timed steps is due, in milliseconds. `Infinity` means that the step is not planned. */
 export class CallTimers {
+  /** When the present phase began. */
+  enteredAt = 0
   giveUpAt = Infinity
   aliveAt = Infinity
   restartAt = Infinity
@@ -29,6 +31,7 @@ export class CallTimers {
 
   /** @param {Phase} phase @param {number} now */
   entered(phase, now) {
+    this.enteredAt = now
     this.giveUpAt = now + LASTS[phase]
     this.restartAt = Infinity
     this.aliveAt = WATCHED.includes(phase) ? Math.min(this.aliveAt, now + ALIVE_EVERY) : Infinity
