@@ -640,6 +640,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/buttons.js"
+        };
+        return (struct web_file){"Web/chat/calls/buttons.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/calls/length.js"
         };
         return (struct web_file){"Web/chat/calls/length.js", bytes, sizeof bytes};

@@ -9,6 +9,8 @@ const preparing = new Set()
 const otherTabs = new BroadcastChannel(own('roost.sound'))
 /** Since when messages arrive as they are written. Earlier ones are a backlog, which makes no sound. */
 let liveSince = 0
+/** The tab's title while no call rings. */
+let title = 'Roost'
 
 /** Tells of new messages as quietly as the place allows: by title and badge, a sound, or a notification. */
 export function callAttention(chat) {
@@ -19,7 +21,8 @@ export function callAttention(chat) {
       import('./notify.js').then(({ closeReadThreads }) => closeReadThreads()).catch(() => {})
     }
     knownThreadUnread = threadUnread
-    document.title = unread ? `(${unread}) Roost` : 'Roost'
+    title = unread ? `(${unread}) Roost` : 'Roost'
+    drawTitle()
     if (unread) navigator.setAppBadge?.(unread).catch(() => {})
     else navigator.clearAppBadge?.().catch(() => {})
   })
@@ -30,6 +33,7 @@ export function callAttention(chat) {
   otherTabs.onmessage = () => withModule('../sound', sound => sound.soundForOtherTab())
   // Only Safari has this.
   if ('audioSession' in navigator) withModule('../sound', sound => sound.prepareAtFirstTouch())
+  roost.subscribe(drawTitle)
   roost.subscribe(({ call }) => call &&
     import('./calls/notification.js').then(({ notifyOfRing }) => notifyOfRing()).catch(() => {}))
   roost.on('gone', ({ conversationId, from, to }) => takeBack(conversationId, from, to))
@@ -42,6 +46,11 @@ export function callAttention(chat) {
 }
 
 export const isAway = () => document.hidden || !document.hasFocus()
+
+function drawTitle() {
+  const { call } = roost
+  document.title = call?.state === 'ringing' ? `📞 ${call.peer.name}` : title
+}
 
 function tellOf(message, conversation, { open, thread }) {
   const isOpen = conversation.id === open && (isInMain(message) || message.thread === thread)

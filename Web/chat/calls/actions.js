@@ -1,3 +1,4 @@
+import { element, layer } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { whyNoMicrophone } from '../microphone.js'
@@ -8,11 +9,15 @@ import { roost } from '../roost.js'
 
 /** @typedef {import('/client.js').Call} Call */
 
+export const styles = 'calls'
+
 /**
  * The people and rings for which the browser may be asking for the microphone. A second click must not ask again.
  * @type {Set<string>}
  */
 const beginning = new Set()
+/** Unlike a note, this stays for as long as the browser asks for the microphone or opens it. */
+const waiting = element('p', { className: 'notice waiting', role: 'status' })
 
 /**
  * Calls somebody. The window opens when the client has the call.
@@ -40,15 +45,19 @@ export const toggleScreen = call => call.setScreen(!call.screen).catch(() => {})
  * @param {Call} call
  */
 export function noteFailure({ ending, error }) {
+  waiting.remove()
   if (error) note(whyNoCall(error))
-  else if (ending === 'failed') note(t('The call could not connect. Try another network.'))
-  else if (ending === 'lost') note(t('The connection was lost.'))
+  if (ending === 'failed') note(t('The call could not connect. Try another network, or tell whoever runs this server.'))
+  if (ending === 'lost') note(t('The connection was lost.'))
 }
 
 /** @param {string} id of the person or the ring @param {() => Promise<void>} work @param {boolean} wantsCamera */
 async function begin(id, work, wantsCamera) {
   if (beginning.has(id)) return
   beginning.add(id)
+  waiting.textContent = t('Waiting for the microphone…')
+  layer().querySelector('.notice')?.remove()
+  layer().append(waiting)
   try {
     await work()
     const { call } = roost
@@ -57,6 +66,7 @@ async function begin(id, work, wantsCamera) {
     note(whyNoCall(error))
   } finally {
     beginning.delete(id)
+    waiting.remove()
   }
 }
 
@@ -68,7 +78,10 @@ function whyNoCall(error) {
   switch (error.code) {
     case 'insecure': return t('The microphone needs an address that begins with https://.')
     case 'no_webrtc': return t('This browser cannot make calls.')
-    case 'in_call': case 'not_allowed': return t('You cannot call this person now.')
+    case 'in_call': return t('You already have a call. End it first.')
+    case 'not_allowed': return /already have a call/.test(error.message)
+      ? t('Your last call with this person is still on, perhaps on another device. End it, or wait a moment.')
+      : t('You cannot call this person now.')
     // An error without a code is a module that could not be loaded.
     default: return explain(error.code ? error : { code: 'unreachable' })
   }

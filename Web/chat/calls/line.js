@@ -15,7 +15,7 @@ export function draw(place, chat, { call, mine }) {
   const callBack = () => show('../calls/actions', chat.conversation.peer, call.video)
   if (!place.firstChild) place.append(lineOf(call, mine, callBack))
   const button = /** @type {HTMLButtonElement} */ (place.querySelector('button'))
-  button.disabled = !chat.conversation.canSend
+  button.hidden = !chat.conversation.canSend
 }
 
 /** @param {import('/client.js').CallSummary} call @param {boolean} isMine @param {() => unknown} callBack */

@@ -1,9 +1,11 @@
 import { element, icon, layer, listen, write } from '../dom.js'
 import { t } from '../language.js'
+import { hidePopover } from '../popover.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { callWords, nameOf } from '../text/summary.js'
 import { answer, noteFailure, toggleCamera, toggleMute, toggleScreen } from './actions.js'
+import { dress, iconButton, ignoreSecondClick, wideButton } from './buttons.js'
 import { callLength } from './length.js'
 import { playTone } from './tones.js'
 import { keepAwake } from './wake-lock.js'
@@ -14,10 +16,6 @@ export const styles = 'calls'
 
 /** How long the window stays to say how a call has ended. */
 const LINGER_MS = 2000
-
-/** These icons are not in the sprite, because a first visit does not need them. */
-const SCREEN = 'M3.5 5h17v11.5h-17zM8 20h8M12 13.5V8M9.5 10.5L12 8l2.5 2.5'
-const ENLARGE = 'M4.5 9.5v-5h5M14.5 4.5h5v5M19.5 14.5v5h-5M9.5 19.5h-5v-5'
 
 /** @type {CallWindow | undefined} A page has one, however many elements it has. */
 let open
@@ -50,18 +48,21 @@ class CallWindow {
   #sound = element('audio', { autoplay: true })
   #remote = element('video', { className: 'remote', autoplay: true, muted: true, playsInline: true })
   #local = element('video', { className: 'local', autoplay: true, muted: true, playsInline: true })
-  #stage = element('div', { className: 'stage', ariaHidden: true }, this.#remote, this.#local)
+  /** Takes the place of the other side's picture while there is none. */
+  #portrait = element('roost-avatar')
+  #stage = element('div', { className: 'stage', ariaHidden: true }, this.#portrait, this.#remote, this.#local)
   #avatar = element('roost-avatar')
   #name = element('strong', { className: 'clip', dir: 'auto' })
   #status = element('small')
   #time = element('small', { role: 'timer' })
   #remoteMuted = element('span', { className: 'off', role: 'img', ariaLabel: t('Muted') }, icon('microphone'))
   #buttons = {
-    enlarge: iconButton(drawing(ENLARGE), t('Enlarge'), () => this.#enlarge(!this.#root.classList.contains('large'))),
-    mute: iconButton(icon('microphone'), t('Mute'), () => toggleMute(this.#call)),
-    camera: iconButton(icon('video'), t('Camera'), () => toggleCamera(this.#call)),
-    screen: iconButton(drawing(SCREEN), t('Share screen'), () => toggleScreen(this.#call)),
-    hangUp: iconButton(icon('phone'), t('Hang up'), () => this.#call.hangUp()),
+    minimize: iconButton('down', t('Minimize'), () => this.#minimize()),
+    enlarge: iconButton('enlarge', t('Enlarge'), () => this.#enlarge(!this.#isLarge)),
+    mute: iconButton('microphone', t('Mute'), () => toggleMute(this.#call)),
+    camera: iconButton('video', t('Camera'), () => toggleCamera(this.#call)),
+    screen: iconButton('screen', t('Share screen'), () => toggleScreen(this.#call)),
+    hangUp: iconButton('phone', t('Hang up'), () => this.#call.hangUp()),
     decline: wideButton(t('Decline'), () => this.#call.hangUp()),
     answer: wideButton(t('Answer'), () => answer(this.#call)),
   }
@@ -76,6 +77,12 @@ class CallWindow {
     this.#call = call
     this.#buttons.answer.classList.add('primary')
     for (const button of [this.#buttons.hangUp, this.#buttons.decline]) button.classList.add('end')
+    this.#buttons.minimize.classList.add('minimize')
+    this.#buttons.minimize.ariaPressed = 'false'
+    for (const button of [this.#buttons.answer, this.#buttons.decline]) {
+      button.addEventListener('click', () => ignoreSecondClick(frame))
+    }
+    this.#root.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => this.#shrinkOnEscape(event))
     this.#root.addEventListener('focusin', (/** @type {FocusEvent} */ { relatedTarget }) => {
       if (!this.#root.contains(relatedTarget)) this.#focusedBefore = /** @type {Element | null} */ (relatedTarget)
     })
@@ -96,6 +103,8 @@ class CallWindow {
   /** The user takes part in the call. */
   get #isOn() { return !['ringing', 'ended'].includes(this.#call.state) }
 
+  get #isLarge() { return this.#root.classList.contains('large') }
+
   /** A modal dialog makes everything outside of it inert, so the window moves into the one on top. */
   #place() {
     const parent = layer(this.#frame)
@@ -110,6 +119,7 @@ class CallWindow {
     this.#call = call
     this.#drawnState = call.state
     this.#avatar.show(call.peer)
+    this.#portrait.show(call.peer)
     write(this.#name, this.#root.ariaLabel = nameOf(call.peer))
     write(this.#status, statusOf(call))
     this.#root.dataset.state = call.state
@@ -119,6 +129,7 @@ class CallWindow {
     this.#drawMedia(call)
     this.#drawButtons(call)
     if (!isNewState) return
+    if (call.state === 'ringing') this.#rang(call)
     // A ring must not take the focus: the next key that the user types would answer it.
     if (call.state === 'calling' || (hadFocus && call.state === 'connecting')) this.#root.focus()
     this.#stopTone()
@@ -137,6 +148,7 @@ class CallWindow {
     play(this.#sound, remoteAudio)
     play(this.#remote, remoteVideo)
     play(this.#local, localVideo)
+    this.#portrait.hidden = Boolean(remoteVideo)
     this.#local.classList.toggle('mirrored', !screen)
     this.#stage.hidden = !remoteVideo && !localVideo
     if (this.#stage.hidden) this.#enlarge(false)
@@ -144,20 +156,45 @@ class CallWindow {
 
   /** @param {Call} call */
   #drawButtons(call) {
-    const { enlarge, mute, camera, screen, hangUp, decline, answer } = this.#buttons
-    for (const button of [mute, camera, hangUp]) button.hidden = !this.#isOn
+    const { minimize, enlarge, mute, camera, screen, hangUp, decline, answer } = this.#buttons
+    for (const button of [minimize, mute, camera, hangUp]) button.hidden = !this.#isOn
     answer.hidden = decline.hidden = call.state !== 'ringing'
     screen.hidden = !this.#isOn || !navigator.mediaDevices.getDisplayMedia
     enlarge.hidden = this.#stage.hidden
     mute.ariaPressed = call.muted
     camera.ariaPressed = call.camera
     screen.ariaPressed = call.screen
+    mute.classList.toggle('on', !call.muted)
     mute.classList.toggle('off', call.muted)
+    camera.classList.toggle('on', call.camera)
     camera.classList.toggle('off', !call.camera)
+    screen.classList.toggle('on', call.screen)
   }
 
   /** @param {boolean} isLarge */
-  #enlarge(isLarge) { this.#buttons.enlarge.ariaPressed = this.#root.classList.toggle('large', isLarge) }
+  #enlarge(isLarge) {
+    this.#root.classList.toggle('large', isLarge)
+    dress(this.#buttons.enlarge, isLarge ? 'shrink' : 'enlarge', isLarge ? t('Shrink') : t('Enlarge'))
+  }
+
+  /** Turns the floating window into a bar above the chat, or back. */
+  #minimize() { this.#buttons.minimize.ariaPressed = String(this.#root.classList.toggle('small')) }
+
+  /** @param {KeyboardEvent} event */
+  #shrinkOnEscape(event) {
+    if (event.key !== 'Escape' || !this.#isLarge) return
+    // The chat or the dialog behind the window stays open.
+    event.preventDefault()
+    event.stopPropagation()
+    this.#enlarge(false)
+  }
+
+  /** @param {Call} call */
+  #rang({ video }) {
+    // An open menu would cover the ring, and take the first press on it.
+    hidePopover()
+    this.#buttons.answer.firstChild.replaceWith(icon(video ? 'video' : 'phone'))
+  }
 
   /** @param {Call} call @param {boolean} hadFocus */
   #ended(call, hadFocus) {
@@ -207,22 +244,4 @@ function play(player, stream) {
  */
 function resume(player) {
   if (player.paused && player.srcObject) player.play().catch(() => {})
-}
-
-/** @param {Element} picture @param {string} label @param {() => unknown} onclick */
-const iconButton = (picture, label, onclick) =>
-  element('button', { type: 'button', className: 'icon', ariaLabel: label, title: label, onclick }, picture)
-
-/** @param {string} label @param {() => unknown} onclick */
-const wideButton = (label, onclick) =>
-  element('button', { type: 'button', className: 'wide', ariaLabel: label, onclick }, icon('phone'), label)
-
-/** @param {string} outline */
-function drawing(outline) {
-  const svg = icon('')
-  const path = document.createElementNS(svg.namespaceURI, 'path')
-  path.setAttribute('d', outline)
-  svg.setAttribute('viewBox', '0 0 24 24')
-  svg.replaceChildren(path)
-  return svg
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { barriers, skip as noAxe } from './support/axe.js'
+import { Key } from './support/browser.js'
 import { all, startPhones } from './support/phones.js'
 import { skip } from './support/scene.js'
 
@@ -23,8 +24,11 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     })
     await ann.press('Voice call')
     await ann.page.seeNote('This page may not use the microphone.')
+    await bob.page.click('[data-part=more]')
+    await bob.page.see('.menu')
     await ann.press('Voice call')
     await bob.page.see('.call', 'Incoming voice call')
+    await bob.page.until(() => !$('.menu') && document.title.startsWith('📞'))
     await ann.press('Hang up')
     await bob.page.seeInList('📞 Missed call')
     await ann.page.see('.call-line', 'No answer')
@@ -53,12 +57,41 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     })
     await bob.press('Voice call')
     await bob.page.until(() => globalThis.isAsking)
+    await bob.page.see('.notice', 'Waiting for the microphone')
     await ann.press('Video call')
     await bobsOther.page.see('.call button', 'Answer')
     await bob.press('Answer')
     await bobsOther.page.until(() => client.call.ending === 'elsewhere' && !$('.call')?.checkVisibility())
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await all([ann, bob], phone => phone.seesVideo())
+  })
+
+  test('a second call is refused with the reason, but the second click on Answer starts none', async () => {
+    const reachesButton = await bob.page.run(() => {
+      let isReached = false
+      $('[data-part=video]').addEventListener('click', () => { isReached = true })
+      $('[data-part=video]').dispatchEvent(new MouseEvent('click', { detail: 2 }))
+      return isReached
+    })
+    assert.equal(reachesButton, false)
+    await ann.press('Voice call')
+    await ann.page.seeNote('You already have a call.')
+    await bobsOther.press('Voice call')
+    await bobsOther.page.seeNote('perhaps on another device')
+  })
+
+  test('the window leaves the composer on a small screen, and Escape shrinks it', async () => {
+    for (const width of [360, 844]) {
+      await bob.page.resize({ width, height: 340 })
+      await bob.page.until(width => {
+        const [hangUp, call, field] = ['.call .end', '.call', 'textarea'].map(name => $(name).getBoundingClientRect())
+        return innerWidth === width && hangUp.bottom <= call.bottom && call.bottom <= field.top && field.bottom <= 340
+      }, width)
+    }
+    await bob.page.resize()
+    await bob.press('Enlarge')
+    await bob.page.type('[aria-label=Shrink]', Key.Escape)
+    await bob.page.see('.call:not(.large) [aria-label=Enlarge]')
   })
 
   test('the other side follows the microphone, the camera and the screen, also above a dialog', async () => {
@@ -69,6 +102,8 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await ann.press('Mute')
     await ann.press('Camera')
     await bob.page.until(() => $('.call .remote').hidden && !client.call.remoteMuted)
+    await bob.page.see('.stage roost-avatar')
+    assert.ok(await bob.page.run(() => $('.local').offsetWidth < $('.stage').offsetWidth / 2))
     await ann.press('Share screen')
     await bob.seesVideo()
     await bob.receives('video')
