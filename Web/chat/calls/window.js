@@ -161,9 +161,9 @@ class CallWindow {
     answer.hidden = decline.hidden = call.state !== 'ringing'
     screen.hidden = !this.#isOn || !navigator.mediaDevices.getDisplayMedia
     enlarge.hidden = this.#stage.hidden
-    mute.ariaPressed = call.muted
-    camera.ariaPressed = call.camera
-    screen.ariaPressed = call.screen
+    mute.ariaPressed = String(call.muted)
+    camera.ariaPressed = String(call.camera)
+    screen.ariaPressed = String(call.screen)
     mute.classList.toggle('on', !call.muted)
     mute.classList.toggle('off', call.muted)
     camera.classList.toggle('on', call.camera)
