@@ -94,6 +94,8 @@ async def connect(
 ) -> AsyncIterator["Roost"]:
     """Connects, and stays connected for as long as the `async with` block runs.
 
+    The block begins at once, also without a network. The first call that needs the account waits for the sign-in.
+
     - `nodes`: addresses such as `http://localhost:8001`. One is enough, several are safer; the client learns the rest.
     - `username` and `password`; with `register`, the account is created if it does not exist.
     - `invite`: an operator's code, which `register` needs while registration is closed.

@@ -138,9 +138,8 @@ def test_a_bot_answers_in_the_thread_that_it_was_asked_in(cluster: Cluster) -> N
         yield "七時"
 
     async def test() -> None:
-        name = somebody("bot")
-        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, name) as bot:
-            group = await ann.conversations.create("Tea", [name])
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bot")) as bot:
+            group = await ann.conversations.create("Tea", [(await bot.account.me()).username])
             root = await ann.send(group.id, "Tea today")
             await ann.send(group.id, "Something else")
             await ann.send(group.id, "When?", thread=root.seq)
@@ -164,8 +163,8 @@ def test_a_bot_answers_in_the_thread_that_it_was_asked_in(cluster: Cluster) -> N
 
 def test_a_poll_is_counted_and_closed(cluster: Cluster) -> None:
     async def test() -> None:
-        name = somebody("bob")
-        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, name) as bob:
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
+            name = (await bob.account.me()).username
             group = await ann.conversations.create("Trip", [name])
             asked = await ann.send(group.id, "Where to?", poll=Poll(["Lake", "Hills"]))
             voted = await bob.vote(await first(bob.events(), Message), 1)
