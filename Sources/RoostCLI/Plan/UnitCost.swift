@@ -14,17 +14,17 @@ enum UnitCost: String, CaseIterable {
 
     var value: Double {
         switch self {
-        case .messageMicroseconds: 375
-        case .deliveryMicroseconds: 11
-        case .returningVisitMicroseconds: 5_600
-        case .wholeListVisitMicroseconds: 6_300
+        case .messageMicroseconds: 450
+        case .deliveryMicroseconds: 13
+        case .returningVisitMicroseconds: 7_400
+        case .wholeListVisitMicroseconds: 6_400
         case .sessionMicroseconds: 2.2
-        case .nodeMegabytes: 110
+        case .nodeMegabytes: 130
         case .sessionKilobytes: 15
         case .tlsKilobytes: 44
         case .presenceBytes: 200
         case .storedBytes: 250
-        case .accountKilobytes: 2.2
+        case .accountKilobytes: 2.4
         }
     }
 }
