@@ -33,6 +33,8 @@ async function chat() {
     await browser.click('roost-conversation', 'Lake trip')
     for (const reader of [ben, chloe, daniel]) (await reader.open(trip)).markRead()
     await browser.see('roost-message:last-of-type [data-state=read]')
+    // No row should look as if the pointer were on it.
+    await browser.devTools('Input.dispatchMouseEvent', { type: 'mouseMoved', x: 100, y: 590 })
     const writer = await ben.open(trip)
     await photograph(browser, 'chat', async () => {
       writer.keystroke()
@@ -46,7 +48,7 @@ async function chat() {
 
 /** An account with a first name as its username, connected. */
 async function join(name) {
-  const person = new Roost({ nodes: cluster.urls, device: 'phone' })
+  const person = new Roost({ nodes: cluster.urls, device: 'phone', threads: true })
   await person.register(name.split(' ')[0].toLowerCase(), PASSWORD)
   await person.updateProfile({ name })
   await person.connect()
@@ -55,19 +57,17 @@ async function join(name) {
 
 async function talkAboutTheLake(alice, ben, chloe, daniel) {
   const { id, invites } = await chloe.createGroup({ name: 'Lake trip', people: ['alice', 'ben'] })
-  const say = async (person, text) => (await person.open(id)).send(text)
-  const react = async (person, message, emoji) => (await person.open(id)).react(message, emoji, true)
+  const say = async (person, message) => (await person.open(id)).send(message)
 
-  await say(chloe, 'Who is coming to the lake on Saturday?')
-  await say(ben, 'Me! I can drive, and there is room for three.')
-  const joined = await daniel.acceptInvite((await invites.create()).code)
-  const waveform = Array.from({ length: 64 }, (_, at) => Math.round(999 * Math.abs(Math.sin(at / 5) * Math.cos(at))))
-  await joined.send({ files: [{ blob: new Blob(['…'], { type: 'audio/webm' }), duration: 12, waveform }] })
-  const time = await say(chloe, 'Perfect. Shall we leave at *nine*?')
-  await say(alice, 'Nine is good. I will make sandwiches for everybody 🥪')
-  await react(ben, time, '👍')
-  await react(daniel, time, '👍')
-  await react(alice, time, '👍')
+  const root = await say(chloe, 'Who is coming to the lake on *Saturday*?')
+  await daniel.acceptInvite((await invites.create()).code)
+  await say(ben, { text: 'Me! I can drive, and there is room for three.', thread: root.seq })
+  await say(daniel, { text: 'Count me in.', thread: root.seq })
+  const poll = await say(ben, { text: 'When shall we leave?', poll: { options: ['At nine', 'At eleven'] } })
+  for (const person of [alice, ben, chloe]) await (await person.open(id)).vote(poll, [0])
+  await (await daniel.open(id)).vote(poll, [1])
+  const offer = await say(alice, 'I will make sandwiches for everybody 🥪')
+  for (const person of [ben, chloe, daniel]) await (await person.open(id)).react(offer, '👍', true)
   return id
 }
 
