@@ -176,6 +176,14 @@ extension LedGroup {
         }
     }
 
+    @Test mutating func whoIsMentionedByAnEditOfTheRootFollowsFromTheNextReply() throws {
+        try group.reply(to: 1, by: ada)
+        try group.change(.edit, 1, by: ada, mentions: [bob])
+        #expect(try group.thread(1, bob).isFollowing == false && group.counts(bob).last == 0)
+        try group.reply(to: 1, by: ada)
+        #expect(try group.thread(1, bob).isFollowing == true && group.counts(bob).last == 2)
+    }
+
     @Test mutating func aThreadOutlivesItsRoot() throws {
         try group.reply(to: 1, by: bob)
         group.apply(ChangeMembersCommand(conversation: group.id, actor: ada, users: [eve], action: .add))

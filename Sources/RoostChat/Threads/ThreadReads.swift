@@ -68,9 +68,9 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return root.withRoot(in: replica) { store, reader, seq, message in
             var thread: MemberThread = try store.thread(seq, for: reader, blocked: blocked)
             thread.root = message
-            // These users get their row with the first reply.
+            // These users get their row with the next reply. Until then, lists and counts leave out the replies so far.
             let willFollow: Bool = isDirect || message?.firstFollowers.contains(reader.user) == true
-            thread.isFollowing = thread.isFollowing ?? willFollow
+            thread.isFollowing = thread.isFollowing ?? (willFollow && thread.replies == nil)
             return thread
         }
     }
