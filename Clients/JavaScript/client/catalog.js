@@ -45,6 +45,18 @@ export class Catalog {
   }
 
   /**
+   * Changes a conversation. If news of an earlier change has overtaken the answer, it asks again before it resolves.
+   * @param {string} id @param {Partial<ConversationRecord>} change
+   */
+  async change(id, change) {
+    const { http, state } = this.#core
+    const told = await this.ask(() => http.put(`/conversations/${id}`, change))
+    const known = state.conversations.get(id)
+    // The change is made, and a recount follows if this call fails.
+    if (known && told && overtaken(known, told) !== told) await this.fetch(id).catch(() => {})
+  }
+
+  /**
    * Notes which frames overtake the calls that `work` makes. It gets a function that takes their answers in.
    * @template T @param {(learn: Learn) => Promise<T>} work
    */

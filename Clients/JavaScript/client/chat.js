@@ -133,7 +133,7 @@ export class Chat extends MessageList {
 
   /** @param {Partial<import('./wire').ConversationRecord>} change */
   async #change(change) {
-    await this.#core.catalog.ask(() => this.#core.http.put(`/conversations/${this.id}`, change))
+    await this.#core.catalog.change(this.id, change)
   }
 
   /** @override */
