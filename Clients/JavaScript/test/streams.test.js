@@ -21,7 +21,7 @@ describe('streamed answers', { skip, timeout: 600_000 }, () => {
   })
 
   async function connected(node, name, options) {
-    const client = await signUp([cluster.urls[node]], name, options)
+    const client = await signUp([cluster.urls[node % cluster.urls.length]], name, options)
     clients.push(client)
     const heard = []
     client.on('message', message => heard.push(message))
@@ -126,6 +126,10 @@ describe('streamed answers', { skip, timeout: 600_000 }, () => {
   })
 
   test('when the bot is gone, the cluster ends it with what there is', async () => {
+    // Only the leader has the text, and a single node never hands its partitions over.
+    await Promise.all(clients.splice(0).map(client => client.close()))
+    await cluster.stop()
+    cluster = await Cluster.start(21_700, { nodes: 1 })
     const { bot, reader, streamed } = await begun()
     await bot.close()
     await assert.rejects(streamed, { code: 'closed' })
