@@ -44,6 +44,8 @@ export function testPeople({ device, group }) {
     const other = await device(ann)
     await his.send({ text: 'yes', replyTo: await hers.send('tea?') })
     await shows(his, 'tea?', 'yes')
+    // A session gets a conversation's news only once it gets its messages.
+    await other.keepsMessage('yes')
     await ann.roost.updateProfile({ name: 'Änne' })
     const isRenamed = ({ messages, members }) => messages[0].sender.name === 'Änne' &&
       messages[1].replyTo.message.sender.name === 'Änne' && members.some(({ name }) => name === 'Änne')
