@@ -198,7 +198,11 @@ export class History {
   #keeper(before) {
     const { state, tabs } = this.#core
     const conversation = !this.#timeline.root && state.conversations.get(this.id)
-    return page => conversation && tabs.ask('keepPage', this.id, before, page, readsAll(conversation), this.#isMainLine)
+    const isStale = () => state.stale.has(this.id) || this.#timeline.isStale
+    const wasStale = isStale()
+    // The past may have been given and taken back meanwhile. What became stale is loaded and stored again.
+    return page => conversation && (wasStale || !isStale()) &&
+      tabs.ask('keepPage', this.id, before, page, readsAll(conversation), this.#isMainLine)
   }
 
   /** @param {Record<string, number | string | null>} range @returns {Promise<MessageRecord[]>} */

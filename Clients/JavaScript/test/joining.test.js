@@ -250,6 +250,38 @@ suite('groups of a real cluster', { skip }, () => {
     await eve.forgets('ancient')
   })
 
+  test('keep nothing of a past that was both given and taken back while a page was on its way', async () => {
+    const { ann, hers, id } = await group()
+    const [eve, answer] = [await device('eve'), gate()]
+    await hers.send('ancient')
+    await hers.addPeople([eve.id])
+    const chat = await eve.roost.open(id)
+    const setHistory = async history => {
+      await hers.setRules({ history })
+      await until(chat, ({ conversation }) => conversation.history === history)
+    }
+    // The first page that is asked for without the past is answered as if the node had read it with the past.
+    let past
+    eve.answer = async (url, response) => {
+      if (!url.includes(`${id}/messages`)) return response
+      if ((await response.clone().text()).includes('ancient')) return (past = response).clone()
+      if (!past) return response
+      eve.answer = (_, later) => later
+      await answer.pass()
+      return past
+    }
+    await setHistory('all')
+    await shows(chat, 'ancient')
+    await Promise.all([setHistory('joined'), answer.reached])
+    await setHistory('all')
+    await setHistory('joined')
+    answer.open()
+    await shows(chat)
+    await (await ann.roost.openDirect(eve.id)).send('elsewhere')
+    await eve.keepsMessage('elsewhere')
+    await eve.forgets('ancient')
+  })
+
   test('leave no hole for a member who returns', async () => {
     const { bob, hers, his, id } = await group()
     await hers.setRules({ history: 'all' })
