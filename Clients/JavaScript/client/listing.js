@@ -39,13 +39,12 @@ export class Listing {
    * @param {() => boolean} isCurrent whether the session that it was begun for still lasts
    */
   async refresh(isCurrent) {
-    const { catalog, gaps, http, people, state } = this.#core
+    const { catalog, gaps, people, state } = this.#core
     const unsure = [...state.unsure]
     const since = state.cursor === undefined || unsure.length > MAX_UNSURE ? undefined : state.since
     const { first, cursor, unseen, removed, isWhole } = await this.#loadPages(since)
       .catch(error => (since && error.status === 400 ? this.#loadPages() : Promise.reject(error)))
-    // This is all that nodes tell of a conversation that the user has left. Those of version 1.0 refuse even that.
-    for (const id of removed) await catalog.ask(() => http.get(`/conversations/${id}/me`).catch(unlessRetryable))
+    for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
     for (const id of unsure.filter(id => unseen.has(id)).slice(0, MAX_UNSURE)) {
       if (state.unsure.has(id)) await catalog.fetch(id).catch(unlessRetryable)
     }
@@ -60,6 +59,17 @@ export class Listing {
     if (!isCurrent()) return
     state.since = first.state
     this.#core.learn([{ op: 'listed', cursor: isWhole ? cursor : state.cursor }])
+  }
+
+  /**
+   * A direct conversation leaves the list with its last message during a block, and only `last_seq` shows that gap. Of
+   * one that the user has left, nodes tell only the settings, and those of version 1.0 refuse even that.
+   * @param {string} id
+   */
+  #loadUnlisted(id) {
+    const { catalog, http, state } = this.#core
+    const isDirect = state.conversations.get(id)?.type === 'direct'
+    return catalog.ask(() => http.get(`/conversations/${id}${isDirect ? '' : '/me'}`))
   }
 
   /** The next page of the list. */

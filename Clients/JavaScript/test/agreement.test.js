@@ -149,6 +149,22 @@ suite('a device and its node agree', { skip }, () => {
     assert.deepEqual((await bob.call('GET', '/conversations')).conversations, [])
   })
 
+  test('on a chat with a blocked user whose only message was deleted while the device was away', async () => {
+    const [ann, bob] = [await person('ann'), await person('bob')]
+    const his = await bob.roost.openDirect(ann.id)
+    const { seq } = await his.send('only')
+    await bob.keepsMessage('only')
+    // A device asks again about a chat of which it is unsure, and this one must find out without that.
+    await bob.restart()
+    await bob.keeps('"unsure":false')
+    await bob.roost.close()
+    await bob.call('PUT', `/blocks/${ann.id}`)
+    await bob.call('DELETE', `/conversations/${his.id}/messages/${seq}?for=me`)
+    await bob.restart()
+    await until(bob.roost.conversations(), ({ items }) => items.length === 0)
+    await bob.forgets('only')
+  })
+
   test('on settings, although the list was read before they changed', async () => {
     const { bob, id } = await group()
     const other = await device(bob)
