@@ -54,8 +54,7 @@ export class Recent {
     const { kind, conversation_id: id, target } = change
     if (kind === 'delete') this.#forgetEdits(id, target, target)
     if (kind === 'unreply') this.#forgetReply(id, change.reply)
-    // To a former member, a message looks deleted once it is edited.
-    if (opensPast(change, this.#me())) this.#forgetMessages(id, 0, Infinity)
+    if (opensPast(change, this.#me())) this.#forgetPast(id)
     this.#changes.push({ heard: ++this.heard, change })
     if (this.#changes.length > MAX_CHANGES) this.#changes.shift()
     const entry = this.#messages.get(keyOf(id, target))
@@ -87,7 +86,7 @@ export class Recent {
     const since = Math.min(asked, this.sessionStart)
     const changed = this.#changes
       .filter(({ change }) => change.target === seq && change.conversation_id === id)
-      .filter(({ heard, change }) => heard > since || change.kind === 'edit' || change.kind === 'delete')
+      .filter(({ heard, change }) => heard > since || replacesContent(change))
       .filter(({ heard, change }) => heard > asked || change.kind !== 'unreply')
       .filter(({ change: { kind, expires_at } }) => kind !== 'reply' || !hasExpired({ expires_at }, this.#now()))
       .reduce((old, { change }) => withChange(old, change, this.#me()), told)
@@ -112,6 +111,15 @@ export class Recent {
       message.conversation_id === id && read_seq < message.seq && message.seq <= last_seq && isAltered(message))
   }
 
+  /**
+   * A former member is told of no changes, and to them a message looks deleted once it is edited.
+   * @param {string} id
+   */
+  #forgetPast(id) {
+    this.#changes = this.#changes.filter(({ change }) => change.conversation_id !== id || replacesContent(change))
+    this.#forgetMessages(id, 0, Infinity)
+  }
+
   /** @param {string} id @param {number} from @param {number} to */
   #forgetEdits(id, from, to) {
     this.#changes = this.#changes.filter(({ change: { kind, conversation_id, target } }) =>
@@ -130,6 +138,9 @@ export class Recent {
     }
   }
 }
+
+/** @param {Change} change */
+const replacesContent = ({ kind }) => kind === 'edit' || kind === 'delete'
 
 /** @param {string} conversation @param {number} seq */
 const keyOf = (conversation, seq) => `${conversation}/${seq}`

@@ -150,7 +150,10 @@ struct ChatState: Sendable {
             if change.whom == "me" { effects.threadNews.insert(id) }
         }
         // A member who returns was not told what was sent, edited or deleted meanwhile.
-        if change.added?.contains(me) == true { reload(id) }
+        if change.added?.contains(me) == true {
+            recent.forgetPast(of: id)
+            reload(id)
+        }
         if change.kind == "members" { overtake(id) }
         update(id) { [reader] in $0.apply(change, for: reader) }
     }

@@ -38,6 +38,11 @@ struct RecentEvents: Sendable {
         }
     }
 
+    /// A former member is told of no changes, so the node knows better what became of replies, reactions, votes and pins.
+    mutating func forgetPast(of id: ConversationID) {
+        changes.removeAll { $0.change.conversation == id && !$0.change.replacesContent }
+    }
+
     mutating func forgetMessages(_ seqs: ClosedRange<UInt64>, in id: ConversationID) {
         messages = messages.filter { $0.key.conversation != id || !seqs.contains($0.key.seq) }
     }
