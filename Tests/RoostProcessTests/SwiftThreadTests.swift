@@ -30,6 +30,25 @@ extension ProcessSuite {
             return messenger
         }
 
+        @Test func aReplyThatAnotherDeviceDeletesDuringABlockLeavesTheCountOfItsRoot() async throws {
+            let ann: Messenger = try await signIn("ann")
+            try await ann.client.register(username: "ben", password: Self.password)
+            let chat: LiveChat = try await ann.open(with: "ben")
+            try chat.send("root")
+            try await eventually("the root is accepted") { chat.messages.first?.seq == 1 }
+            try chat.send("reply", thread: 1)
+            try await eventually("the reply is counted") { chat.messages.first?.replies?.lastSeq == 2 }
+            try await ann.block(try #require(chat.conversation.peer).id)
+
+            let elsewhere: RoostSession = await ann.client.connect(
+                .credentials(Credentials(username: "ann", password: Self.password)), device: DeviceID(validated: "desk")
+            )
+            _ = try await elsewhere.submit(.delete, of: 2, in: chat.id).accepted()
+            try await eventually("the root has no replies") { chat.messages.map(\.replies?.count) == [nil] }
+            await elsewhere.close()
+            await ann.suspend()
+        }
+
         @Test(.timeLimit(.minutes(6))) func whatAnAppDidOfflineReachesABotThatAnswersInTheThread() async throws {
             var ada: Messenger = try await signIn("ada")
             let client: RoostClient = try RoostClient(servers: servers)

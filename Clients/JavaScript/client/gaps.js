@@ -1,9 +1,13 @@
 import { storedMessages } from './archive.js'
+import { isShown } from './message-changes.js'
 import { isEvent } from './timeline.js'
 
 const PAGE = 100
 /** Most gaps close by themselves: the frames are on their way. */
 const PATIENCE = 500
+
+/** @param {import('./wire').MessageRecord} message */
+const isPlaceholder = message => message.deleted && isShown(message)
 
 /**
  * While the user blocks somebody, no changes come from their direct conversation, not even the user's own deletions.
@@ -56,6 +60,11 @@ export class Gaps {
         core.learn([{ op: 'skipped', conversation_id: id, from: seq, to: seq, thread }])
         // A node's counts may have been without it already.
         core.catalog.recount(id)
+      }
+      // A page tells neither a root nor a search that a message is deleted.
+      for (const { seq, thread } of page.filter(isPlaceholder)) {
+        if (!held.some(each => each.seq === seq && !each.deleted)) continue
+        core.learn([{ op: 'changed', kind: 'delete', conversation_id: id, target: seq, thread }])
       }
       rest = rest.filter(seq => seq > last)
     }

@@ -103,6 +103,17 @@ suite('threads and polls on a node', { skip }, () => {
     await until(chat, ({ messages }) => messages[0].replies === null)
   })
 
+  test('a reply that another device deletes during a block leaves the count of its root', async () => {
+    const [ann, bob] = await Promise.all([device('ann'), device('bob')])
+    const chat = await ann.roost.openDirect(bob.id)
+    const root = await chat.send('root')
+    const reply = await chat.send({ text: 'reply', thread: root.seq })
+    const elsewhere = await (await device(ann)).roost.open(chat.id)
+    await ann.roost.block(bob.id)
+    await elsewhere.delete(reply)
+    await until(chat, ({ messages }) => messages[0].replies === null)
+  })
+
   test('a bot streams its answer into the thread of the question', async () => {
     const { bob, hers, his, root } = await group()
     bob.roost.on('message', ({ thread }) => void (thread && his.stream(['Fo', 'ur'], { thread })))

@@ -213,13 +213,20 @@ extension Messenger {
             var rest = Set(held.map(\.seq))
             if let outlasting = state.conversations[id]?.outlasting { rest.insert(outlasting.seq) }
             while let first = rest.min() {
-                let page = try await history(of: id, [("after", "\(max(1, first) - 1)")], size: 100).map(\.seq)
-                let last = page.count == 100 ? page[99] : .max
-                for seq in rest where seq <= last && !page.contains(seq) {
+                let page = try await history(of: id, [("after", "\(max(1, first) - 1)")], size: 100)
+                let last = page.count == 100 ? page[99].seq : .max
+                for seq in rest where seq <= last && !page.contains(where: { $0.seq == seq }) {
                     change {
                         $0.remove(seq...seq, in: id, thread: held.first { $0.seq == seq }?.thread)
                         $0.effects.toFetch.insert(id)
                     }
+                }
+                // A page tells neither a root nor a search that a message is deleted.
+                for told in page where told.isDeleted && told.isShown {
+                    guard held.contains(where: { $0.seq == told.seq && !$0.isDeleted }) else { continue }
+                    let deletion: ChangeRecord = ChangeRecord(
+                        conversation: id, kind: "delete", target: told.seq, thread: told.thread)
+                    change { $0.receive(deletion) }
                 }
                 rest = rest.filter { $0 > last }
             }
