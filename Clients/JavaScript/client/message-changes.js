@@ -44,7 +44,7 @@ export function withChange(message, change, me) {
       const counted = isCounted ? change.emoji : message.counted ?? message.my_reactions ?? []
       return { ...changed, counted, my_reactions: change.emoji }
     }
-    case 'reactions': return { ...changed, ...reactions(message, change, me) }
+    case 'reactions': return { ...changed, ...reactions(changed, change, me) }
     default: return message
   }
 }
@@ -122,8 +122,11 @@ export function corrected(held, told) {
 function reactions(message, { seq = 0, counts, users = [] }, me) {
   const mine = users.find((/** @type {any} */ user) => user.user_id === me)?.emoji
   const isOvertaken = seq < (message.changes?.react ?? 0)
-  const chosen = mine && !isOvertaken ? mine : message.my_reactions
-  return { reactions: counts, my_reactions: chosen, counted: mine ?? (isOvertaken ? message.counted : chosen) }
+  if (mine && !isOvertaken) {
+    // Choices that a node has stored together share this seq, and their answers may come later.
+    return { reactions: counts, my_reactions: mine, counted: mine, changes: { ...message.changes, react: seq } }
+  }
+  return { reactions: counts, counted: mine ?? (isOvertaken ? message.counted : message.my_reactions) }
 }
 
 /**

@@ -20,9 +20,11 @@ export function withPollChange(message, { kind, seq, options, counts, closed, us
   if (!seq) return poll.closed ? message : { ...message, counted_votes, my_votes: options }
   const { vote: votedAt = 0, poll: countedAt = 0 } = changes
   const told = kind === 'vote' ? options : users.find((/** @type {any} */ user) => user.user_id === me)?.options
-  const [chosen, vote] = told && seq > votedAt ? [told, seq] : [my_votes, votedAt]
+  // Votes that a node has stored together share a seq. The last one stands, and the node's frame names that one.
+  const stands = seq > votedAt || (seq === votedAt && (kind === 'poll' || seq > countedAt))
+  const [chosen, vote] = told && stands ? [told, seq] : [my_votes, votedAt]
   const isNewest = kind === 'poll' && seq > countedAt
-  if (!isNewest && vote === votedAt) return message
+  if (!isNewest && vote === votedAt && chosen.join() === my_votes.join()) return message
   const now = { ...changes, vote, poll: isNewest ? seq : countedAt }
   return {
     ...message,

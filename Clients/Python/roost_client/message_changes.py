@@ -76,7 +76,10 @@ def _with_counts(message: Message, change: Change, me: str) -> Message:
     """New counts, which include what everybody had chosen by then. The user's own choice may be newer."""
     told = next((user["emoji"] for user in change.users if user["user_id"] == me), None)
     is_overtaken = change.seq < message.changed_at.get("react", 0)
-    mine = message.my_reactions if told is None or is_overtaken else told
+    mine = message.my_reactions
+    if told is not None and not is_overtaken:
+        # Choices that a node has stored together share this seq, and their answers may come later.
+        mine, message = told, replace(message, changed_at={**message.changed_at, "react": change.seq})
     known = _counted(message) if is_overtaken else mine
     counted = known if told is None else told
     return _with_reactions(message, change.counts, counted, mine)

@@ -23,7 +23,9 @@ def with_poll_change(message: Message, change: Change, me: str) -> Message:
     told = next((user["options"] for user in change.users if user["user_id"] == me), None)
     if change.kind == "vote":
         told = change.options
-    if told is not None and change.seq > voted_at:
+    # Votes that a node has stored together share a seq. The last one stands, and the node's frame names that one.
+    stands_among_equals = change.kind == "poll" or change.seq > counted_at
+    if told is not None and (change.seq > voted_at or (change.seq == voted_at and stands_among_equals)):
         mine, voted_at = told, change.seq
     if change.kind == "poll" and change.seq > counted_at:
         counts, counted_at = change.option_counts, change.seq

@@ -44,7 +44,9 @@ extension MessageRecord {
         }
         var (votedAt, countedAt): (UInt64, UInt64) = (changes?["vote"] ?? 0, changes?["poll"] ?? 0)
         let told: [Int]? = change.kind == "vote" ? change.options : change.users?.first { $0.user == me }?.options
-        if let told, seq > votedAt { (next.myVotes, votedAt) = (told, seq) }
+        // Votes that a node has stored together share a seq. The last one stands, and the node's frame names that one.
+        let stands: Bool = seq > votedAt || (seq == votedAt && (change.kind == "poll" || seq > countedAt))
+        if let told, stands { (next.myVotes, votedAt) = (told, seq) }
         if change.kind == "poll", seq > countedAt {
             next.poll?.counts = change.counts?.ofOptions
             next.poll?.closed = poll.closed == true || change.closed == true

@@ -133,7 +133,11 @@ struct MessageRecord: Codable, Equatable, Sendable {
             let mine = change.users?.first { $0.user == me }?.emoji
             let isOvertaken = change.seq ?? 0 < changes?["react"] ?? 0
             next.reactions = change.counts?.ofEmoji
-            if !isOvertaken { next.myReactions = mine ?? myReactions }
+            if let mine, !isOvertaken {
+                next.myReactions = mine
+                // Choices that a node has stored together share this seq, and their answers may come later.
+                next.changes?["react"] = change.seq
+            }
             next.counted = mine ?? (isOvertaken ? counted : next.myReactions)
         default: return self
         }
