@@ -41,6 +41,14 @@ suite('groups of a real cluster', { skip }, () => {
     const hers = await ann.roost.createGroup({ name: 'お茶', people: [bob.id] })
     return { ann, bob, hers, his: await bob.roost.open(hers.id), id: hers.id }
   }
+  /** The same, with Eve added after the message 'ancient'. `chat` is her side. */
+  const groupWithNewcomer = async () => {
+    const { ann, hers, id } = await group()
+    const eve = await device('eve')
+    await hers.send('ancient')
+    await hers.addPeople([eve.id])
+    return { ann, eve, hers, chat: await eve.roost.open(id), id }
+  }
 
   before(async () => { cluster = await Cluster.start(21_600, { nodes: 1, config: { partitions: 4 } }) })
   afterEach(() => Promise.all(devices.splice(0).map(({ roost }) => roost.close())))
@@ -230,11 +238,8 @@ suite('groups of a real cluster', { skip }, () => {
   })
 
   test('keep nothing of a past that was taken back while it was on its way', async () => {
-    const { ann, hers, id } = await group()
-    const [eve, answer] = [await device('eve'), gate()]
-    await hers.send('ancient')
-    await hers.addPeople([eve.id])
-    const chat = await eve.roost.open(id)
+    const { ann, eve, hers, chat, id } = await groupWithNewcomer()
+    const answer = gate()
     eve.answer = async (url, response) => {
       if (url.includes(id) && (await response.clone().text()).includes('ancient')) await answer.pass()
       return response
@@ -251,11 +256,8 @@ suite('groups of a real cluster', { skip }, () => {
   })
 
   test('keep nothing of a past that was both given and taken back while a page was on its way', async () => {
-    const { ann, hers, id } = await group()
-    const [eve, answer] = [await device('eve'), gate()]
-    await hers.send('ancient')
-    await hers.addPeople([eve.id])
-    const chat = await eve.roost.open(id)
+    const { ann, eve, hers, chat, id } = await groupWithNewcomer()
+    const answer = gate()
     const setHistory = async history => {
       await hers.setRules({ history })
       await until(chat, ({ conversation }) => conversation.history === history)
