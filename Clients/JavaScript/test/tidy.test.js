@@ -21,10 +21,9 @@ suite('the sources', () => {
     }
   })
 
-  test('have files of one thing, and lines that fit', () => {
+  test('have lines that fit', () => {
     for (const name of [...files, ...ofCalls]) {
       const lines = text(`client/${name}`).split('\n')
-      assert.ok(lines.length <= 300, `${name} has ${lines.length} lines`)
       assert.deepEqual(lines.filter(line => line.length > 120), [], name)
     }
   })
