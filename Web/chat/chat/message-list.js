@@ -36,6 +36,10 @@ export class MessageList extends Follower {
   #liveSince = 0
   /** Up to here, messages have been checked for being missed. */
   #checkedSeq = 0
+  /** Whether messages were missed since the last drawing. */
+  #hasUndrawnMissed = false
+  /** The chat's timeline at the last drawing. The chat may have a newer one before it reports a change. */
+  #drawnTimeline
   /** Adds lines to the chat's timeline. */
   #withLines
   /** The button that leads to the mentions, once there has been one. */
@@ -54,6 +58,8 @@ export class MessageList extends Follower {
     listenTo(this.#items, this)
     // While it is hidden, it cannot find the place of the first unread message.
     new IntersectionObserver(() => this.#schedule()).observe(this)
+    // The connection may be older than this element, and its backlog still on the way.
+    this.#liveSince = roost.now()
     const beginAbsence = () => {
       if (!this.chat?.conversation.unread) this.#missed = null
     }
@@ -84,7 +90,7 @@ export class MessageList extends Follower {
     this.#latest.hidden = true
     if (!chat) return
     this.#unread = this.#missed = firstUnread(chat)
-    this.#checkedSeq = newestSeq(chat)
+    this.#checkedSeq = 0
     this.#window = new MessageWindow()
     this.#anchor.toEnd()
     this.#noticeMentions()
@@ -132,7 +138,6 @@ export class MessageList extends Follower {
     if (chat.hasNewer) await attempt(chat.jumpToLatest())
     if (chat !== this.chat) return
     this.#missed = null
-    this.#checkedSeq = newestSeq(chat)
     this.#readMark.maySkip = true
     this.#window.latest(this.#timeline)
     this.#draw()
@@ -145,6 +150,8 @@ export class MessageList extends Follower {
     this.#frame ??= requestAnimationFrame(() => {
       this.#frame = null
       if (!this.chat) return
+      // The drawing includes messages that the chat has not reported yet.
+      this.#noticeMissed()
       this.#draw()
       this.#moved()
     })
@@ -152,10 +159,14 @@ export class MessageList extends Follower {
 
   /** What comes while one looks on is not marked as new. What comes while one is away or offline is. */
   #noticeMissed() {
+    // The view may still reach the end before the next drawing, so the messages stay unchecked until then.
+    if (!this.#anchor.atEnd) return
     const arrived = this.chat.messages.filter(({ seq, mine, deleted }) => seq > this.#checkedSeq && !mine && !deleted)
     this.#checkedSeq = Math.max(this.#checkedSeq, newestSeq(this.chat))
-    if (!arrived.length || !this.#anchor.atEnd) return
-    if (this.#readMark.isWatched && arrived[0].sentAt >= this.#liveSince) this.#missed = null
+    if (!arrived.length) return
+    const isLive = this.#readMark.isWatched && arrived[0].sentAt >= this.#liveSince
+    if (!isLive) this.#hasUndrawnMissed = true
+    if (!this.#hasUndrawnMissed) this.#missed = null
     else if (!this.#missed) this.#unread = this.#missed = arrived[0]
   }
 
@@ -173,6 +184,9 @@ export class MessageList extends Follower {
 
   #draw() {
     const wasAtEnd = this.#anchor.atEnd
+    this.#drawnTimeline = this.chat.timeline
+    this.#checkedSeq = Math.max(this.#checkedSeq, newestSeq(this.chat))
+    this.#hasUndrawnMissed = false
     this.#arrange()
     if (!wasAtEnd || !this.chat.messages.some(({ id }) => id === this.#missed?.id)) return void (this.#missed = null)
     const top = this.#elementOf(this.#missed)?.getBoundingClientRect().top ?? -Infinity
@@ -221,6 +235,9 @@ export class MessageList extends Follower {
 
   /** Keeps a view's height of messages ready on either side. */
   #extend() {
+    // The measurements below describe the last drawing. Applied to other messages, they could move the window past
+    // those in view. Every drawing is followed by another call.
+    if (this.#frame || this.chat.timeline !== this.#drawnTimeline) return this.#schedule()
     const { scrollTop, scrollHeight, clientHeight } = this.#view
     const { hasOlder, hasNewer } = this.chat
     const timeline = this.#timeline

@@ -15,7 +15,7 @@ export class ScrollAnchor {
   /** Null: the end. */
   #held = null
   #offset = 0
-  /** Where `to` has scrolled. Unlike a place that the user scrolls to, it is not the end for being near it. */
+  /** Where it has scrolled to hold an element. Only a place that the user scrolls to is the end for being near it. */
   #placed = -1
   /** Where `hold` has scrolled. */
   #top = -1
@@ -41,6 +41,7 @@ export class ScrollAnchor {
     if (this.#held && (!this.#held.isConnected || scrollHeight <= clientHeight)) this.#take()
     this.#view.scrollTop = this.atEnd ? scrollHeight : scrollTop + this.#distance(this.#held) - this.#offset
     this.#top = this.#view.scrollTop
+    if (this.#held) this.#placed = this.#top
   }
 
   toEnd() {
