@@ -2,6 +2,7 @@ import { Account } from './account.js'
 import { Blocks } from './blocks.js'
 import { Catalog } from './catalog.js'
 import { Clock } from './clock.js'
+import { inBackground } from './environment.js'
 import { RoostError } from './errors.js'
 import { Expiry } from './expiry.js'
 import { Files } from './files.js'
@@ -247,11 +248,11 @@ export class Core {
   /** @param {string} conversation */
   #forgetTyping(conversation) {
     this.environment.clearTimer(this.#typingTimers.get(conversation))
-    this.#typingTimers.set(conversation, this.environment.setTimer(() => {
+    this.#typingTimers.set(conversation, inBackground(this.environment.setTimer(() => {
       this.#typingTimers.delete(conversation)
       this.state.typing.delete(conversation)
       this.owner.changed(conversation)
-    }, TYPING_LASTS))
+    }, TYPING_LASTS)))
   }
 
   // ------------------------------------------------------------------------------------------------------ people

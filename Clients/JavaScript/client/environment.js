@@ -14,6 +14,15 @@ const setTimer = (/** @type {() => void} */ work, /** @type {number} */ delay) =
 const clearTimer = (/** @type {ReturnType<typeof setTimeout> | undefined} */ timer) => clearTimeout(timer)
 
 /**
+ * Marks a timer that only tidies up, so that a program in Node does not wait for it before it ends.
+ * @template Timer @param {Timer} timer
+ */
+export function inBackground(timer) {
+  /** @type {any} */ (timer).unref?.()
+  return timer
+}
+
+/**
  * All that the client uses of the world around it, so that tests can put their own in its place.
  * @typedef {ReturnType<typeof environment>} Environment
  */

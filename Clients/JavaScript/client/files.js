@@ -1,3 +1,4 @@
+import { inBackground } from './environment.js'
 import { RoostError } from './errors.js'
 
 /** @typedef {import('./wire').AttachmentRecord} AttachmentRecord */
@@ -57,7 +58,7 @@ export class Files {
     if (!id) {
       if (!blob) throw new RoostError('unknown_file', 'it has no file')
       const url = URL.createObjectURL(blob)
-      this.#core.environment.setTimer(() => URL.revokeObjectURL(url), REUSE_FOR)
+      inBackground(this.#core.environment.setTimer(() => URL.revokeObjectURL(url), REUSE_FOR))
       return url
     }
     const known = this.#addresses.get(id)

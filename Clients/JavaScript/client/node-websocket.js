@@ -3,6 +3,8 @@ import * as http from 'node:http'
 import * as https from 'node:https'
 
 const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10]
+/** A node that does not close its side within this time is cut off, or the socket would keep the program alive. */
+const CLOSE_WITHIN = 5_000
 
 /** What the client needs of `WebSocket` (RFC 6455), for Node 20, which has none. */
 export class NodeWebSocket {
@@ -51,6 +53,7 @@ export class NodeWebSocket {
     if (!this.#socket) return this.request.destroy()
     this.#write(CLOSE, Buffer.from([code >> 8, code & 0xff]))
     this.#socket.end()
+    setTimeout(() => this.#socket?.destroy(), CLOSE_WITHIN).unref()
   }
 
   /**

@@ -1,3 +1,5 @@
+import { inBackground } from './environment.js'
+
 /** While somebody types, others are told so often. Who does not for so long has stopped. */
 const EVERY = 4_000
 
@@ -17,7 +19,7 @@ export class Typing {
   keystroke() {
     const { environment } = this.#core
     environment.clearTimer(this.#ends)
-    this.#ends = environment.setTimer(() => this.stop(), EVERY)
+    this.#ends = inBackground(environment.setTimer(() => this.stop(), EVERY))
     if (environment.now() < this.#toldAt + EVERY) return
     this.#toldAt = environment.now()
     this.#tell(true)
