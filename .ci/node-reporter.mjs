@@ -1,5 +1,5 @@
 // A reporter for `node --test` that writes a line of JSON for each test, with the fields of `Result` in results.py.
-// Node's own JUnit reporter writes only at the end, which `--test-force-exit` cuts off.
+// Node's own JUnit reporter writes only at the end, so it would report nothing of a file that hangs.
 
 /**
  * @typedef {object} Ending

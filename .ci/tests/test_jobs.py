@@ -1,5 +1,6 @@
 """However a job fails, the summary has a failure, and it names the test if there is one."""
 
+import re
 import runpy
 import sys
 from pathlib import Path
@@ -31,6 +32,37 @@ def test_a_javascript_failure_is_that_of_its_test(tmp_path, capsys):
     assert (fine.outcome, wrong.outcome, wrong.reason) == ("passed", "failed", "it is off by one")
     assert wrong.test.endswith("sums.test.mjs: сумма <1>")
     assert "what it printed" in capsys.readouterr().out
+
+
+def test_every_javascript_result_is_reported(tmp_path):
+    file = tmp_path / "many.test.mjs"
+    file.write_text("""
+        import { suite, test } from 'node:test'
+        suite('many', () => {
+          for (let number = 0; number < 1000; number++) test(`case ${number}`, () => {})
+          test('the last', { skip: 'it lacks a program' }, () => {})
+        })""")
+    results = run(RUN_TESTS["node"](file), tmp_path)
+    assert [result.outcome for result in results] == 1000 * ["passed"] + ["skipped"]
+
+
+def test_a_javascript_file_that_stays_alive_after_its_tests_fails(tmp_path, monkeypatch, capsys):
+    monkeypatch.setenv("ROOST_END_WITHIN_MS", "1")
+    file = tmp_path / "open.test.mjs"
+    file.write_text("""
+        import test from 'node:test'
+        test('leaves a timer', () => { setInterval(() => {}, 1000) })""")
+    assert "failed" in [result.outcome for result in run(RUN_TESTS["node"](file), tmp_path)]
+    assert re.search("Still open: .*Timeout", capsys.readouterr().out)
+
+
+def test_a_javascript_test_that_hangs_fails_at_the_time_limit(tmp_path, monkeypatch):
+    monkeypatch.setattr("jobs.TIME_LIMIT_SECONDS", 1)
+    file = tmp_path / "hangs.test.mjs"
+    file.write_text("""
+        import test from 'node:test'
+        test('hangs', () => new Promise(() => setInterval(() => {}, 1000)))""")
+    assert {result.outcome for result in run(RUN_TESTS["node"](file), tmp_path)} == {"failed"}
 
 
 def test_a_python_failure_is_that_of_its_test(tmp_path, capsys):
