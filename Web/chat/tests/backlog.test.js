@@ -18,10 +18,10 @@ describe('a backlog in an open chat', { skip, timeout: 600_000 }, () => {
   })
   after(() => scene?.stop())
 
-  /** Runs `steps` in the page on an empty chat, and checks that the view begins at `first` or just before it. */
+  /** Runs `steps` in the page on an empty chat, and checks that the view has stopped at the unread `first`. */
   async function assertStopsAt(first, steps) {
-    const { seqs, readSeq } = await page.run(`() => globalThis.withStandIn(${steps})`)
-    assert.ok(seqs.slice(0, 2).includes(first), `${seqs} are in view`)
+    const { seqs, topSeq, readSeq } = await page.run(`() => globalThis.withStandIn(${steps})`)
+    assert.equal(topSeq, first, `${seqs} are in view`)
     assert.ok(seqs.slice(-2).includes(readSeq), `read up to ${readSeq} with ${seqs} in view`)
   }
 
@@ -103,6 +103,13 @@ function prepareSteps() {
     }).map(item => item.message.seq)
   }
 
+  /** The list puts the line "New messages" a tenth of its height below the top, or higher. */
+  function unreadNearTop() {
+    const item = view.querySelector('roost-message:has(.unread:not([hidden]))')
+    const distance = item?.getBoundingClientRect().top - view.getBoundingClientRect().top
+    return distance > -10 && distance < view.clientHeight / 10 + 1 ? item.message.seq : null
+  }
+
   globalThis.withStandIn = async steps => {
     let [messages, readSeq, listener] = [[], 0, null]
     const standIn = {
@@ -122,6 +129,6 @@ function prepareSteps() {
       report: () => listener(),
       scrollEvent: () => view.dispatchEvent(new Event('scroll')),
     })
-    return { seqs: seqsInView(), readSeq }
+    return { seqs: seqsInView(), topSeq: unreadNearTop(), readSeq }
   }
 }
