@@ -11,16 +11,18 @@ import RoostModel
 struct LostRows {
     /// Without a row of these, something is delivered or done again, or nothing happens at all.
     private static let harmless: Set<String> = Set(
-        ["calls", "cursors", "footprint_stages", "mentions", "removals", "send_orders"]
+        ["calls", "cursors", "footprint_stages", "mentions", "removals", "replaced_changes", "send_orders"]
             + StateReader.deviceRows.map { $0.kind.table.name })
     /// What goes with a row of the tables that need no replacement.
     private static let meanings: [String: String] = [
         "api_keys": "all API keys",
         "descriptions": "the description",
+        "feeds": "the position of a webhook, which may have missed events",
         "newcomers": "the groups that a new user had yet to join",
         "invites": "an invite link",
         "sign_up_invites": "an invite link",
         "listings": "the entry of an open conversation in the directory",
+        "push_setup": "the key for Web Push, so browsers must subscribe again",
         "signing_keys": "a signing key, so users may have to log in again",
         "votes": "a member's vote in a poll",
     ]
@@ -147,7 +149,7 @@ struct LostRows {
         else { return note("a device") }
         let record = DeviceRecord(user: user, device: device, startAt: 0, createdAt: time)
         try db.insert(DeviceRecord.table, partition, record.keyCells, record.valueCells)
-        note("the notifications and the list of tokens of a device of the account \(user)")
+        note("the push subscription and the list of tokens of a device of the account \(user)")
     }
 
     /// A footprint may say too much, but never too little.
