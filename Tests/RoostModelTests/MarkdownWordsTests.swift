@@ -28,6 +28,12 @@ import Testing
         #expect(MarkdownWords.of(text).hasSuffix("end"))
     }
 
+    /// An escape hides one backtick of each pair, so no single one has a partner. A search from each would take hours.
+    @Test(.timeLimit(.minutes(1))) func backticksWithoutAnEndAreSearchedOnce() {
+        let text = "word " + String(repeating: #"\``"#, count: 1_000_000)
+        #expect(MarkdownWords.of(text) == "word " + String(repeating: "``", count: 1_000_000))
+    }
+
     @Test func noMixtureOfSignsMakesItFail() {
         let signs: [Unicode.Scalar] = Array("*_~`[]()!<>&#;\\|-:1. \n\ra語".unicodeScalars)
         for number in 0..<5_000 {

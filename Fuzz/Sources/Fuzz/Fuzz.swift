@@ -16,7 +16,10 @@ enum Main {
         exit(
             runDriver(&count, &arguments) { start, count in
                 // libFuzzer keeps the input on which the process ends: so a broken rule becomes a finding.
-                if let flaw = FuzzedInput.flaw(in: UnsafeBufferPointer(start: start, count: count)) { fatalError(flaw) }
+                let input = UnsafeBufferPointer(start: start, count: count)
+                if let flaw = FuzzedInput.flaw(in: input) { fatalError(flaw) }
+                let isText: Bool = input.first.flatMap(FuzzedInput.Surface.init(_:)) == .text
+                if isText, let slowness = FuzzedText(input.dropFirst()).slowness { fatalError(slowness) }
                 return 0
             })
     }

@@ -15,6 +15,8 @@ struct MarkdownSpans {
     private var words: [Unicode.Scalar?] = []
     /// The places in `words` of the signs of emphasis that wait for a partner.
     private var openers: [Unicode.Scalar: [Int]] = [:]
+    /// The lengths of backticks for which the rest of the line has no end.
+    private var unclosedTicks: Set<Int> = []
     private var brackets: [(places: Range<Int>, followsWord: Bool)] = []
 
     static func words(of line: Text, isRow: Bool, keepingAddresses: Bool) -> Text {
@@ -53,12 +55,14 @@ struct MarkdownSpans {
 
     private mutating func readCode(_ rest: Text) -> Int {
         let ticks: Text = rest.prefix { $0 == "`" }
-        var after: Text = ticks.count > Self.maxTicks ? [] : rest.dropFirst(ticks.count)
+        guard ticks.count <= Self.maxTicks, !unclosedTicks.contains(ticks.count) else { return keep(ticks) }
+        var after: Text = rest.dropFirst(ticks.count)
         while let start = after.firstIndex(of: "`") {
             let end: Text = after[start...].prefix { $0 == "`" }
             if end.count == ticks.count { return keep(rest[ticks.endIndex..<start]) + 2 * ticks.count }
             after = after[end.endIndex...]
         }
+        unclosedTicks.insert(ticks.count)
         return keep(ticks)
     }
 

@@ -32,6 +32,8 @@ enum FuzzedInput {
         case export
         /// Links, pages and pictures for a link preview.
         case preview
+        /// Long texts that repeat themselves, for the parsers of Markdown, HTML and links.
+        case text
 
         init?(_ byte: UInt8) { self.init(rawValue: Int(byte & 15)) }
     }
@@ -54,6 +56,7 @@ enum FuzzedInput {
         case .handshaking: FuzzedHandshake.flaw(in: bytes)
         case .export: FuzzedExport.flaw(in: Array(input.dropFirst()))
         case .preview: FuzzedPreview.flaw(in: Array(input.dropFirst()))
+        case .text: FuzzedText(input.dropFirst()).flaw
         case nil: nil
         }
     }
