@@ -100,6 +100,24 @@ import Testing
         world.expectWhole()
     }
 
+    /// For some seconds after a message, the entry with its acknowledgement waits for a sync.
+    @Test(arguments: [0, 1_500, 2_000, 4_000, 8_000]) func aReadIsToldWithinAboutASecond(delay: Int) throws {
+        let world = try World(seed: 1)
+        let group = try world.conversation(.group, "ada", "bob")
+        let (ada, bob) = (try world.device("ada", "phone") { $0.wantsSignals = true }, try world.device("bob", "phone"))
+        world.run(12_000)
+        var isTold = false
+        ada.onReceipts = { told in
+            guard case .marks(let marks) = told.receipts else { return }
+            isTold = isTold || marks.contains { $0.user == bob.user && $0.read == 1 }
+        }
+        ada.send(to: group, "hi")
+        #expect(world.run(1_000) { bob.received[group]?.count == 1 })
+        world.run(delay)
+        bob.session?.markRead(group, 1)
+        #expect(world.run(1_500) { isTold })
+    }
+
     @Test(arguments: World.seeds(4)) func whatIsUnreadIsCountedThroughTheLossOfALeader(seed: UInt64) throws {
         let world = try World(seed: seed)
         let group = try world.conversation(.group, "ada", "bob")

@@ -36,6 +36,8 @@ package struct PendingCursors: Sendable {
     private var isCommitScheduled = false
     /// Entries in progress. No more are proposed until they are answered.
     private var entries = 0
+    /// Whether a sync has been forced for those entries.
+    private var isHurried: Bool = false
 
     package init() {}
 
@@ -101,6 +103,9 @@ package struct PendingCursors: Sendable {
         return true
     }
 
+    /// Returns true, once, if entries in progress wait for a lazy sync and so hold up the next commit.
+    package mutating func hurries() -> Bool { entries > 0 && !exchange(&isHurried, with: true) }
+
     package mutating func commitIsDue() { isCommitScheduled = false }
 
     /// The cursors of the entries to propose. `entryAnswered` must follow for each.
@@ -122,7 +127,7 @@ package struct PendingCursors: Sendable {
         }
         self.deferred = deferred
         let parts = advances.chunks(of: Self.cursorsTogether)
-        entries += parts.count
+        (entries, isHurried) = (entries + parts.count, false)
         return parts
     }
 

@@ -11,6 +11,7 @@ extension Partition {
             return
         }
         cursors.note(advances, state) { load($0, for: $1) == .cached }
+        hurry(for: advances)
         scheduleCursorCommit()
     }
 
@@ -46,13 +47,17 @@ extension Partition {
                 }
             }
         }
-        // People wait for read receipts.
-        if entries.joined().contains(where: { $0.device == .reader }) { forceSync() }
+        hurry(for: entries.joined())
         scheduleCursorCommit()
         guard mayLoad, !heavy.isEmpty else { return }
         withCached(StateRequest(conversations: heavy.sorted()), for: nil, failed: { _ in }) {
             $0.commitCursors(mayLoad: false)
         }
+    }
+
+    /// People wait for read receipts, so neither these nor the entries before them may wait for a lazy sync.
+    private func hurry(for advances: some Sequence<CursorAdvance>) {
+        if advances.contains(where: { $0.device == .reader }), cursors.hurries() { forceSync() }
     }
 
     /// Whether no entry is waiting for a lazy sync, which would delay a leadership transfer. If one is, forces the
