@@ -2,10 +2,11 @@ import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
-import RoostNode
 import RoostSimulation
 import RoostTesting
 import Testing
+
+@testable import RoostNode
 
 /// Whoever asks a leader gathers the proof of its leadership from a witness.
 @Suite(.simulated) struct WitnessTests {
@@ -108,6 +109,39 @@ import Testing
         phone.connect(to: scene.asker)
         try #require(world.run(5_000) { phone.isCaughtUp })
         #expect(phone.received[group]?.count == (isPlanted ? nil : 1))
+    }
+
+    /// The asker learns of the new leader by a hint, without its term, and the session joins a stream that is opening.
+    @Test(arguments: Array(stride(from: 0, through: 120, by: 8)))
+    func aSessionThatOpensJustAfterAChangeOfLeaderGetsItsBacklog(delay: Int) throws {
+        let scene: Scene = try Scene()
+        let (world, network) = (scene.world, scene.world.cluster.network)
+        let name: String = try scene.user { world.cluster.leader(of: $0) == scene.asker }
+        let group: ConversationID = try world.group(in: scene.partition, name, "first")
+        let first: SimulationDevice = try world.device("first", "phone", at: scene.asker)
+        let phone: SimulationDevice = try world.device(name, "phone", at: scene.asker)
+        phone.reconnects = false
+        phone.disconnect()
+        try world.write(in: group, by: "first")
+        // A claim is answered at once, but the opening of a stream waits for a round between the replicas.
+        let successor: NodeID = scene.followers[0]
+        for other in [scene.leader, scene.followers[1]] {
+            network.slow(from: other, to: successor, 60_000_000...60_000_000)
+        }
+        world.cluster.onNode(scene.leader) { node in
+            let store = node.links.store(of: successor) ?? StoreID(0)
+            node.replicas[0]?.onCore { $0.receive(.transferLeadership(to: RaftPeer(node: successor, store: store))) }
+        }
+        try #require(world.run(1_000) { scene.leads(successor) })
+        // Nothing tells the asker of the change, except this hint.
+        world.cluster.onNode(scene.asker) { [leader = scene.leader] in
+            $0.streams.follow(successor, saidBy: leader, in: 0)
+            $0.streams.reopen()
+        }
+        world.run(delay)
+        phone.connect(to: scene.asker)
+        #expect(world.run(5_000) { phone.isCaughtUp && first.isCaughtUp })
+        #expect(phone.received[group]?.count == 1)
     }
 
     @Test func aReadCostsASleepingGroupNoHeartbeat() throws {

@@ -15,6 +15,8 @@ package struct StreamReceiver: Sendable {
     /// Opens of single sessions under way on an open stream.
     package private(set) var joining = 0
     private var mismatches = 0
+    /// The last request that asked for all sessions.
+    private var lastReset: UInt64 = 0
 
     private let planted: PlantedFaults
 
@@ -37,7 +39,7 @@ package struct StreamReceiver: Sendable {
         mismatches = 0
     }
 
-    package mutating func opening(request: UInt64) { phase = .opening(request: request) }
+    package mutating func opening(request: UInt64) { (phase, lastReset) = (.opening(request: request), request) }
     package mutating func joinBegan() { joining += 1 }
 
     /// A leader's answer to a reset. True if it is the one waited for.
@@ -64,6 +66,15 @@ package struct StreamReceiver: Sendable {
     /// Whether what this leader has answered in this term still belongs to the stream.
     package func isStream(of node: NodeID, term answered: UInt64) -> Bool {
         phase != .closed && term == answered && leader == node
+    }
+
+    /// Call it for an answer that does not belong to the stream. Its sessions would never be told what is unread, so the
+    /// stream is closed, unless a later request asks for them anyway. Returns whether it must be reopened.
+    package mutating func dropped(request: UInt64, by node: NodeID, term answered: UInt64) -> Bool {
+        guard request >= lastReset else { return false }
+        if answered > term { (term, leader) = (answered, node) }
+        close()
+        return true
     }
 
     package enum Verdict: Sendable, Equatable {

@@ -83,11 +83,6 @@ final class IncomingStreams: NodePart {
         max(3 * configuration.timing.streamStatusMilliseconds, 5 * configuration.timing.electionMilliseconds) / 100 + 1
     }
 
-    /// Whether the partition's leader has been heard within the last two and a half seconds.
-    func wasHeardOfLately(_ partition: PartitionID) -> Bool {
-        Int(partition.value) < silences.count && silences[Int(partition.value)] < 25
-    }
-
     func isLeaderless(_ partition: PartitionID) -> Bool {
         Int(partition.value) < silences.count && silences[Int(partition.value)] >= leaderlessTicks
     }
@@ -286,17 +281,24 @@ final class IncomingStreams: NodePart {
                 isReset
                 ? receivers[index].opened(request: reply.id, by: node, term: term, position: position)
                 : receivers[index].joined(by: node, term: term, ends: isLast && !reset)
-            // If the stream was reopened in the meantime, that request covers these sessions.
-            if isStream { tell(reply.slots, unread, in: reply.partition) }
+            if isStream { tell(reply.slots, unread, in: reply.partition) } else { drop(reply, by: node, term: term) }
         case .claimed(let claim, _, let unread):
-            guard let witness, receivers[index].joined(by: node, term: claim.term, ends: isLast) else { return }
+            guard let witness, receivers[index].joined(by: node, term: claim.term, ends: isLast) else {
+                return drop(reply, by: node, term: claim.term)
+            }
             witnesses.check(claim, with: witness) { [self, slots = reply.slots, partition = reply.partition] isProven in
-                guard receivers[index].isStream(of: node, term: claim.term) else { return }
+                guard receivers[index].isStream(of: node, term: claim.term) else {
+                    return drop(reply, by: node, term: claim.term)
+                }
                 if isProven { return tell(slots, unread, in: partition) }
                 let sessions: [SubscribedSession] = slots.compactMap { users.device($0)?.subscription }
                 if !sessions.isEmpty { sendOpen(([partition], sessions), to: node, reset: false) }
             }
         }
+    }
+
+    private func drop(_ reply: OpenReply, by node: NodeID, term: UInt64) {
+        if receivers[Int(reply.partition.value)].dropped(request: reply.id, by: node, term: term) { scheduleReopen() }
     }
 
     /// Counts the reply towards its request. Nil if it is not awaited.

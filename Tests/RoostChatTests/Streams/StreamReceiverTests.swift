@@ -22,6 +22,16 @@ import Testing
         #expect(receiver.receive(from: "n1", term: 3, position: 10) == .accept)
     }
 
+    @Test func aDroppedAnswerReopensTheStreamUnlessALaterRequestCoversIt() {
+        var receiver = open()
+        receiver.opening(request: 5)
+        #expect(receiver.dropped(request: 4, by: "n2", term: 4) == false)
+        #expect(receiver.phase == .opening(request: 5))
+        #expect(receiver.joined(by: "n1", term: 4) == false)
+        #expect(receiver.dropped(request: 6, by: "n1", term: 4) == true)
+        #expect(receiver.phase == .closed && receiver.term == 4)
+    }
+
     @Test func takesAllWhileItOpensAndNothingWhileItIsClosed() {
         var receiver = StreamReceiver()
         #expect(receiver.receive(from: "n1", term: 3, position: 1) == .stale)
