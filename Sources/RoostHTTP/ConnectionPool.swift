@@ -66,6 +66,10 @@ final class ConnectionPool {
 
     private func dial(for call: Call) {
         if call.hasEnded { return }
+        guard options.hasFilesToSpare() else {
+            while let connection = idle.popLast() { connection.close() }
+            return call.response.fail(HTTPClient.Failure.tooManyFiles)
+        }
         dialer.connect(for: call).assumeIsolated().whenComplete { result in
             switch result {
             case .success(let channel): self.send(call, onNew: channel)

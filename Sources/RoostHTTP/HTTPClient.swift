@@ -20,6 +20,8 @@ package struct HTTPClient: Sendable {
         package var localAddress: SocketAddress?
         /// Sees each address of a host before any is connected to, and throws to refuse the call.
         package var checkAddress: @Sendable (SocketAddress) throws -> Void = { _ in }
+        /// Asked before each new connection. If it is false, the call fails.
+        package var hasFilesToSpare: @Sendable () -> Bool = { true }
         /// Whether a proxy may get the host's name, whose addresses `checkAddress` then never sees.
         package var proxyMayResolve: @Sendable (HTTPURL.Origin) -> Bool = { _ in false }
 
@@ -39,6 +41,7 @@ package struct HTTPClient: Sendable {
         case closed
         case responseTooLarge(status: Int)
         case tooMuchOverhead
+        case tooManyFiles
         case proxy(String)
         /// The call might have worked with `proxyMayResolve`.
         case proxyNeedsName(String)
@@ -51,6 +54,7 @@ package struct HTTPClient: Sendable {
             case .closed: "the connection was closed before the answer was complete"
             case .responseTooLarge(let status): "the answer (status \(status)) is too large"
             case .tooMuchOverhead: "the other side sent too many headers or too much padding"
+            case .tooManyFiles: "this process has too many open files: raise its limit (ulimit -Hn)"
             case .proxy(let reason), .proxyNeedsName(let reason): reason
             }
         }

@@ -17,12 +17,14 @@ struct ConnectionLimits: Sendable {
     var includesLoopback = false
     /// TLS handshakes allowed just to send a refusal, both at once and per second.
     var refusals = 64
+    /// The port is also full when the process has no files to spare.
+    var files: FileBudget = .current
 }
 
 extension ConnectionLimits {
     /// Those of the admin port.
     init(admin limits: ClusterConfig.Limits) {
-        self.init(total: 1_024)
+        self.init(total: FileBudget.current.adminConnections)
         anonymousPerSecond = limits.anonymousRequestsPerSecond
         includesLoopback = limits.limitLoopback != 0
     }
@@ -80,9 +82,9 @@ final class ConnectionGate: Sendable {
 
     /// - Parameter now: nanoseconds of any clock that only goes forward.
     func enter(_ address: ClientAddress, now: UInt64) -> Decision {
-        let isCounted = isCounted(address)
+        let (isCounted, hasFiles) = (isCounted(address), limits.files.hasRoom)
         let (decision, oldest) = state.withLockedValue { state -> (Decision, (any Channel)?) in
-            let isFull = state.open >= limits.total
+            let isFull = state.open >= limits.total || !hasFiles
             guard !isFull || state.waiting.count > 0 else {
                 return (.refused(retryAfter: Int.random(in: Self.retryAfter)), nil)
             }
@@ -117,6 +119,7 @@ final class ConnectionGate: Sendable {
 
     /// Gives a refused connection a place until it is closed, if there is plenty of room, so that its refusal can wait.
     func lendPlace(to channel: any Channel) -> Bool {
+        guard limits.files.hasRoom else { return false }
         let hasRoom = state.withLockedValue { state in
             guard state.open < limits.total / 2 else { return false }
             state.open += 1
@@ -128,7 +131,7 @@ final class ConnectionGate: Sendable {
 
     /// Whether to spend a TLS handshake on telling a client that it is refused. If so, `endRefusal` must follow.
     func beginRefusal(now: UInt64) -> Bool {
-        guard let rate = RateLimit(limits.refusals) else { return false }
+        guard let rate = RateLimit(limits.refusals), limits.files.hasRoom else { return false }
         return state.withLockedValue { state in
             guard state.refusing < limits.refusals, state.refusals.take(rate, now: now) == nil else { return false }
             state.refusing += 1

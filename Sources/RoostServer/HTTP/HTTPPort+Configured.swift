@@ -18,8 +18,8 @@ extension HTTPPort {
         _ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates, _ logger: Logger
     ) -> HTTPPort {
         var connections = ConnectionLimits(config.limits)
-        if connections.total > ProcessSetup.descriptorsForClients {
-            connections.total = ProcessSetup.descriptorsForClients
+        if connections.total > connections.files.clientConnections {
+            connections.total = connections.files.clientConnections
             logger.info(
                 """
                 at most \(connections.total) client connections: more than that, up to limits.max_connections = \

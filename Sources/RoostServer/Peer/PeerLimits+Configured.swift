@@ -1,5 +1,9 @@
 package import RoostNode
 
 extension PeerLimits {
-    package init(_ limits: ClusterConfig.Limits) { self.init(maxQueueBytes: limits.maxLinkQueueBytes) }
+    package init(_ limits: ClusterConfig.Limits) {
+        self.init(maxQueueBytes: limits.maxLinkQueueBytes)
+        let share: Int = FileBudget.current.peerHandshakes
+        (maxStrangers, maxHandshakes) = (min(maxStrangers, share), min(maxHandshakes, share))
+    }
 }

@@ -16,7 +16,8 @@ package enum ProcessSetup {
     /// Linux doubles the table whenever it is full, and the thread that needed the descriptor waits 10 to 30 ms for that.
     /// In a rush of connections, this is the event loop. The table never shrinks, and takes 1 MB at this size.
     private static func growDescriptorTable() {
-        let descriptor = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, Int32(min(descriptorsForClients, 100_000)))
+        let descriptor = fcntl(
+            STDERR_FILENO, F_DUPFD_CLOEXEC, Int32(min(FileBudget.current.clientConnections, 100_000)))
         if descriptor >= 0 { close(descriptor) }
     }
 
@@ -49,15 +50,6 @@ package enum ProcessSetup {
             rest.removeFirst(count)
         }
         return true
-    }
-
-    /// Descriptors that client connections may take: some are for the database, the other nodes and the admin port, so
-    /// that clients alone can't cut the node off.
-    static var descriptorsForClients: Int {
-        var limit = rlimit()
-        guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return .max }
-        let all = Int(clamping: limit.rlim_cur)
-        return all - min(512, all / 2)
     }
 
     /// Every session is a descriptor, and the usual soft limit is 1024.

@@ -1,0 +1,31 @@
+internal import Foundation
+
+/// Divides the process's limit of open files, so that the links between nodes and the database always have some left.
+///
+/// Each port has a share, so that none can starve another. Besides, no connection but a link may take one of the highest
+/// descriptors. The kernel always hands out the lowest free one, so that rule needs no bookkeeping.
+struct FileBudget: Sendable {
+    let limit: Int
+
+    /// The budget for the limit that is in force now.
+    static var current: FileBudget {
+        var limit = rlimit()
+        let isKnown: Bool = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0
+        return FileBudget(limit: isKnown ? Int(clamping: limit.rlim_cur) : .max)
+    }
+
+    var clientConnections: Int { limit - min(512, limit / 2) }
+    var adminConnections: Int { min(1_024, limit / 16) }
+    /// The most connections to the peer port in each of the two stages of a handshake.
+    var peerHandshakes: Int { limit / 16 }
+    /// The number of descriptors that are kept for the links, their handshakes and the database.
+    var reserve: Int { min(448, limit / 4) }
+
+    /// Whether a descriptor below the reserve is free.
+    var hasRoom: Bool {
+        let lowest: Int32 = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
+        guard lowest >= 0 else { return errno != EMFILE }
+        close(lowest)
+        return lowest < limit - reserve
+    }
+}
