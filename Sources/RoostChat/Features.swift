@@ -29,7 +29,7 @@ extension Feature {
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
 package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, GroupStore,
-    PeopleStore, PushStore, ReadingStore, RetentionStore, TallyStore, ThreadStore
+    PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, TallyStore, ThreadStore
 {}
 
 package enum Features {
@@ -38,7 +38,7 @@ package enum Features {
         CursorsFeature.self, DevicesFeature.self, FilesFeature.self, FootprintsFeature.self, KeysFeature.self,
         MessagesFeature.self, PushFeature.self, ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self,
         SearchFeature.self, SyncFeature.self, WebhooksFeature.self, AnswersFeature.self, ListsFeature.self,
-        ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self,
+        ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self, ChangesFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }

@@ -44,6 +44,7 @@ enum Schema {
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
+        migrator.registerMigration("1.3") { db in try db.execute(sql: replacedChanges) }
         return migrator
     }
 
@@ -211,6 +212,13 @@ enum Schema {
         CREATE TABLE push_lines (
             conversation INTEGER NOT NULL, user BLOB NOT NULL, device TEXT NOT NULL, marks BLOB, crc INTEGER NOT NULL,
             PRIMARY KEY (conversation, user, device)) WITHOUT ROWID;
+        """
+
+    private static let replacedChanges: String = """
+        CREATE TABLE replaced_changes (
+            conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, id BLOB NOT NULL,
+            content_hash INTEGER NOT NULL, seq INTEGER NOT NULL, sent_at INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, target, user, id)) WITHOUT ROWID;
         """
 
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.

@@ -48,6 +48,7 @@ package final class ThreadedStorage: Storage {
     private let writes: Monitor<WriteQueue>
     private let ownReads: ReadQueue
     private let usersReads: ReadQueue
+    private let runningReads = Atomic<Int>(0)
     /// `metrics()` adds the queue lengths.
     private let counted = Mutex(StorageMetrics())
     private let stallHandler = Mutex<@Sendable (StoreError?) -> Void> { _ in }
@@ -116,6 +117,7 @@ package final class ThreadedStorage: Storage {
             metrics.queuedBytes = queue.bytes
         }
         metrics.queuedReads = ownReads.count + usersReads.count
+        metrics.openReads = metrics.queuedReads + runningReads.load(ordering: .relaxed)
         return metrics
     }
 
@@ -267,7 +269,9 @@ extension ThreadedStorage {
 
     private func serve(_ queue: ReadQueue) {
         while let job = queue.next() {
+            runningReads.add(1, ordering: .relaxed)
             let completion = job(store)
+            runningReads.subtract(1, ordering: .relaxed)
             counted.withLock { $0.reads += 1 }
             post(completion)
         }

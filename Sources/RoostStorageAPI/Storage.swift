@@ -102,6 +102,8 @@ package struct StorageMetrics: Sendable, Equatable {
     package var queuedWrites = 0
     package var queuedBytes = 0
     package var queuedReads = 0
+    /// Reads that are queued or running.
+    package var openReads: Int = 0
     package init() {}
 }
 

@@ -52,7 +52,7 @@ struct NodeCommand: AsyncParsableCommand {
     private func run(_ node: NodeID, logger: Logger) async throws {
         let config = try own.configuration(config, node)
         let pages = try web.source()
-        if exitWithParent { watchParent(drainMilliseconds: config.timing.drainMilliseconds) }
+        if exitWithParent { watchParent() }
         do {
             try await NodeRunner.run(
                 config: config, node: node, join: own.join, web: pages,
@@ -68,7 +68,7 @@ struct NodeCommand: AsyncParsableCommand {
         }
     }
 
-    private func watchParent(drainMilliseconds: Int) {
+    private func watchParent() {
         Thread.detachNewThread {
             var byte: UInt8 = 0
             while true {
@@ -76,9 +76,6 @@ struct NodeCommand: AsyncParsableCommand {
                 if count == 0 || count < 0 && errno != EINTR { break }
             }
             kill(getpid(), SIGTERM)
-            Thread.sleep(forTimeInterval: Double(drainMilliseconds) / 1_000 + 5)
-            Outlet.flush()
-            _exit(ExitCode.failure.rawValue)
         }
     }
 }

@@ -98,6 +98,10 @@ enum StatusChanges {
         if node(old) == node(new) { lines += links(old.links, new.links, node(new)) }
         let ring = new.cluster["ring"]?["version"]?.intValue
         if let ring, ring != old.cluster["ring"]?["version"]?.intValue { lines.append("the ring has version \(ring)") }
+        let isStalled: Bool = new.cluster["storage"]?["stalled"] == .bool(true)
+        if isStalled != (old.cluster["storage"]?["stalled"] == .bool(true)), node(old) == node(new) {
+            lines.append("\(node(new)): " + (isStalled ? "its disk HANGS" : "its disk answers again"))
+        }
         let isFull = new.cluster["storage"]?["full"] == .bool(true)
         if isFull != (old.cluster["storage"]?["full"] == .bool(true)), node(old) == node(new) {
             lines.append("\(node(new)): " + (isFull ? "NO SPACE on its disk" : "its disk has space again"))

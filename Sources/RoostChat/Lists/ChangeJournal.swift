@@ -53,7 +53,8 @@ final class ChangeJournal {
     private var index: UInt64
     /// The index of the last change.
     private(set) var latest: UInt64
-    /// When a member of some conversation last got a new name, by the log's stamps.
+    /// When a member of some conversation last got a new name, by the log's stamps. A new member counts too, because
+    /// this partition was not told of their earlier changes.
     var renamedAt: Int64
 
     init(after index: UInt64, at stamp: Int64 = 0, capacity: Int) {
@@ -74,11 +75,13 @@ final class ChangeJournal {
 
     /// Records what the current entry's rows imply. Cursors, settings and restraints show in a list only in part, so
     /// the code that changes those calls `note` itself.
-    func note(_ changes: borrowing [StateChange], from first: Int) {
+    func note(_ changes: borrowing [StateChange], from first: Int, at stamp: Int64) {
         for place in first..<changes.count {
             switch changes[place] {
             case .message(let row): note(row.conversation)
-            case .conversation(let row): note(row.id)
+            case .conversation(let row):
+                note(row.id)
+                renamedAt = stamp
             case .unsigned(let command): note(command.conversation)
             case .member(let conversation, let row): note(conversation, for: row.user)
             // These come with one of the above.

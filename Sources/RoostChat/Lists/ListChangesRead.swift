@@ -55,7 +55,7 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
 
 package struct ListChanges: Sendable, Equatable {
     /// A name counts as new for this long, which is much longer than a replica that is in step can lag.
-    static let newNameMicroseconds: Int64 = 10_000_000
+    package static let newNameMicroseconds: Int64 = 10_000_000
 
     /// The mark to ask from next time. It is nil if the partition cannot tell what has changed since the given one.
     package var mark: ListMark?

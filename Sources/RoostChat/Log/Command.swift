@@ -22,7 +22,9 @@ package indirect enum Command: Sendable {
     package var since: UInt16 {
         switch self {
         case .send(let send):
-            max(send.change?.kind.traits.since ?? 1, send.details?.neededVersion ?? 1, send.isCapped ? 3 : 1)
+            max(
+                send.change?.kind.traits.since ?? 1, send.details?.neededVersion ?? 1, send.isCapped ? 3 : 1,
+                send.terms == nil ? 1 : ChangeTerms.since)
         case .other(let command): command.form.since
         }
     }
@@ -50,8 +52,8 @@ package indirect enum Command: Sendable {
     /// ones. Nil if it has to wait for the upgrade.
     package func spoken(in version: UInt16) -> Command? {
         guard since > version else { return self }
-        if var send = sending, send.isCapped {
-            send.yieldsToTimer = false
+        if var send = sending, send.isCapped || send.terms != nil {
+            (send.yieldsToTimer, send.terms) = (false, nil)
             return Command.send(send).spoken(in: version)
         }
         guard let command = stored as? any RevisedCommand, command.oldestRevision <= version else { return nil }

@@ -43,6 +43,8 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case ended = 200
     /// The server has written the message.
     case notEditable = 230
+    /// The message has been edited since the user saw it.
+    case textChanged = 240
 
     /// Why something new is `unavailable` during an upgrade.
     package static let awaitsUpgrade: String =
@@ -75,6 +77,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .silenced: (.notAllowed, "you are silenced in this conversation")
         case .ended: (.notAllowed, "seq: this has ended")
         case .notEditable: (.notAllowed, "seq: the server has written this message, so it cannot be edited")
+        case .textChanged: (.notAllowed, "question: it has been edited meanwhile. Show the new one, and ask again")
         case .unknownKey: (.invalidField, "there is no such key")
         case .tokenRevoked: (.notMember, "the token is revoked")
         case .rateLimited: (.rateLimited, "too many messages to too many members")

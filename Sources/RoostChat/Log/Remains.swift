@@ -32,7 +32,8 @@ extension Command {
         case .other(let command): return try command.remains(of: entry, in: tables)
         case .send(let send):
             // Readers take choices from the tables, so those that are replaced or taken back stay nowhere.
-            if entry.hasSeq, let remnant = send.withChoices({ $0.map { Choice(of: $0.user, []) } }) {
+            if entry.hasSeq, var remnant = send.withChoices({ $0.map { Choice(of: $0.user, []) } }) {
+                remnant.terms = nil
                 return .remnant(.send(remnant))
             }
             // A message that was refused or removed is stripped. No damage to a table may cost any other its text.

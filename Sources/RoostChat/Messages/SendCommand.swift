@@ -34,6 +34,8 @@ package struct SendCommand: Sendable, Equatable {
     @OutOfLine package var details: MessageDetails?
     /// Set if this changes another message. Changes are not part of the send order.
     @OutOfLine package var change: MessageChange?
+    /// Only a change has them.
+    @OutOfLine package var terms: ChangeTerms?
     /// The `ContentHash` of type and content, once they are stripped.
     package var removedHash: UInt64?
     /// Set where the application replaced the content, until that is removed: the `ContentHash` of what was sent.
@@ -85,6 +87,7 @@ extension SendCommand: WireValue {
         case replacedSend = 37
         case importedSend = 56
         case cappedSend = 185
+        case changeWithTerms = 240
     }
 
     var home: HomePartition { .of(conversation) }
@@ -115,10 +118,11 @@ extension SendCommand: WireValue {
             buffer.writeByte(Tag.importedSend.rawValue)
             return buffer.write(importedTime, removedHash != nil, self)
         }
-        if isCapped {
-            buffer.writeByte(Tag.cappedSend.rawValue)
+        if isCapped || terms != nil {
+            buffer.writeByte((isCapped ? Tag.cappedSend : .changeWithTerms).rawValue)
             buffer.write(removedHash != nil, self, originalHash != nil)
             if let originalHash { buffer.writeInteger(originalHash) }
+            terms?.encode(into: &buffer)
             return
         }
         let whole: Tag = originalHash == nil ? .send : .replacedSend
@@ -129,14 +133,20 @@ extension SendCommand: WireValue {
 
     init(reading buffer: inout some WireSource, after tag: Tag) throws(PeerCodecError) {
         let time: Int64? = tag == .importedSend ? try buffer.readFixed() as Int64 : nil
-        let isStripped = time == nil && tag != .cappedSend ? tag == .strippedSend : try buffer.readFlag("stripped")
+        let hasFlags: Bool = tag == .cappedSend || tag == .changeWithTerms
+        let isStripped = time == nil && !hasFlags ? tag == .strippedSend : try buffer.readFlag("stripped")
         try self.init(reading: &buffer, stripped: isStripped)
         importedTime = time
         if tag == .replacedSend { originalHash = try buffer.readFixed() as UInt64 }
-        guard tag == .cappedSend else { return }
-        yieldsToTimer = true
-        guard isCapped else { throw .invalid("ttl") }
+        guard hasFlags else { return }
         if try buffer.readFlag("replaced") { originalHash = try buffer.readFixed() as UInt64 }
+        if tag == .changeWithTerms {
+            guard change != nil else { throw .invalid("terms") }
+            terms = try ChangeTerms(reading: &buffer)
+        } else {
+            yieldsToTimer = true
+            guard isCapped else { throw .invalid("ttl") }
+        }
     }
 
     /// A stripped send has the same fields without type and content, and the hash of those.
@@ -193,6 +203,7 @@ extension ClientChange {
             }
         var command = SendCommand(change, of: target, in: conversation, by: user, id: id)
         command.device = device
+        command.terms = question.map { ChangeTerms(seenText: ChangeTerms.hash(ofText: $0)) }
         command = command.withChoices { $0.map { Choice(of: user, $0.values) } } ?? command
         if case .edit(let type, let content) = kind {
             (command.type, command.content) = (type, content)

@@ -10,6 +10,9 @@ package enum PeerFrame: Sendable, Equatable {
     case founding(FoundingMessage)
     case linkPing(LinkPing)
     case linkPong(LinkPong)
+    /// It travels on the lane that it names.
+    case linkCheck(LinkCheck)
+    case detour
     case clock(WallClock)
     case reaches(Reach)
     case draining
@@ -50,7 +53,7 @@ package enum PeerFrame: Sendable, Equatable {
         ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
         DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
         UserRevocations.self, RelayedFrame.self, TracedMessage.self, Person.self, FootprintNews.self, LaterFrame.self,
-        WitnessedRead.self, WitnessedOpen.self, CallNews.self,
+        WitnessedRead.self, WitnessedOpen.self, CallNews.self, LinkCheck.self, DetourRequest.self,
     ]
 
     func accept(_ visitor: inout some FrameVisitor) {
@@ -60,6 +63,8 @@ package enum PeerFrame: Sendable, Equatable {
         case .founding(let body): visitor.visit(body)
         case .linkPing(let body): visitor.visit(body)
         case .linkPong(let body): visitor.visit(body)
+        case .linkCheck(let body): visitor.visit(body)
+        case .detour: visitor.visit(DetourRequest())
         case .clock(let body): visitor.visit(body)
         case .reaches(let body): visitor.visit(body)
         case .draining: visitor.visit(Draining())

@@ -25,6 +25,10 @@ private enum PollsExtension: MessageExtension {
         guard let poll = message.details?.poll else { return .invalid }
         if asked.isClosed { return mayModerate ? nil : .notAllowed }
         if poll.isClosed { return .ended }
+        // The application may have replaced the first question, and the poll's sender is not told of that.
+        if let seen = change.terms?.seenText, message.state?.editedAt != nil, seen != message.textHash {
+            return .textChanged
+        }
         let options: [Int] = asked.users.flatMap(\.options)
         guard options.allSatisfy(poll.options.indices.contains) else { return .limitExceeded }
         return options.count > 1 && !poll.isMultiple ? .conflict : nil
@@ -48,6 +52,12 @@ private enum PollsExtension: MessageExtension {
         case .conflict: (.invalidField, "options: this poll takes at most 1 option")
         default: nil
         }
+    }
+}
+
+extension Message {
+    fileprivate var textHash: UInt64? {
+        content.withUnsafeReadableBytes { (try? JSONNode.root(of: $0))?.string }.map(ChangeTerms.hash)
     }
 }
 

@@ -94,7 +94,7 @@ package struct PartitionState {
             case .send(let command): send(command, index: index, stamp: stamped.stamp, known: known, into: &output)
             case .other(let command): command.apply(to: &self, stamp: stamped.stamp, into: &output)
             }
-        journal.note(output.changes, from: firstChange)
+        journal.note(output.changes, from: firstChange, at: lastStamp)
         if let call = stamped.call { noteAnswer(result, to: call, index: index, into: &output) }
         output.results.append((index, result))
     }

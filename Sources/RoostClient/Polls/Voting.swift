@@ -42,15 +42,28 @@ extension ClientChange.Kind {
     public static var closePoll: Self { .extended(ExtensionChange(poll: .close)) }
 }
 
+extension RoostSession {
+    /// Queues a vote that the node refuses with `notAllowed` if the poll no longer asks this question.
+    public func vote(
+        for options: [Int], on question: String, in seq: UInt64, of conversation: ConversationID,
+        id: MessageID = ClientIDs.message()
+    ) -> SendTicket {
+        var change = ClientChange(id: id, conversation: conversation, target: seq, kind: .vote(for: options))
+        change.question = question
+        return submit(change)
+    }
+}
+
 extension LiveChat {
-    /// Replaces the user's whole choice with these indexes. An empty list takes the vote back.
+    /// Replaces the user's whole choice with these indexes. An empty list takes the vote back. The vote is undone if the
+    /// question is edited before it reaches a node.
     public func vote(in message: ChatMessage, for options: [Int]) throws(RoostError) {
         let (poll, chosen): (Poll, [Int]) = (try Self.poll(of: message), Set(options).sorted())
         guard chosen.allSatisfy(poll.options.indices.contains), poll.isMultiple || chosen.count < 2 else {
             let allowed: String = poll.isMultiple ? "indexes" : "one index"
             throw RoostError(.invalidField, "options must be \(allowed) from 0 to \(poll.options.count - 1), or none")
         }
-        try change(message, "vote") { $0.options = chosen }
+        try change(message, "vote") { ($0.options, $0.question) = (chosen, message.text) }
     }
 
     /// The poll's sender, the conversation's owner and its admins may close it.

@@ -90,13 +90,14 @@ struct OperationRecord: Codable, Equatable, Sendable {
     var thread: UInt64?, alsoInMain: Bool?
     var poll: PollRecord?
     var options: [Int]?
+    var question: String?
     var preview: LinkPreview?
 
     private enum CodingKeys: String, CodingKey {
         case op, id, conversation = "conversation_id", seq, type, content, replyTo = "reply_to", mentions
         case attachments, meta, ttl, ttlIsMax = "ttl_is_max", silent, forwarded, streaming, done, interrupted, emoji,
             pinned
-        case thread, alsoInMain = "also_in_main", poll, options, preview
+        case thread, alsoInMain = "also_in_main", poll, options, question, preview
     }
 
     var isSend: Bool { op == "send" }

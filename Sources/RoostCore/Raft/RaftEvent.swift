@@ -26,6 +26,8 @@ extension RaftGroup {
         /// shell must still write every earlier `persist` once there is room.
         case storageFull
         case storageAvailable
+        /// Whether the disk hangs or is very slow. A leader then hands over, if enough other voters are quicker.
+        case storageSlow(Bool)
         /// Whether this peer's log and state are complete. An unfit peer hands over leadership and lets others campaign
         /// first.
         case fitness(Bool)

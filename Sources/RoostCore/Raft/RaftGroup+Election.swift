@@ -30,6 +30,8 @@ extension RaftGroup {
             role = .follower
             return
         }
+        // A slow disk is still writing the last vote, which another term would make void.
+        guard outbox.hardStateTicket <= outbox.syncedTicket else { return }
         if isAbstaining || letsOthersCampaign() {
             role = .follower
             return
@@ -72,7 +74,7 @@ extension RaftGroup {
         let next: UInt64 = options.drawsTerms ? RaftTerm.following(term, random: generator.next()) : term + 1
         becomeFollower(term: next, leader: nil, now, &actions)
         role = .candidate
-        grants = []
+        votes = []
         hardState.vote = me
         outbox.stage(hardState)
         outbox.hold(.selfVote(term: term), after: outbox.hardStateTicket)
@@ -116,22 +118,37 @@ extension RaftGroup {
             || lastTerm == log.lastTerm && lastIndex >= log.lastIndex
     }
 
-    /// Counts a vote or pre-vote.
-    mutating func count(grant peer: RaftPeer, _ now: UInt64, _ actions: inout [Action]) {
-        guard isVoter, peer == me || peers.contains(where: { $0.peer == peer && $0.isVoter }) else { return }
+    /// Counts a pre-vote.
+    private mutating func count(grant peer: RaftPeer, _ now: UInt64, _ actions: inout [Action]) {
+        guard mayCount(peer) else { return }
         if !grants.contains(peer) { grants.append(peer) }
-        guard grants.count >= RaftQuorum.size(voters: configuration.voters.count) else { return }
-        if role == .preCandidate { campaign(transfer: false, now, &actions) } else { becomeLeader(now, &actions) }
+        if grants.count >= quorum { campaign(transfer: false, now, &actions) }
+    }
+
+    /// A vote from a slow disk may come after the election's timeout. It counts until the term ends or has a leader.
+    mutating func count(vote peer: RaftPeer, _ now: UInt64, _ actions: inout [Action]) {
+        guard role == .candidate || role == .preCandidate, mayCount(peer), votes?.contains(peer) == false else {
+            return
+        }
+        votes?.append(peer)
+        if votes?.count ?? 0 >= quorum { becomeLeader(now, &actions) }
+    }
+
+    var quorum: Int { RaftQuorum.size(voters: configuration.voters.count) }
+
+    private func mayCount(_ peer: RaftPeer) -> Bool {
+        isVoter && (peer == me || peers.contains { $0.peer == peer && $0.isVoter })
     }
 
     private mutating func becomeLeader(_ now: UInt64, _ actions: inout [Action]) {
         role = .leader
         leader = me
         isInStep = true
-        grants = []
+        (grants, votes) = ([], nil)
         electionDeadline = nil
         hibernation = .awake
         termStart = log.lastIndex + 1
+        pacingIndex = isStorageSlow ? termStart : nil
         uncommittedBytes = 0
         activeAt = now
         for position in peers.indices { peers[position].reset(lastIndex: log.lastIndex, now: now) }
@@ -156,7 +173,7 @@ extension RaftGroup {
             reads.failAll(&actions)
         }
         role = .follower
-        grants = []
+        (grants, votes, pacingIndex) = ([], nil, nil)
         leader = newLeader
         isLeaderLost = false
         hibernation = .awake

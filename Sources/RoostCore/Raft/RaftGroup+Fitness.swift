@@ -30,7 +30,7 @@ extension RaftGroup {
         unfitNodes = nodes
         // The leader's replica may have stopped, which a sleeping follower would not notice.
         if role == .follower, let leader, nodes.contains(leader.node) { wake(now, &actions) }
-        if role == .leader, isStorageFull || isUnfit {
+        if role == .leader, isStorageFull || isUnfit || isStorageSlow {
             rouse(now)
             handOver(now, &actions)
         }
@@ -39,7 +39,8 @@ extension RaftGroup {
     /// Asks the best peer to campaign, at most once per election timeout. If that keeps failing, a leader with a full
     /// disk steps down, provided that a fit peer exists.
     mutating func handOver(_ now: UInt64, _ actions: inout [Action]) {
-        guard role == .leader, isStorageFull || isUnfit, transfer == nil, let target = bestTransferTarget else {
+        guard role == .leader, isStorageFull || isUnfit || isOutpaced, transfer == nil, let target = bestTransferTarget
+        else {
             handOvers = 0
             return
         }
@@ -54,13 +55,15 @@ extension RaftGroup {
             }
             actions.append(.send(.timeoutNow(term: term), to: target))
         } else {
+            // The last entry may be one whose sync the target puts off.
+            if isStorageSlow { appendNoop(now, &actions) }
             startTransfer(to: target, now, &actions)
         }
     }
 
     /// Whether to let the others campaign first. Somebody must, so it waits a few times only.
     mutating func letsOthersCampaign() -> Bool {
-        guard isUnfit, skippedElections < 4, peers.contains(where: { isFit($0) }) else { return false }
+        guard isUnfit || isStorageSlow, skippedElections < 4, peers.contains(where: { isFit($0) }) else { return false }
         skippedElections += 1
         return true
     }

@@ -87,6 +87,7 @@ extension RaftGroup {
         }
         replicate(position, now, &actions)
         tellTransferTarget(position, &actions)
+        if isStorageSlow { handOver(now, &actions) }
     }
 
     /// Once enough followers have the newest entries, and if they were quick, the others are spares for the next ones.

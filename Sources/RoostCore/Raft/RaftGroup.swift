@@ -64,6 +64,10 @@ package struct RaftGroup: Sendable {
     /// Nodes that are not handed leadership.
     var draining: [NodeID] = []
     var isStorageFull = false
+    /// See `RaftGroup+SlowStorage.swift`.
+    var isStorageSlow: Bool = false
+    /// The first entry that this leader has appended since its disk became slow.
+    var pacingIndex: UInt64?
     /// See `RaftGroup+Abstaining.swift`.
     package internal(set) var isAbstaining: Bool = false
     /// See `setFitness`.
@@ -81,7 +85,10 @@ package struct RaftGroup: Sendable {
     var leaderHeardAt: UInt64 = 0
     /// The leader's node is reported unreachable since it was last heard.
     var isLeaderLost = false
+    /// The pre-votes for the next term.
     var grants: [RaftPeer] = []
+    /// The votes of the current term. It is nil unless this peer has campaigned in that term, and may still win.
+    var votes: [RaftPeer]?
 
     // As leader
     var heartbeatDeadline: UInt64?
@@ -174,6 +181,7 @@ package struct RaftGroup: Sendable {
         case .wake: wake(now, &actions)
         case .storageFull: storageFilled(now, &actions)
         case .storageAvailable: isStorageFull = false
+        case .storageSlow(let isSlow): setStorageSlow(isSlow, now, &actions)
         case .draining(let node): startDraining(node)
         case .drainingEnded(let node): draining.removeAll { $0 == node }
         case .applying(let isOn): isApplying = isOn
@@ -260,7 +268,7 @@ package struct RaftGroup: Sendable {
         while let held = outbox.nextReleased() {
             switch held {
             case .message(let message, let peer): actions.append(.send(message, to: peer))
-            case .selfVote(let term): if role == .candidate, term == self.term { count(grant: me, now, &actions) }
+            case .selfVote(let term): if term == self.term { count(vote: me, now, &actions) }
             }
         }
         if role == .leader { advanceCommit(now, &actions) }
@@ -310,7 +318,7 @@ package struct RaftGroup: Sendable {
         _ message: RaftMessage, from position: Int, _ now: UInt64, _ actions: inout [Action]
     ) {
         switch (message, role) {
-        case (.voteReply(_, true), .candidate): count(grant: peers[position].peer, now, &actions)
+        case (.voteReply(_, true), _): count(vote: peers[position].peer, now, &actions)
         case (.appendReply(_, let success, let index, let conflictTerm), .leader):
             if success {
                 confirmed(position, through: index, now, &actions)

@@ -6,7 +6,8 @@ import RoostProtocol
 extension Device {
     /// Changes need no place in the send order: a client that knows the seq has seen the message committed.
     func handle(_ change: ClientChange) {
-        let command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
+        var command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
+        unsettled.begin(&command)
         beginTrace(change.trace, of: command.id)
         guard hasRoomForSend else { return refuse(for: .rateLimited, id: change.id) }
         guard takeMessage(of: command.content.readableBytes, id: change.id, halting: nil) else { return }
@@ -26,6 +27,7 @@ extension Device {
     private func changeAnswered(_ result: CommandResult, to command: SendCommand, given: MessageID?) {
         pendingSends -= 1
         defer { resumeReading() }
+        if case .sent = result { unsettled.accepted(command) }
         guard socket != nil, !explain(result, to: command, given: given) else { return }
         guard result == .rejected(.notAllowed) else {
             return tell(result, id: command.id, given: given, isChange: true)

@@ -29,6 +29,7 @@ actor Device: CoreActor {
     /// Sends that wait until it is known that the other user exists.
     var held: [ConversationID: [(command: SendCommand, given: MessageID?)]] = [:]
     var screening = ScreeningQueue()
+    var unsettled = UnsettledChanges()
     var pendingSends = 0
     /// Whether the client has ever sent a `traceparent`.
     var hasTraced = false

@@ -8,10 +8,13 @@ struct WriteBacklog: Sendable {
     private var gathered: [PendingWrite] = []
     /// Submitted and not answered.
     private(set) var underWay: [PartitionID: Int] = [:]
+    /// How many of those the storage may not put off.
+    private var urgent: Int = 0
     /// Writes refused by a full queue, and all later writes of the same partition.
     private var stalled: [PartitionID: [PendingWrite]] = [:]
 
     var isEmpty: Bool { gathered.isEmpty }
+    var awaitsDisk: Bool { urgent > 0 }
     var stalledPartitions: [PartitionID] { stalled.keys.sorted() }
 
     mutating func add(_ write: PendingWrite) {
@@ -27,11 +30,15 @@ struct WriteBacklog: Sendable {
 
     mutating func take() -> [PendingWrite] {
         for write in gathered { underWay[write.partition, default: 0] += 1 }
+        urgent += gathered.count { $0.urgency != .whenever }
         return exchange(&gathered, with: [])
     }
 
     /// Call for both success and failure.
-    mutating func answered(_ write: PendingWrite) { underWay[write.partition, default: 1] -= 1 }
+    mutating func answered(_ write: PendingWrite) {
+        underWay[write.partition, default: 1] -= 1
+        if write.urgency != .whenever { urgent -= 1 }
+    }
 
     /// Returns true if this stalls the partition.
     mutating func refused(_ write: PendingWrite) -> Bool {

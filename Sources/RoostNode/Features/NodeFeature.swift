@@ -25,8 +25,6 @@ protocol NodeFeature: NodePart {
 
     /// For reads that a node answers by itself, whoever leads. False if this is not one of the feature's.
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool
-    /// For frames from other nodes that the node itself does not handle.
-    func receive(_ frame: PeerFrame)
     /// The device's session has just been welcomed here.
     func opened(_ device: Device)
     /// The user has written, typed or read on a device that is connected here.
@@ -48,7 +46,6 @@ extension NodeFeature {
     func tick(_ tick: UInt64) {}
     var alerts: [NodeView.Alert] { [] }
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool { false }
-    func receive(_ frame: PeerFrame) {}
     func opened(_ device: Device) {}
     func noteActivity(of user: UserID, on device: DeviceID) {}
     func noteRead(_ mark: ClientRead, by user: UserID) {}

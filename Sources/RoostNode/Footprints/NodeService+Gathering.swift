@@ -41,6 +41,11 @@ extension NodeService {
     /// The users' public profiles; unknown users are omitted. Where a partition has no leader, any replica answers, so
     /// that nobody's list depends on the partitions of those whom they talk to.
     package func findPeople(_ users: some Sequence<UserID>) async -> Gathered<[UserID: Person]> {
+        await lookUpPeople(users).people
+    }
+
+    /// - Returns: what `findPeople` does, and whether leaders have answered for all. Otherwise a name may be old.
+    func lookUpPeople(_ users: some Sequence<UserID>) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
         let asked = byPartition(Set(users).sorted())
         let found = await gather(from: asked.keys.sorted()) { PeopleRead(asked[$0] ?? []) }
         var (people, failure) = (found.value.flatMap(\.answer), Rejection?.none)
@@ -48,7 +53,8 @@ extension NodeService {
             let known = await lastKnown(asked[partition] ?? [], of: partition)
             if let known { people += known } else { failure = found.failure }
         }
-        return Gathered(value: Dictionary(people.map { ($0.user, $0) }) { first, _ in first }, failure: failure)
+        let byUser = Dictionary(people.map { ($0.user, $0) }) { first, _ in first }
+        return (Gathered(value: byUser, failure: failure), found.failure == nil)
     }
 
     private func lastKnown(_ users: [UserID], of partition: PartitionID) async -> [Person]? {

@@ -1,3 +1,4 @@
+import Logging
 import NIOCore
 import RoostChat
 import RoostCore
@@ -5,10 +6,10 @@ internal import RoostStorageAPI
 
 /// The other nodes: which of them can be reached, and the frames that go to them when the turn ends.
 ///
-/// Two nodes that have lost the link between them talk through a third that has links with both: proposals, reads,
-/// streams, acknowledgements and presence, over one hop. Each node tells the others whom it has links with, so everyone
-/// knows who can relay. SWIM, Raft and the founding take no part: they judge the links themselves, and a leader that
-/// reaches a majority needs no detour.
+/// Two nodes whose link is down or distrusted (see `LinkWatch`) talk through a third that has links with both:
+/// proposals, reads, streams, acknowledgements and presence, over one hop. Each node tells the others whom it has links
+/// with, so everyone knows who can relay. SWIM, Raft and the founding take no part: they judge the links themselves, and
+/// a leader that reaches a majority needs no detour.
 final class Links: NodePart {
     /// Whether the others were just told about this node's links, and whether those have changed since.
     private enum News { case none, justTold, due }
@@ -50,6 +51,10 @@ final class Links: NodePart {
     func isUp(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp } ?? false }
     func isRelayed(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.relay != nil } ?? false }
     func isReachable(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isReachable } ?? false }
+    func isOverdue(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.watch.isOverdue } ?? false }
+    /// Whether the link is up, and has answered in time lately.
+    func isTrusted(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp && !$0.watch.isDistrusted } ?? false }
+    func keepsDetour(to link: LinkPeer) -> Bool { peers[link.node]?.onCore { $0.keepsDetour(to: link) } ?? false }
     func speaks(_ node: NodeID) -> UInt16? { peers[node]?.onCore { $0.link?.speaks } }
     func store(of node: NodeID) -> StoreID? { node == me ? life.facts.store : peers[node]?.onCore { $0.link?.store } }
     func epoch(of node: NodeID) -> Epoch? { node == me ? life.facts.epoch : peers[node]?.onCore { $0.link?.epoch } }
@@ -85,7 +90,7 @@ final class Links: NodePart {
 
     func hold(append envelope: RaftEnvelope, for peer: RaftPeer) {
         let due = now + configuration.timing.spareDelay
-        _ = hold(for: peer.node) { $0.appends.append(envelope, until: due) }
+        if !hold(for: peer.node, { $0.appends.append(envelope, until: due) }) { send(raft: envelope, to: peer) }
     }
 
     /// These two may wait until `due` to share a packet.
@@ -175,6 +180,48 @@ final class Links: NodePart {
         }
     }
 
+    // MARK: Checks
+
+    /// Called every 100 ms.
+    /// - Parameter leaders: the nodes that lead a replica here. Their links are checked even when they are idle, because
+    ///   a sleeping follower would not notice that its leader has stopped.
+    func tick(_ tick: UInt64, leaders: Set<NodeID>) {
+        for node in others {
+            guard let peer = peers[node] else { continue }
+            changeWatch(of: node) { $0.tick() }
+            let isDistrusted: Bool = peer.onCore { $0.watch.isDistrusted }
+            for lane in PeerLane.allCases where isDistrusted || lane == .control && leaders.contains(node) {
+                guard let check = peer.onCore({ $0.beginCheck(of: lane) }) else { continue }
+                toPeer(node, onLink: true) { $0.checks.append(check) }
+            }
+            if tick % LinkWatch.reminderInterval == 0 { requestDetour(of: node) }
+        }
+        chooseRelays()
+    }
+
+    func received(_ check: LinkCheck, from node: NodeID) {
+        guard !check.isAnswer else { return changeWatch(of: node) { $0.answered(on: check.lane) } }
+        toPeer(node, onLink: true) { $0.checks.append(LinkCheck(of: check.lane, isAnswer: true)) }
+    }
+
+    func detourRequested(by node: NodeID) {
+        changeWatch(of: node) { $0.detourRequested() }
+        chooseRelays()
+    }
+
+    private func changeWatch(of node: NodeID, _ change: @Sendable (inout LinkWatch) -> Void) {
+        let wasOverdue: Bool = isOverdue(node)
+        peers[node]?.onCore { change(&$0.watch) }
+        guard isOverdue(node) != wasOverdue else { return }
+        report { $0.replicas.tell(wasOverdue ? .peerReachable(node) : .peerUnreachable(node)) }
+        tellLinks()
+    }
+
+    private func requestDetour(of node: NodeID) {
+        guard peers[node]?.onCore({ $0.relay != nil && $0.watch.isDistrusted }) == true else { return }
+        toPeer(node) { $0.control.append(.detour) }
+    }
+
     // MARK: Relays
 
     /// The link to the node came or went.
@@ -190,7 +237,8 @@ final class Links: NodePart {
         guard news == .none else { return news = .due }
         news = .justTold
         let up = linked
-        for node in up { send(control: .reaches(Reach(up)), to: node) }
+        let reach = Reach(up.filter { !isOverdue($0) })
+        for node in up { send(control: .reaches(reach), to: node) }
         schedule(afterMilliseconds: 50) { if exchange(&$0.news, with: .none) == .due { $0.tellLinks() } }
     }
 
@@ -200,19 +248,33 @@ final class Links: NodePart {
     }
 
     private func chooseRelays() {
-        let down = peers.keys.filter { !isUp($0) }
-        guard !down.isEmpty else { return }
-        let relays = reaches.filter { isUp($0.key) }
-        for node in down.sorted() {
+        for node in others {
             guard let peer = peers[node] else { continue }
             let former = peer.onCore { $0.relay }
-            if let former, relays[former]?.contains(node) == true { continue }
-            let relay = relays.filter { $0.value.contains(node) }.keys.min()
+            let needsRelay: Bool = peer.onCore { !$0.isUp || $0.watch.wantsDetour(isOnDetour: former != nil) }
+            let relay: NodeID? = needsRelay ? relay(to: node, preferring: former) : nil
             guard former != relay else { continue }
             peer.onCore { $0.goThrough(relay) }
-            if former != nil { report { $0.lostTouch(with: node) } }
-            if relay != nil { report { $0.gotInTouch(with: node) } }
+            if isUp(node) { logDetour(to: node, through: relay) }
+            // What is still on the detour arrives, so a return to a good link loses nothing.
+            guard needsRelay else { continue }
+            if former != nil || isUp(node) { report { $0.lostTouch(with: node) } }
+            requestDetour(of: node)
+            if isReachable(node) { report { $0.gotInTouch(with: node) } }
         }
+    }
+
+    private func relay(to node: NodeID, preferring former: NodeID?) -> NodeID? {
+        let relays: [NodeID] = reaches.compactMap { relay, reached in
+            reached.contains(node) && isUp(relay) && !isOverdue(relay) ? relay : nil
+        }
+        return relays.first { $0 == former } ?? relays.filter(isTrusted).min() ?? relays.min()
+    }
+
+    private func logDetour(to node: NodeID, through relay: NodeID?) {
+        let news: String =
+            relay.map { "the link does not answer in time; frames go through \($0)" } ?? "frames take the link again"
+        context.logger.notice("\(node): \(news)")
     }
 
     /// Returns a relayed frame that is for this node, and forwards others. Only a neighbour's own frames are forwarded,

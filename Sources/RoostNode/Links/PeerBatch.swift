@@ -10,6 +10,7 @@ struct PeerBatch {
     var replies: [ReadReply] = []
     var acks: [AckBatch] = []
     var control: [PeerFrame] = []
+    var checks: [LinkCheck] = []
     private var raftUrgent: [RaftEnvelope] = []
     /// They leave with any other append ([0025](../../../docs/decisions/0025-spare-followers.md)).
     var appends = Held<RaftEnvelope>()
@@ -65,6 +66,9 @@ struct PeerBatch {
         if !replies.isEmpty { bulk.append(.readReplies(exchange(&replies, with: []))) }
         if !acks.isEmpty { bulk.append(.acks(exchange(&acks, with: []))) }
         if !raftUrgent.isEmpty { control.append(.raft(exchange(&raftUrgent, with: []))) }
+        for check in exchange(&checks, with: []) {
+            if check.lane == .bulk { bulk.append(.linkCheck(check)) } else { control.append(.linkCheck(check)) }
+        }
         if !bulk.isEmpty { ends.release(dueBy: .max) }
         if let held = ends.take() { bulk.append(.unsubscribe(held)) }
         if !control.isEmpty || !bulk.isEmpty { gossip.release(dueBy: .max) }

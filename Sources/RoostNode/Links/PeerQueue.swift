@@ -10,8 +10,11 @@ actor PeerQueue {
 
     /// Nil while there is no link.
     private(set) var link: LinkPeer?
-    /// The node that relays frames while there is no direct link, if any.
+    /// The node that relays frames while the link is down or distrusted, if any.
     private(set) var relay: NodeID?
+    var watch: LinkWatch
+    /// The process that `watch` has been judging.
+    private var watched: LinkPeer?
     private var batch = PeerBatch()
     private var isDirty = false
     private var alarm = Alarm()
@@ -19,26 +22,43 @@ actor PeerQueue {
     init(id: NodeID, context: NodeContext) {
         self.id = id
         self.context = context
+        watch = LinkWatch(electionMilliseconds: context.configuration.timing.electionMilliseconds)
     }
 
     var isSelf: Bool { id == context.id }
     var isUp: Bool { if case .some = link { true } else { isSelf } }
     var isReachable: Bool { isUp || relay != nil }
 
+    /// Whether a new link to this process would leave the detour as it is.
+    func keepsDetour(to peer: LinkPeer) -> Bool {
+        relay != nil && peer == watched && watch.wantsDetour(isOnDetour: true)
+    }
+
     func linkUp(_ peer: LinkPeer) {
-        link = peer
-        relay = nil
-        batch = PeerBatch()
+        if !keepsDetour(to: peer) { (relay, batch) = (nil, PeerBatch()) }
+        if peer != watched {
+            watch = LinkWatch(electionMilliseconds: context.configuration.timing.electionMilliseconds)
+        }
+        (link, watched) = (peer, peer)
     }
 
     func goThrough(_ node: NodeID?) {
         relay = node
-        batch = PeerBatch()
+        if isUp { batch.release(dueBy: .max) } else { batch = PeerBatch() }
     }
 
     func linkDown() {
         link = nil
-        batch = PeerBatch()
+        watch.linkEnded()
+        if relay == nil { batch = PeerBatch() }
+    }
+
+    /// Returns the check that is due on the lane, if one is and both nodes know checks.
+    func beginCheck(of lane: PeerLane) -> LinkCheck? {
+        guard min(link?.speaks ?? 0, context.configuration.speaks) >= LinkCheck.since, watch.beginCheck(of: lane) else {
+            return nil
+        }
+        return LinkCheck(of: lane, isAnswer: false)
     }
 
     /// Returns true if this is the first addition since the last flush.
@@ -48,9 +68,9 @@ actor PeerQueue {
         return !isDirty
     }
 
-    /// For additions that wait for a later turn. Returns false if there is no link to wait for.
+    /// For additions that wait for a later turn. Returns false unless frames take the link.
     func hold(_ add: (inout PeerBatch) -> Void) -> Bool {
-        guard case .some = link else { return false }
+        guard case .some = link, relay == nil else { return false }
         add(&batch)
         setAlarm()
         return true
@@ -82,15 +102,27 @@ actor PeerQueue {
         return urgent + bulk
     }
 
-    /// Hands the frames to the transport, or returns them if they must be relayed. If the transport refuses them, the
+    /// Hands the frames to the transport, and returns those that must be relayed. If the transport refuses them, the
     /// link is reset: every protocol recovers from a new link, but none from a silent gap.
     func flush() -> [PeerFrame] {
-        let (urgent, bulk) = take()
-        guard case .some = link else { return relay == nil ? [] : urgent + bulk }
-        var taken = true
-        if !urgent.isEmpty { taken = context.transport.send(urgent, to: id, lane: .control) }
-        if taken && !bulk.isEmpty { taken = context.transport.send(bulk, to: id, lane: .bulk) }
-        if !taken { context.transport.reset(id, reason: "its queue is full") }
-        return []
+        var (urgent, bulk) = take()
+        var detour: [PeerFrame] = []
+        if relay != nil {
+            detour = (urgent + bulk).filter { FrameTraits($0).mayBeRelayed }
+            urgent.removeAll { FrameTraits($0).mayBeRelayed }
+            bulk.removeAll { FrameTraits($0).mayBeRelayed }
+        }
+        guard case .some = link else { return detour }
+        if !send(urgent, on: .control) || !send(bulk, on: .bulk) {
+            context.transport.reset(id, reason: "its queue is full")
+        }
+        return detour
+    }
+
+    /// A check that is due shares the packet.
+    private func send(_ frames: [PeerFrame], on lane: PeerLane) -> Bool {
+        guard !frames.isEmpty else { return true }
+        return context.transport.send(
+            beginCheck(of: lane).map { frames + [.linkCheck($0)] } ?? frames, to: id, lane: lane)
     }
 }

@@ -3,13 +3,16 @@ package import RoostCore
 package import RoostProtocol
 
 extension Node {
-    package func localPeople(_ users: [UserID]) async -> [UserID: Person] {
+    package func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person] {
+        for (partition, index) in list.leaderIndexes {
+            replicas[partition]?.onCore { $0.noteLeaderIndex(index, askedAt: list.askedAt) }
+        }
+        guard !list.hasNewNames, !disk.isStalled else { return [:] }
         var people: [UserID: Person] = Dictionary(minimumCapacity: users.count)
         var uncached: [UserID] = []
+        let now: UInt64 = now()
         for user in users {
-            guard let replica = replicas[of: user], streams.wasHeardOfLately(replica.id),
-                replica.onCore({ $0.isInStep })
-            else { continue }
+            guard let replica = replicas[of: user], replica.onCore({ $0.hasOldNames(now: now) }) else { continue }
             people[user] = replica.onCore { inPlace(&$0.state) { $0.cachedPerson(user) } }
             if people[user] == nil { uncached.append(user) }
         }
@@ -30,9 +33,15 @@ extension Node {
 }
 
 extension Partition {
-    /// Whether this replica has applied all that was committed when it last heard from its leader.
-    fileprivate var isInStep: Bool {
-        let applied: UInt64 = inPlace(&state) { $0.appliedIndex }
-        return !isAbandoned && inPlace(&raft) { $0.isInStep && $0.leader != nil && $0.commitIndex <= applied }
+    fileprivate func noteLeaderIndex(_ index: UInt64, askedAt: UInt64) {
+        freshness.note(leaderIndex: index, askedAt: askedAt, applied: inPlace(&state) { $0.appliedIndex })
+    }
+
+    /// Whether this replica certainly has every name that leaders no longer call new. Half of that time is left as a
+    /// margin for their clocks.
+    fileprivate func hasOldNames(now: UInt64) -> Bool {
+        let age: UInt64 = UInt64(ListChanges.newNameMicroseconds) * 1_000 / 2
+        return !isAbandoned && !inPlace(&raft) { $0.hasDiverged }
+            && freshness.isYounger(than: age, now: now, applied: inPlace(&state) { $0.appliedIndex })
     }
 }

@@ -17,6 +17,9 @@ package struct ConversationList: Sendable {
     package var state: ListState
     /// Whether the members' names have to be read from their leaders.
     var hasNewNames: Bool = true
+    /// When the leaders were asked, on the node's clock, and how far each had applied its log when it answered.
+    var askedAt: UInt64 = 0
+    var leaderIndexes: [(partition: PartitionID, index: UInt64)] = []
 }
 
 /// A list with all that its user is shown.
@@ -26,7 +29,8 @@ package struct ShownList: Sendable {
 }
 
 extension NodeService {
-    /// Adds to `list` what depends on the members' accounts. If any part is missing, the state does not move.
+    /// Adds to `list` what depends on the members' accounts. If any part is missing or may be old, the state does
+    /// not move.
     package func show(_ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil) async
         -> Gathered<ShownList>
     {
@@ -42,22 +46,22 @@ extension NodeService {
         let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions(
             list.conversations.filter(isShown), for: read.user)
         list.conversations = counted.value
-        let people: Gathered<[UserID: Person]> = await members(of: list)
-        if counted.failure != nil || people.failure != nil {
+        let (people, areNamesCurrent): (Gathered<[UserID: Person]>, Bool) = await members(of: list)
+        if counted.failure != nil || !areNamesCurrent {
             list.state = list.isWhole ? .unusable : given ?? .unusable
         }
         return Gathered(value: ShownList(list: list, people: people.value), failure: found.failure ?? people.failure)
     }
 
     /// Takes the names from this node's own replicas, as far as they have them and none is new.
-    private func members(of list: ConversationList) async -> Gathered<[UserID: Person]> {
+    private func members(of list: ConversationList) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
         var users: Set<UserID> = []
         for conversation in list.conversations { for member in conversation.members { users.insert(member.user) } }
         var people: [UserID: Person] = [:]
-        if !list.hasNewNames, !users.isEmpty { people = await localPeople(users.sorted()) }
-        guard people.count < users.count else { return Gathered(value: people) }
-        var rest: Gathered<[UserID: Person]> = await findPeople(users.subtracting(people.keys))
-        rest.value.merge(people) { found, _ in found }
+        if !users.isEmpty { people = await localPeople(users.sorted(), for: list) }
+        guard people.count < users.count else { return (Gathered(value: people), true) }
+        var rest = await lookUpPeople(users.subtracting(people.keys))
+        rest.people.value.merge(people) { found, _ in found }
         return rest
     }
 
@@ -78,6 +82,7 @@ extension NodeService {
             list.state = .unusable
             return await complete(list, of: read, from: pagesWithoutMarks(page, in: footprint))
         }
+        list.askedAt = now()
         let found = await gather(from: footprint) {
             ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil)
         }
@@ -85,6 +90,7 @@ extension NodeService {
         for (partition, changes) in found.value {
             if changes.mark == nil, since != nil { return await self.list(read, in: footprint) }
             list.state[partition] = changes.mark ?? .none
+            if let mark = changes.mark { list.leaderIndexes.append((partition, mark.index)) }
             list.removed += changes.removed
         }
         var whole: Gathered<ConversationList> = await complete(

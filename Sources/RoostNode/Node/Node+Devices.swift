@@ -69,7 +69,7 @@ extension Node {
     func backlog(_ read: BacklogRead, head: UInt64, _ completion: @escaping @Sendable (Backlog?) -> Void) {
         let (conversation, partition) = (read.conversation, context.partition(of: read.conversation))
         let askLeader = leaders.callback { $0.ask(read) { completion(try? $0.get()) } }
-        guard let replica = replicas[partition], !repairs.isRepairing(partition),
+        guard let replica = replicas[partition], !repairs.isRepairing(partition), !disk.isStalled,
             replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })
         else { return askLeader() }
         replica.onCore {

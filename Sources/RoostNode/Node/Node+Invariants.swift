@@ -42,6 +42,12 @@ extension Node {
     }
     package var replicasWithVote: Int { replicas.all.count { $0.onCore { $0.isFilled } } }
 
+    /// Whether the node serves, its disk is quick, and all its replicas vote and have applied up to these indexes.
+    package func hasCaughtUp(with committed: [PartitionID: UInt64]) -> Bool {
+        isServing && !disk.isStalled && mover.unfilled == 0
+            && replicas.all.allSatisfy { $0.onCore { $0.state.appliedIndex } >= committed[$0.id] ?? 0 }
+    }
+
     /// Describes local or locally led replicas that are not yet where the ring wants them.
     package func unsettled() -> [String] {
         var found: [String] = []

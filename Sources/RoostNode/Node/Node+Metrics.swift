@@ -30,7 +30,7 @@ extension Node {
     }
 
     private var clusterFamilies: [Family] {
-        let (me, links) = (context.id, context.transport.linkInfo())
+        let (me, links) = (context.id, linkViews)
         let views = replicas.all.map { $0.onCore { $0.view() } }
         func perPartition(_ value: (NodeView.PartitionView) -> Double) -> [Sample] {
             views.map { Sample(labels: [("partition", $0.id.description)], value: value($0)) }
@@ -63,6 +63,9 @@ extension Node {
                 keeper.refills.installations.reduce(0) { $0 + Double($1.header.pieces) - Double($1.pieces) }),
             .gauge("roost_raft_hibernating", "1 if the group is hibernating.", perPartition { $0.hibernating ? 1 : 0 }),
             .gauge("roost_link_up", "1 if the link to the peer is up.", perLink { $0.connected ? 1 : 0 }),
+            .gauge(
+                "roost_link_relayed", "1 while frames for the peer go through a third node.",
+                perLink { $0.isRelayed ? 1 : 0 }),
             .gauge("roost_link_queue_bytes", "Bytes waiting for the peer.", perLink { Double($0.queuedBytes) }),
             .gauge(
                 "roost_link_round_trip_seconds", "Last round trip.",
@@ -101,6 +104,7 @@ extension Node {
             .gauge("roost_storage_queue_bytes", "Bytes waiting to be written.", Double(metrics.queuedBytes)),
             .gauge("roost_storage_queue_reads", "Reads waiting.", Double(metrics.queuedReads)),
             .gauge("roost_storage_full", "1 while the disk is full or read-only.", view.isFull ? 1 : 0),
+            .gauge("roost_storage_stalled", "1 while the disk hangs or is very slow.", view.isStalled ? 1 : 0),
             .gauge(
                 "roost_storage_waiting_rows", "Damaged rows of the log not yet repaired from another replica.",
                 Double(view.waitingRows)),

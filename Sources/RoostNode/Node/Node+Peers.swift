@@ -40,8 +40,8 @@ extension Node {
         if !links.knows(node) { ring.found(node, at: link.address) }
         guard links.knows(node) else { return }
         // Clean up after the previous link, even if its end was never reported.
-        if links.isRelayed(node) { lostTouch(with: node) }
         if node != context.id { unlinked(node, "replaced by a newer one") }
+        if links.isRelayed(node), !links.keepsDetour(to: link) { lostTouch(with: node) }
         links.linkUp(link)
         // Whoever reads only notices and warnings has seen the node go, and must see it return.
         context.logger.log(
@@ -74,7 +74,7 @@ extension Node {
         oldCopyGuard.linkDown(node)
         gossip.tell(.linkDown(node))
         replicas.tell(.peerUnreachable(node))
-        lostTouch(with: node)
+        if !links.isRelayed(node) { lostTouch(with: node) }
         signing.forget(node)
         links.changed(to: node)
     }
@@ -169,9 +169,11 @@ extension Node {
         case .relayed(let relayed):
             if let frame = links.unwrap(relayed, from: node) { receive(frame, from: relayed.origin) }
         case .clock(let wall): clock.received(wall, from: node)
+        case .linkCheck(let check): links.received(check, from: node)
+        case .detour: links.detourRequested(by: node)
+        case .voiceCalls(let list): for news in list { features.switchboard.take(news) }
         case .linkPing, .linkPong: break  // The transport's own.
         case .later: break
-        default: for feature in features.all { feature.receive(frame) }
         }
     }
 

@@ -42,11 +42,15 @@ extension Node {
             // A late event loop may have missed the answer to a probe.
             gossip.tell(.localHealth(penalty: lag))
         }
+        links.tick(ticks, leaders: Set(replicas.all.compactMap { streams.leader(of: $0.id) }))
+        disk.tick()
         streams.tick()
         leaders.retry()
         users.tick()
         if ticks % 5 == 0 { streams.reopen() }
-        if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
+        // Nodes without a replica learn of a new leader only by its status.
+        let isStatusDue: Bool = ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0
+        if exchange(&hasNewLeadership, with: false) || isStatusDue { sendStreamStatus() }
         if ticks % 20 == 0 { mover.balanceLeaders() }
         if ticks % 5 == 0 { departure.handOverLeaderships() }
         if ticks % 10 == 0 {

@@ -9,7 +9,7 @@ extension Node {
             cluster: configuration.cluster, clusterID: ring.record?.clusterID ?? .zero, node: context.id,
             phase: life.phase, waitingFor: startup.waitingFor, members: gossip.swim.allMembers.map(ring.view),
             ringVersion: ring.version, replication: ring.replication,
-            partitions: replicas.all.map { $0.onCore { $0.view() } }, links: context.transport.linkInfo(),
+            partitions: replicas.all.map { $0.onCore { $0.view() } }, links: linkViews,
             presenceVersions: gossip.presence.versions, onlineDevices: gossip.presence.onlineDevices,
             localSessions: users.deviceCount, unfilled: mover.unfilled, filling: mover.filling, storage: storageView,
             ring: ring.newest?.members ?? [], leaderless: context.allPartitions.filter { !hasWorkingLeader($0) },
@@ -17,9 +17,18 @@ extension Node {
         // Combine what nodes report with what local leaders see.
         view.unfilledEverywhere = max(unfilled + fitness.unfilledElsewhere, view.filling.reduce(0) { $0 + $1.replicas })
         view.alerts = features.all.flatMap(\.alerts)
+        view.repelsClients = disk.isStalled && !fitness.areOthersNoBetter
         view.replicationInFile = ring.replicationInFile
         (view.unsettled, view.awaited) = mover.unsettled
         return view
+    }
+
+    var linkViews: [LinkInfo] {
+        context.transport.linkInfo().map { info in
+            var info: LinkInfo = info
+            info.isRelayed = links.isRelayed(info.node)
+            return info
+        }
     }
 
     /// The last known leader stays on record until another is elected, which never happens without a majority.
@@ -35,6 +44,7 @@ extension Node {
     package var storageView: NodeView.Storage {
         var view = NodeView.Storage()
         view.isFull = writer.isFull
+        view.isStalled = disk.isStalled
         view.damagedRows = context.counters.damagedRows.value
         view.repairedRows = context.counters.repairedRows.value
         view.waitingRows = repairs.waitingRows

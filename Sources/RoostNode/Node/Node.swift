@@ -45,9 +45,12 @@ package actor Node: CoreActor {
     let oldCopyGuard: OldCopyGuard
     /// Whom the partitions that this node leads stream to.
     var subscriptions = SubscriptionTable()
+    /// Whether this node has become a leader since it last sent the status of its streams.
+    var hasNewLeadership: Bool = false
 
     // The disk.
     let writer: Writer
+    let disk: DiskMonitor
     let repairs: Repairs
     let scrub: Scrub
     let indexer: Indexer
@@ -67,6 +70,7 @@ package actor Node: CoreActor {
         replicas = Replicas(life)
         fitness = Fitness(context, links, replicas)
         writer = Writer(life, replicas)
+        disk = DiskMonitor(life, replicas, writer)
         indexer = Indexer(life, writer)
         let witnesses: Witnesses = Witnesses(life, links, replicas)
         streams = IncomingStreams(life, links, users, tracer, witnesses)
@@ -126,6 +130,7 @@ package actor Node: CoreActor {
     /// Raft names the leader, or knows of none.
     func leaderChanged(_ partition: PartitionID, term: UInt64, leader: NodeID?) {
         guard let leader else { return streams.leaderUnknown(of: partition) }
+        if leader == context.id { hasNewLeadership = true }
         if streams.leaderKnown(leader, of: partition, term: term) { leaders.resend(of: partition) }
     }
 
@@ -148,7 +153,8 @@ package actor Node: CoreActor {
         let rebuilt = keeper.takeRebuilt()
         let unfit = Set(repairs.overdue).union(keeper.rebuilding.keys).union(keeper.refills.partitions)
             .union(keeper.quarantine.partitions).sorted()
-        fitness.announce(Unfitness(isFull: writer.isFull, partitions: unfit, unfilled: unfilled), rebuilt: rebuilt)
+        let own = Unfitness(isFull: writer.isFull, isStalled: disk.isStalled, partitions: unfit, unfilled: unfilled)
+        fitness.announce(own, rebuilt: rebuilt)
     }
 
     /// A replica is not filled until what features keep beside it is here too.

@@ -122,6 +122,5 @@ struct ChangeDesk: Sendable {
 }
 
 extension ChangeDesk.Job {
-    var choices: [Choice] { change.kind.tally?.choices ?? [] }
-    fileprivate var isChoice: Bool { !choices.isEmpty }
+    fileprivate var isChoice: Bool { change.kind.tally?.choices.isEmpty == false }
 }

@@ -28,23 +28,35 @@ extension Partition {
         }
     }
 
+    /// What the tables say about a message, and about the changes that are asked for.
+    private struct Stored: Sendable {
+        var message: Message?
+        var choices: [Choice] = []
+        var replaced: [ChangeIdentity.Key: ReplacedChange]
+    }
+
     /// Called once leadership is confirmed and everything that earlier leaders committed is applied.
     func decide(_ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target) {
         guard let first = jobs.first, isLeader else { return giveUp(jobs, of: target) }
         let partition = id
         let table: CheckedTable? = first.change.kind.tally?.table
+        let keys = Set(
+            jobs.flatMap { [ChangeIdentity(of: $0.command)] + ($0.command.terms?.replaced ?? []) }.map(\.key))
         fromStore(
             for: first.command.sender, .messages(in: [target.conversation]),
-            { (store: any NodeStore) throws(StoreError) -> (Message?, [Choice]) in
+            { (store: any NodeStore) throws(StoreError) -> Stored in
                 var query: MessageQuery = MessageQuery(
                     partition: partition, conversation: target.conversation, wanted: .messages(for: nil), at: 0,
                     after: target.seq - 1, before: target.seq + 1, limit: 1, maxBytes: .max)
                 query.asksExtensions = false
-                let message: Message? = try store.page(query).messages.first?.message
-                guard let table else { return (message, []) }
-                let stored: [Choice] = try store.choices(
+                var stored = try Stored(
+                    message: store.page(query).messages.first?.message,
+                    replaced: store.replacedChanges(
+                        among: keys, partition: partition, conversation: target.conversation, target: target.seq))
+                guard let table else { return stored }
+                stored.choices = try store.choices(
                     in: table, partition: partition, conversation: target.conversation, target: target.seq)
-                return (message, stored)
+                return stored
             },
             failed: { partition in
                 for job in jobs { partition.reply(.rejected(.unavailable), to: job.origin) }
@@ -55,21 +67,25 @@ extension Partition {
             partition.withLoaded(target.conversation, for: first.command.sender) {
                 $0.giveUp(jobs, of: target)
             } _: {
-                $0.decide(jobs, of: target, found: found.0, found.1)
+                $0.decide(jobs, of: target, found: found)
             }
         }
     }
 
-    private func decide(
-        _ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found message: Message?, _ stored: [Choice]
-    ) {
+    private func decide(_ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found stored: Stored) {
         guard isLeader, !abandonsDistrusted() else { return giveUp(jobs, of: target) }
         var accepted: [ChangeDesk.Job] = []
-        let now = clusterTime
+        var batch = ChangeBatch()
+        let (now, message) = (clusterTime, stored.message)
         let readable = message.flatMap { ($0.expiresAt ?? .max) > now ? $0 : nil }
         for job in jobs {
-            if let known = state.answer(toRepeated: job.command, known: filter) {
+            let identity = ChangeIdentity(of: job.command)
+            if let known = state.answer(toRepeated: job.command, known: filter)
+                ?? stored.replaced[identity.key]?.answer(to: identity)
+            {
                 reply(known, to: job.origin)
+            } else if let covered = batch.covering(identity.key) {
+                if covered == identity { accepted.append(job) } else { reply(.rejected(.idReused), to: job.origin) }
             } else if let refusal = state.refusal(
                 of: job.command, job.change, of: job.command.isExpiry || job.change.kind == .hide ? message : readable,
                 at: now)
@@ -79,21 +95,26 @@ extension Partition {
                 reply(.rejected(.rateLimited), to: job.origin)
             } else {
                 accepted.append(job)
+                batch.add(job.command) {
+                    stored.replaced[$0] != nil || state.hasEvent($0, in: target.conversation, known: filter)
+                }
             }
         }
         if abandonsDistrusted() { return giveUp(accepted, of: target) }
-        // Gathered choices go under the id of the last, because no later one has replaced what it says.
-        guard let last = accepted.last, let message else { return settle(target) }
-        var command = last.command.completed(for: message, hasExpired: readable == nil)
-        command.change?.author = message.sender
-        if let tally = last.change.kind.tally {
-            var asked: [Choice] = accepted.flatMap(\.choices)
-            if isPlanted(.reactionsAdded) { asked = adding(asked, to: stored) }
-            command.change?.kind = tally.gathering(asked, with: stored, for: message).kind
+        guard let last = batch.changes.last, let origin = accepted.last?.origin, let message else {
+            return settle(target)
         }
-        desk.began(target, last.origin, with: accepted.dropLast().map(\.origin))
-        proposals.end(last.origin)
-        append(ProposedCommand(.send(command)).encoded, .send(command), origin: last.origin)
+        var command = last.completed(for: message, hasExpired: readable == nil)
+        command.change?.author = message.sender
+        command.replace(node.onCore { $0.links.spoken } >= ChangeTerms.since ? batch.replaced : [], seenText: nil)
+        if let tally = last.change?.kind.tally {
+            var asked: [Choice] = batch.changes.flatMap { $0.change?.kind.tally?.choices ?? [] }
+            if isPlanted(.reactionsAdded) { asked = adding(asked, to: stored.choices) }
+            command.change?.kind = tally.gathering(asked, with: stored.choices, for: message).kind
+        }
+        desk.began(target, origin, with: accepted.dropLast().map(\.origin))
+        proposals.end(origin)
+        append(ProposedCommand(.send(command)).encoded, .send(command), origin: origin)
     }
 
     /// Answers the proposals merged into this one, then starts the message's next change.

@@ -1,4 +1,5 @@
 internal import RoostChat
+import RoostCore
 import RoostModel
 import RoostStorageAPI
 
@@ -26,14 +27,24 @@ extension Partition {
         whenWritten(failed: failed) { $0.readStore(for: user, job, failed: failed, body) }
     }
 
+    /// While the disk hangs, a follower fails its users' reads, so that they go to the leader.
+    func storageStalled(_ isStalled: Bool) {
+        receive(.storageSlow(isStalled))
+        guard isStalled, !isLeader else { return }
+        for waiter in rows.takeWaiters(where: { $0.failed != nil }) { waiter.failed?(self) }
+        for failed in openReads.takeAll() { failed(self) }
+    }
+
     private func readStore<T: Sendable>(
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition, T) -> Void
     ) {
+        let ticket: UInt64? = user == nil ? nil : openReads.add(failed)
         // Captures `self` strongly, so that the caller is answered even if the replica is retired.
         context.storage.read(for: user, job) { [self] (result: Result<T, StoreError>) in
             onCore { partition in
+                if let ticket, !partition.openReads.end(ticket) { return }
                 switch result {
                 case .success(let value): body(partition, value)
                 // The read queue is full, which is not a storage fault.

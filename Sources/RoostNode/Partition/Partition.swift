@@ -35,6 +35,8 @@ actor Partition: CoreActor {
     var readSteps: UInt64 = 0
 
     var loads = Loads()
+    var openReads = OpenReads()
+    var freshness = ReplicaFreshness()
 
     /// Spares most lookups of message ids.
     let filter: MessageFilter

@@ -5,6 +5,8 @@ import RoostCore
 /// What a node should not be made to lead.
 struct Unfitness: Sendable, Equatable {
     var isFull = false
+    /// Whether its disk hangs. Other nodes are told this as a list of all partitions.
+    var isStalled: Bool = false
     /// Ascending.
     var partitions: [PartitionID] = []
     /// Replicas that it should hold, and that have no vote there.
@@ -43,8 +45,8 @@ final class Fitness {
 
     private func announce(to node: NodeID) {
         let unfilled = UInt32(clamping: own.unfilled)
-        links.send(
-            control: .repair(.unfit(isFull: own.isFull, partitions: own.partitions, unfilled: unfilled)), to: node)
+        let partitions: [PartitionID] = own.isStalled ? context.allPartitions : own.partitions
+        links.send(control: .repair(.unfit(isFull: own.isFull, partitions: partitions, unfilled: unfilled)), to: node)
     }
 
     // MARK: The others
@@ -53,8 +55,16 @@ final class Fitness {
     var drainingPeers: [NodeID] { draining.sorted() }
     func isDraining(_ node: NodeID) -> Bool { draining.contains(node) }
 
+    /// Whether the other nodes would serve this node's clients no better, because too many of their disks fail too.
+    var areOthersNoBetter: Bool {
+        let failing: Int = links.linked.count {
+            peers[$0].map { $0.isFull || $0.partitions.count == context.partitionCount } ?? false
+        }
+        return failing > 0 && 2 * (links.linked.count - failing) <= links.count
+    }
+
     func mayTakeOver(_ node: NodeID, _ partition: PartitionID) -> Bool {
-        links.isUp(node) && !isDraining(node) && isFit(node, partition)
+        links.isTrusted(node) && !isDraining(node) && isFit(node, partition)
     }
 
     private func isFit(_ node: NodeID, _ partition: PartitionID) -> Bool {

@@ -46,8 +46,8 @@ package protocol NodeService: Sendable {
     /// Makes the user's conversations count as changed in everybody's lists, after a change of their account. It waits
     /// only briefly for a partition that is down, which is told later.
     func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) async
-    /// The public profiles that this node's own replicas have, if those are in step. Each may be a moment old.
-    func localPeople(_ users: [UserID]) async -> [UserID: Person]
+    /// The public profiles that this node's own replicas have, as far as those are proven recent enough for the list.
+    func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person]
     /// The cluster's id, and the version of the peer protocol that all its nodes speak.
     func clusterVersion() async -> (id: UUID128, spoken: UInt16)
     /// Whether `guest` may write to `host` first.
@@ -258,6 +258,8 @@ package struct NodeView: Sendable {
     /// The node's own database.
     package struct Storage: Sendable {
         package var isFull = false
+        /// Whether the disk hangs or is very slow.
+        package var isStalled: Bool = false
         package var damagedRows: UInt64 = 0
         package var repairedRows: UInt64 = 0
         /// Damaged log rows that are not repaired yet.
@@ -308,6 +310,8 @@ package struct NodeView: Sendable {
     package var replication: Int
     /// What this node's `cluster.json` asks for, unless an operator has changed the number since it was read.
     package var replicationInFile: Int?
+    /// Whether new clients should go to another node, because the disk here is stalled.
+    package var repelsClients: Bool = false
     package var partitions: [PartitionView]
     package var links: [LinkInfo]
     package var presenceVersions: [PresenceDigest]

@@ -65,6 +65,8 @@ package struct LinkInfo: Sendable {
     package var roundTripMicroseconds: UInt64?
     /// Why the last attempt failed or the link ended, if it did.
     package var lastError: String?
+    /// Whether frames go through a third node. The node fills this in.
+    package var isRelayed: Bool = false
     package init(
         node: NodeID, connected: Bool, store: StoreID? = nil, epoch: Epoch? = nil, bytesIn: UInt64 = 0,
         bytesOut: UInt64 = 0, framesIn: UInt64 = 0, framesOut: UInt64 = 0, queuedBytes: Int = 0,

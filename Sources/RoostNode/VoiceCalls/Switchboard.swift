@@ -60,11 +60,6 @@ final class Switchboard: NodeFeature {
         if call.state != .ended, call.parties.contains(party) { heartbeats.append(CallNews(call, from: party)) }
     }
 
-    func receive(_ frame: PeerFrame) {
-        guard case .voiceCalls(let list) = frame else { return }
-        for news in list { take(news) }
-    }
-
     func take(_ news: CallNews) {
         let call: VoiceCall = news.call
         if known.take(news, now: now) {

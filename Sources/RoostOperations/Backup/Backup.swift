@@ -69,8 +69,8 @@ package struct Backup {
         try await copyBlobs()
         losses = try await client.losses()
         // It is asked last, because the upgrade may have been finished during the backup.
-        if try await !client.isUpgraded(to: DataClient.extendedVersion) {
-            manifest.format = BackupManifest.formerFormat
+        while manifest.format > BackupManifest.oldestFormat, try await !client.isUpgraded(to: UInt16(manifest.format)) {
+            manifest.format -= 1
         }
         manifest.parts = copies.map(\.part)
         manifest.bytes = copies.reduce(0) { $0 + $1.writer.bytes }

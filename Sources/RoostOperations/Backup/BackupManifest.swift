@@ -20,10 +20,11 @@ package struct BackupManifest: Codable, Sendable {
         var blobs: [ObjectName] = []
     }
 
-    /// Format 3 has the files of format 2, with rows and entries that version 1.1 cannot read.
-    static let format = 3
-    /// A cluster that still has nodes of version 1.1 is backed up in this format, so that it can go back.
-    static let formerFormat: Int = 2
+    /// Formats 3 and 4 have the files of format 2, with rows and entries that earlier versions cannot read. A backup's
+    /// format is the version of the peer protocol that its cluster speaks, so that a half upgraded one can go back.
+    static let format = 4
+    /// The first format that has snapshots.
+    static let oldestFormat: Int = 2
 
     var format = Self.format
     package var number: Int

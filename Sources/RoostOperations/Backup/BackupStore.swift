@@ -9,7 +9,7 @@ package struct BackupStore: Sendable {
     /// The size at which an object is ended.
     static let objectBytes = 1 << 20
     /// Version 1.0 reads only the first line of `latest`. That names this object, so that it asks for a newer roost.
-    private static let notice = Data(#"{"format":\#(BackupManifest.formerFormat)}"#.utf8)
+    private static let notice = Data(#"{"format":\#(BackupManifest.oldestFormat)}"#.utf8)
     static let noticeName = ObjectName(of: notice, in: nil)
 
     let medium: BackupMedium
@@ -83,7 +83,7 @@ package struct BackupStore: Sendable {
         switch try? JSONDecoder().decode(Header.self, from: data).format {
         case nil: manifest = nil
         case 1: manifest = try? JSONDecoder().decode(LogIncrement.self, from: data).manifest
-        case BackupManifest.formerFormat, BackupManifest.format:
+        case (BackupManifest.oldestFormat...BackupManifest.format)?:
             manifest = try? JSONDecoder().decode(BackupManifest.self, from: data)
         case let format?:
             throw NodeRunError(.configuration, "\(location) has backups in format \(format): use a newer roost")

@@ -158,6 +158,7 @@ struct ClusterRoutes: FeaturePart {
             $0.objects(links) { json, link in
                 json.field("node_id", link.node.name)
                 json.field("connected", link.connected)
+                json.field("relayed", link.isRelayed)
                 json.field("store_id", link.store?.description)
                 if let epoch = link.epoch { json.field("epoch", epoch) }
                 json.field("bytes_in", link.bytesIn)
@@ -185,6 +186,7 @@ extension JSONText {
     mutating func storage(_ view: NodeView.Storage) {
         object {
             $0.field("full", view.isFull)
+            $0.field("stalled", view.isStalled)
             $0.field("damaged_rows", view.damagedRows)
             $0.field("repaired_rows", view.repairedRows)
             $0.field("waiting_rows", view.waitingRows)

@@ -43,6 +43,9 @@ struct HealthRoutes: FeaturePart {
                 .serviceUnavailable, "not_ready", view.waitingFor ?? "the node is \(view.phase.rawValue)",
                 retryAfterSeconds: 1)
         }
+        guard !view.repelsClients else {
+            throw Problem(.serviceUnavailable, "not_ready", "the disk hangs or is very slow", retryAfterSeconds: 1)
+        }
         return .object { $0.field("status", "ok") }
     }
 

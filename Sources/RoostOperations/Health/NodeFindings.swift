@@ -35,7 +35,8 @@ extension ClusterPicture {
     var linkFindings: [Health.Finding] {
         let up = Set(members.filter(\.isUp).map(\.id))
         return members.flatMap { member in
-            (member.report?.links ?? []).filter { !$0.connected && up.contains($0.nodeId) }.map { link in
+            (member.report?.links ?? []).filter { (!$0.connected || $0.relayed == true) && up.contains($0.nodeId) }.map
+            { link in
                 Health.Finding(
                     .warning, "\(Words.list([member.id, link.nodeId].sorted())) cannot reach each other",
                     means: link.lastError.map { "The last error was: \($0)." } ?? "",
@@ -81,6 +82,11 @@ extension ClusterPicture.Member {
                 .critical, "The disk of \(id) is full or read-only",
                 "It stores nothing and leads nothing, but its clients stay connected. Nothing is lost.",
                 "Make space on \(host), or repair its file system. The node then continues by itself.")
+        } else if says.storage.stalled == true {
+            add(
+                .critical, "The disk of \(id) hangs or is very slow",
+                "Nodes with a quicker disk take over, if there are enough of them. Nothing is lost.",
+                "Check the disk of \(host), and its kernel log. The node continues by itself once the disk answers.")
         } else if says.storage.waitingRows > 0 {
             add(
                 .critical,
@@ -132,7 +138,7 @@ extension ClusterPicture.Member {
                 .warning, "\(id) is overloaded", "Its work is repeatedly more than 100 ms late.",
                 "See what else runs on \(host), or add a node.")
         }
-        if says.recent?.slowDisk == true {
+        if says.recent?.slowDisk == true, says.storage.stalled != true {
             add(
                 .warning, "The disk of \(id) is slow", "Most writes take more than 100 ms, and messages wait for them.",
                 "See what else writes to the disk of \(host).")

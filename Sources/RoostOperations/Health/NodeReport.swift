@@ -37,6 +37,7 @@ struct NodeReport: Decodable {
     }
     struct Storage: Decodable {
         var full: Bool
+        var stalled: Bool?
         var damagedRows: Int
         var waitingRows: Int
         var losses: [String]?
@@ -74,6 +75,7 @@ struct NodeReport: Decodable {
     struct Link: Decodable {
         var nodeId: String
         var connected: Bool
+        var relayed: Bool?
         var lastError: String?
     }
     struct Partition: Decodable {

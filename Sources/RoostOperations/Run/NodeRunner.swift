@@ -23,6 +23,7 @@ package enum NodeRunner {
         let stopping = NIOLockedValueBox(false)
         let signals = SignalWatch {
             stopping.set(true)
+            StopDeadline.start(drainMilliseconds: config.timing.drainMilliseconds, logger: logger)
             inbox.yield(.signal)
         }
         let hangups = SignalWatch([SIGHUP]) {

@@ -22,6 +22,8 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
     public var mentions: [UserID]?
     /// Of an edit: how it ends a streamed message. Nil is the same as `.done`.
     public var stream: StreamStage?
+    /// In a vote, the poll's question as the user saw it. If it has been edited since, the vote is refused.
+    public var question: String?
     public var trace: TraceParent?
     public init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind, mentions: [UserID]? = nil) {
         self.id = id
@@ -59,6 +61,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case "pin": kind = .pin(try json.optional("pinned") ?? true)
         default: kind = .extended(try ExtensionChange(asked: json, op: input.op))
         }
+        if input.op == "vote" { question = try json.optional("question") }
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -77,6 +80,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case .pin(let isPinned): json.field("pinned", isPinned)
         case .extended(let change): change.json?.writeAskedFields(to: &json)
         }
+        json.field("question", ifPresent: question)
     }
 
 }

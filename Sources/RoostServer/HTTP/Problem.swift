@@ -107,6 +107,7 @@ extension Problem {
         case .banned: self.init(.forbidden, "not_allowed", "a banned user cannot be added: unban them first")
         case .silenced: self.init(.forbidden, "not_allowed", "you are silenced in this conversation")
         case .blocked: self.init(.forbidden, "not_allowed", "you have blocked this user")
+        case .textChanged: self.init(.conflict, "conflict", "the message has been edited meanwhile")
         case .ended: self.init(.forbidden, "not_allowed", "this has ended")
         case .notEditable:
             self.init(.forbidden, "not_allowed", "the server has written this message, so it cannot be edited")

@@ -340,7 +340,7 @@ final class FakeNode: NodeService {
         state.withLockedValue { ($0.view.clusterID, $0.spoken) }
     }
 
-    func localPeople(_ users: [UserID]) async -> [UserID: Person] { [:] }
+    func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person] { [:] }
 
     func revokeSessions(of user: UserID) async { state.withLockedValue { $0.revoked.append(user) } }
 

@@ -1,0 +1,56 @@
+import Logging
+internal import RoostChat
+internal import RoostCore
+import RoostStorageAPI
+
+/// Runs the `StallDetector`. While the disk is stalled, this node's replicas hand over their leaderships and leave its
+/// clients' reads to the new leaders. The node itself goes on serving, which needs no disk.
+final class DiskMonitor: NodePart {
+    let life: NodeLife
+    private let replicas: Replicas
+    private let writer: Writer
+    private var detector: StallDetector
+
+    init(_ life: NodeLife, _ replicas: Replicas, _ writer: Writer) {
+        (self.life, self.replicas, self.writer) = (life, replicas, writer)
+        detector = StallDetector(electionMilliseconds: life.context.configuration.timing.electionMilliseconds)
+    }
+
+    static func of(_ node: isolated Node) -> DiskMonitor { node.disk }
+
+    /// A full disk has its own rules.
+    var isStalled: Bool { detector.isStalled && !writer.isFull }
+
+    func tick() {
+        let (wasStalled, metrics): (Bool, StorageMetrics) = (detector.isStalled, context.storage.metrics())
+        // Loading the replicas at a start keeps all readers busy.
+        let progress = StallDetector.Progress(
+            finishedWrites: metrics.commits, awaitsWrite: writer.writes.awaitsDisk, finishedReads: metrics.reads,
+            awaitsRead: metrics.openReads > 0 && life.phase == .serving)
+        guard !writer.isFull else { return }
+        if detector.tick(progress) { probe() }
+        if detector.isStalled != wasStalled { announce() }
+        // It is repeated, because replicas start and lose their leadership during a stall.
+        guard detector.isStalled || wasStalled else { return }
+        for partition in replicas.all { partition.onCore { [isStalled] in $0.storageStalled(isStalled) } }
+    }
+
+    private func probe() {
+        let read: @Sendable () -> Void = callback { monitor in
+            monitor.detector.probe = .reading
+            // Only the time counts. Errors are reported by the reads that need the rows.
+            let ended: @Sendable () -> Void = monitor.callback { $0.detector.probe = .idle }
+            monitor.context.storage.read({ store throws(StoreError) in try store.appliedIndex(0) }) { _ in ended() }
+        }
+        life.saveFacts(synced: read)
+    }
+
+    private func announce() {
+        if isStalled {
+            context.logger.warning("the disk hangs or is very slow: nodes with a quicker one take over. Check the disk")
+        } else {
+            context.logger.notice("the disk answers in time again")
+        }
+        report { $0.reviewFitness() }
+    }
+}

@@ -1,0 +1,22 @@
+import GRDB
+package import RoostChat
+package import RoostCore
+package import RoostModel
+
+extension TableStore {
+    package func replacedChanges(
+        among keys: Set<ChangeIdentity.Key>, partition: PartitionID, conversation: ConversationID, target: UInt64
+    ) throws(StoreError) -> [ChangeIdentity.Key: ReplacedChange] {
+        try readState(of: partition) { reader in
+            let id = ConversationKey(partition: partition, id: conversation)
+            guard let stored = try ConversationKeys.select(id, reader.db) else { return [:] }
+            var found: [ChangeIdentity.Key: ReplacedChange] = [:]
+            for key in keys {
+                let row: Row? = try reader.db.row(
+                    ReplacedChange.table, of: partition, key: stored, target, key.user, key.id)
+                found[key] = try row.map { try ReplacedChange(columns: $0, in: conversation) }
+            }
+            return found
+        }
+    }
+}
