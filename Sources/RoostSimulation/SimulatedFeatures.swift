@@ -13,7 +13,7 @@ package struct SimulatedFeatures: Sendable {
 
     /// The tables that are not part of a partition's state in memory, and so are compared on the replicas' disks.
     static var comparedTables: [CheckedTable] {
-        [ThreadReplyRow.table, ThreadFollow.table, PollChange.table, CallMessageRow.table]
+        [ThreadReplyRow.table, ThreadFollow.table, PollChange.table, CallMessageRow.table, ReplacedChange.table]
     }
 
     package let webhooks: SimulationWebhooks

@@ -75,7 +75,7 @@ package struct SimulationRun {
             cluster: cluster, watch: watch, history: history, seed: generator.next(),
             scenario: options.scenario)
         features = watches.map { [workload] in $0.init(workload, seed: seed) }
-        availability = AvailabilityWatch(cluster: cluster, isLoud: plan.isLoud)
+        availability = AvailabilityWatch(cluster: cluster)
         if plan.durability.retentionSeconds > 0 {
             let clocksJump = plan.kinds.contains { $0.kind == .clockJump }
             // Log time may be off by what clocks may.
@@ -140,8 +140,7 @@ package struct SimulationRun {
             Breach(.selfHealing, "the database of \($0.key) is set aside: \($0.value)")
         }
         for device in workload.devices { breaches += device.breaches }
-        breaches += availability.check(
-            workload.devices, unharmed: nemesis.unharmed, since: nemesis.changedAt)
+        breaches += availability.check(workload.devices, nemesis.harm)
     }
 
     // MARK: The phase without

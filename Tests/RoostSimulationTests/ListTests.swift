@@ -58,6 +58,12 @@ private final class Chats {
         try world.ask { await $0.touchConversations(of: user, cause: cause) }
     }
 
+    /// Ada's whole list.
+    func show(at node: NodeID) throws -> ShownList {
+        let read = ConversationListRead(of: ada, after: nil, limit: 50)
+        return try world.ask(at: node) { await $0.show(read, in: $0.footprint(of: read.user)) }.value
+    }
+
     private func updated(_ given: HeldList) throws -> (list: HeldList, news: HeldList.News) {
         try world.ask { node in
             var list = given
@@ -212,11 +218,41 @@ private final class Chats {
             chats.world.run(12_000)
             try chats.change(accountOf: [chats.bob, chats.cyd][round % 2], .profile(ProfileChange(name: "\(round)")))
             for node in chats.world.cluster.nodeIDs {
-                let read = ConversationListRead(of: chats.ada, after: nil, limit: 50)
-                let shown = try chats.world.ask(at: node) { await $0.show(read, in: $0.footprint(of: read.user)) }
-                #expect(shown.value.people.values.contains { $0.name == "\(round)" })
+                #expect(try chats.show(at: node).people.values.contains { $0.name == "\(round)" })
             }
         }
+    }
+
+    /// The group's partition is not in Dan's footprint when he sets his name, so it is not told of that.
+    @Test func aNewMembersNameIsNotTakenFromAReplicaThatLacksIt() throws {
+        let chats = try Chats()
+        let world = chats.world
+        for round in 0..<6 {
+            let name = "dan-\(round)"
+            let (dan, home) = (try world.user(name), try world.home(of: name))
+            let elsewhere = try #require(world.partitions.first { $0 != home })
+            world.run(12_000)
+            for node in world.cluster.nodeIDs { _ = try chats.show(at: node) }
+            try chats.change(accountOf: dan, .profile(ProfileChange(name: "Дан")))
+            _ = try world.group(in: elsewhere, name, "ada")
+            for node in world.cluster.nodeIDs { #expect(try chats.show(at: node).people[dan]?.name == "Дан") }
+        }
+    }
+
+    @Test func aNodeThatStoodStillGivesNoOldName() throws {
+        let chats = try Chats()
+        let cluster = chats.world.cluster
+        let leader = cluster.leader(of: try chats.world.home(of: "bob"))
+        let paused = try #require(cluster.nodeIDs.dropFirst().first { $0 != leader })
+        _ = try chats.show(at: paused)
+        cluster.pause(paused)
+        // It will go on for a while without being able to apply what it has missed.
+        cluster.changeDisk(paused) { $0.commit = 400_000_000...400_000_000 }
+        chats.world.run(3_000)
+        try chats.change(accountOf: chats.bob, .profile(ProfileChange(name: "Боб")))
+        chats.world.run(12_000)
+        cluster.resume(paused)
+        #expect(try chats.show(at: paused).people[chats.bob]?.name == "Боб")
     }
 
     @Test func aListOfPlainMessagesReadsNoRows() throws {

@@ -1,52 +1,77 @@
 internal import RoostCore
 internal import RoostNode
 
-/// Checks that every send is answered in bounded time, and accepted while a majority is healthy.
+/// Checks that every send is answered in bounded time, and that no fault pauses sends or leaves a partition without a
+/// leader for more than 2 s while a majority is healthy. All times are virtual nanoseconds.
 struct AvailabilityWatch {
-    private let cluster: SimulationCluster
-    private let isLoud: Bool
-    /// The longest wait for any answer, in nanoseconds that the node was running: the proposal timeout plus a margin.
-    private let answer: UInt64
-    /// How long nothing must have changed before acceptance is due: a suspicion, an election, a reconnect.
-    private let grace: UInt64
-    /// How long an acceptance may take then.
-    private let acceptance: UInt64 = 4_000_000_000
+    private static let longestPause: UInt64 = 2_000_000_000
 
-    /// `isLoud`: all faults of the run are detected at once.
-    init(cluster: SimulationCluster, isLoud: Bool) {
+    private let cluster: SimulationCluster
+    /// The longest wait for any answer, in nanoseconds that the node was running: the proposal timeout, and a margin for a
+    /// slow clock and a tick.
+    private let answer: UInt64
+    /// The nodes that were harmed, and have not caught up since.
+    private var recovering: Set<NodeID> = []
+    /// The nodes that are stopped or cut off.
+    private var absent: Set<NodeID> = []
+    /// How far each partition was committed at the last check.
+    private var committed: [PartitionID: UInt64] = [:]
+    /// The last check at which a partition may have lacked a majority.
+    private var excusedAt: UInt64 = 0
+    /// The last check at which each node could not serve its clients.
+    private var absentAt: [NodeID: UInt64] = [:]
+    private var ledAt: [PartitionID: UInt64] = [:]
+
+    init(cluster: SimulationCluster) {
         self.cluster = cluster
-        self.isLoud = isLoud
-        grace = isLoud ? 3_000_000_000 : 10_000_000_000
-        answer = UInt64(cluster.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000 + 3_000_000_000
+        answer = UInt64(cluster.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000 + 500_000_000
     }
 
-    /// `unharmed`: nodes that a majority of every partition can be found among; nil if there may be none.
-    func check(_ devices: [SimulationDevice], unharmed: [NodeID]?, since: UInt64) -> [Breach] {
+    mutating func check(_ devices: [SimulationDevice], _ harm: Harm) -> [Breach] {
+        let now: UInt64 = cluster.executor.now
+        follow(harm)
+        let since: UInt64 = max(excusedAt, harm.changedAt)
         var found: [Breach] = []
-        let isCalm = cluster.executor.now > since + grace + acceptance
         for device in devices {
             guard let session = device.session, let home = device.home else { continue }
+            let who = "\(device.user) \(device.device) at \(home)"
             if session.longestWait > answer {
                 let text = "a send was neither accepted nor refused for \(session.longestWait / 1_000_000) ms"
-                found.append(Breach(.available, "\(device.user) \(device.device) at \(home): \(text)"))
+                found.append(Breach(.available, "\(who): \(text)"))
             }
-            guard isCalm, unharmed?.contains(home) == true, let waiting = device.waitingSince,
-                isLoud || waiting > since + grace, cluster.executor.now > max(waiting, session.openedAt) + acceptance
-            else { continue }
-            let text = "a send is not accepted for \((cluster.executor.now - waiting) / 1_000_000) ms, and all is calm"
-            found.append(Breach(.available, "\(device.user) \(device.device) at \(home): \(text)"))
+            guard let waiting = device.waitingSince else { continue }
+            let pause: UInt64 = now - max(waiting, session.openedAt, since, absentAt[home] ?? 0)
+            guard pause > Self.longestPause else { continue }
+            found.append(Breach(.available, "\(who): a send has waited \(pause / 1_000_000) ms for a healthy majority"))
         }
-        if isCalm, let unharmed { found += leaderless(unharmed) }
+        for partition in (0..<UInt16(clamping: cluster.configuration.partitions)).map({ PartitionID($0) })
+        where now > max(since, ledAt[partition] ?? 0) + Self.longestPause {
+            found.append(Breach(.available, "partition \(partition) has a healthy majority, but no leader"))
+        }
         return found
     }
 
-    /// Groups without a leader where there is a majority: asleep or not, they notice.
-    private func leaderless(_ unharmed: [NodeID]) -> [Breach] {
-        var led: Set<PartitionID> = []
-        let count = cluster.configuration.partitions
-        for node in unharmed { led.formUnion(cluster.onNode(node) { $0.ledPartitions() } ?? []) }
-        return (0..<UInt16(clamping: count)).map { PartitionID($0) }.filter { !led.contains($0) }.map {
-            Breach(.available, "partition \($0) has no leader, and all is calm")
+    private mutating func follow(_ harm: Harm) {
+        let now: UInt64 = cluster.executor.now
+        let stopped: [NodeID] = cluster.nodeIDs.filter { cluster.running[$0] == nil || cluster.isPaused($0) }
+        // A loss of packets lasts until TCP has sent them again.
+        let lagging: Set<NodeID> = recovering.filter(cluster.network.isBackedUp)
+        absent = harm.absent.union(stopped).union(absent.intersection(lagging))
+        recovering = recovering.filter { !hasCaughtUp($0) }.union(harm.nodes).union(absent).union(lagging)
+        if recovering.count > harm.tolerable { excusedAt = now }
+        for node in cluster.nodeIDs {
+            let views: [PartitionID: Node.ReplicaView] = cluster.onNode(node) { $0.replicaViews() } ?? [:]
+            committed.merge(views.mapValues(\.commitIndex), uniquingKeysWith: max)
+            if absent.contains(node) || harm.withBadLinks.contains(node) { absentAt[node] = now }
+            // A draining or leaving node leads until it has handed over.
+            guard !absent.contains(node) || cluster.onNode(node, { $0.isServing }) == false else { continue }
+            for partition in cluster.onNode(node, { $0.ledPartitions() }) ?? [] { ledAt[partition] = now }
         }
+    }
+
+    /// A replica counts as down while it is being filled or is behind.
+    private func hasCaughtUp(_ node: NodeID) -> Bool {
+        guard cluster.nodeIDs.contains(node) else { return true }
+        return cluster.onNode(node) { [committed] in $0.hasCaughtUp(with: committed) } ?? false
     }
 }

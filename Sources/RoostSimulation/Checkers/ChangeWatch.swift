@@ -29,6 +29,8 @@ final class ChangeWatch: @unchecked Sendable {
 
     private struct Reactions {
         var sets: [UserID: Set<String>] = [:]
+        /// The place of each user's set among all that were made.
+        var ranks: [UserID: Int] = [:]
         var isUnsure = false
     }
 
@@ -39,6 +41,8 @@ final class ChangeWatch: @unchecked Sendable {
     /// Messages that were edited or deleted, with their senders, the last at the end.
     private(set) var changed: [(place: Place, sender: UserID)] = []
     private var reactions: [Place: Reactions] = [:]
+    /// The order in which users made their reactions. Their answers may come in another.
+    private var ranks: [MessageID: Int] = [:]
     /// In the order in which they first got some.
     private var reacted: [ConversationID: [UInt64]] = [:]
     /// Read marks as reported by nodes.
@@ -59,6 +63,8 @@ final class ChangeWatch: @unchecked Sendable {
         texts[place.conversation, default: [:]][place.seq] = text
     }
 
+    func made(_ reaction: MessageID) { ranks[reaction] = ranks.count }
+
     func accepted(_ change: ClientChange, by user: UserID, at time: UInt64) {
         let place = Place(conversation: change.conversation, seq: change.target)
         switch change.kind {
@@ -66,7 +72,10 @@ final class ChangeWatch: @unchecked Sendable {
         case .delete: replace(place, nil, by: user, at: time)
         case .react(let emoji):
             if reactions[place] == nil { reacted[place.conversation, default: []].append(place.seq) }
+            let rank: Int = change.id.flatMap { ranks[$0] } ?? ranks.count
+            guard rank >= reactions[place]?.ranks[user] ?? 0 else { break }
             reactions[place, default: Reactions()].sets[user] = Set(emoji)
+            reactions[place]?.ranks[user] = rank
         default: break
         }
     }
@@ -138,7 +147,7 @@ final class ChangeWatch: @unchecked Sendable {
     }
 
     /// Checks that the device has everything from before it connected, including changes.
-    func caughtUp(_ device: SimulationDevice) {
+    func caughtUp(_ device: SimulationDevice, isRemoved: (Place) -> Bool) {
         guard let askedAt = device.session?.askedAt else { return }
         for (conversation, gone) in gone.sorted(by: { $0.key < $1.key }) {
             let old = gone.keys.filter { seq in
@@ -147,6 +156,7 @@ final class ChangeWatch: @unchecked Sendable {
                     settledAt < askedAt, let shown = device.message(seq, in: conversation)
                 else { return false }
                 return gone[seq]?.contains(Self.hash(shown.content)) == true
+                    && !isRemoved(Place(conversation: conversation, seq: seq))
             }
             guard let first = old.min() else { continue }
             let who = "\(device.user) \(device.device)"

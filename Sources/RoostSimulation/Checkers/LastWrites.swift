@@ -7,6 +7,8 @@ struct LastWrites<Key: Hashable, Value: Equatable> {
         var id: MessageID
         var value: Value
         var beganAt: UInt64
+        /// A writer's later write overrides its earlier ones, in whatever order they are answered.
+        var writer: DeviceID?
         /// It is nil while the write may still take effect.
         var acceptedAt: UInt64?
     }
@@ -15,8 +17,9 @@ struct LastWrites<Key: Hashable, Value: Equatable> {
     /// The keys that each unanswered request writes.
     private var unanswered: [MessageID: [Key]] = [:]
 
-    mutating func begin(_ id: MessageID, writing value: Value, to key: Key, at time: UInt64) {
-        writes[key, default: []].append(Write(id: id, value: value, beganAt: time))
+    mutating func begin(_ id: MessageID, writing value: Value, to key: Key, by writer: DeviceID? = nil, at time: UInt64)
+    {
+        writes[key, default: []].append(Write(id: id, value: value, beganAt: time, writer: writer))
         unanswered[id, default: []].append(key)
     }
 
@@ -34,9 +37,12 @@ struct LastWrites<Key: Hashable, Value: Equatable> {
     /// The values that a read may find which began at `time` and has just ended.
     func values(of key: Key, initially initial: Value, since time: UInt64) -> [Value] {
         let all: [Write] = writes[key] ?? []
-        guard let latest = all.last(where: { $0.acceptedAt ?? .max < time }) else {
+        guard let last = all.lastIndex(where: { $0.acceptedAt ?? .max < time }) else {
             return [initial] + all.map(\.value)
         }
-        return all.filter { $0.acceptedAt ?? .max >= latest.beganAt }.map(\.value)
+        return all.indices.filter { place in
+            let isOverridden: Bool = place < last && all[place].writer != nil && all[place].writer == all[last].writer
+            return !isOverridden && all[place].acceptedAt ?? .max >= all[last].beganAt
+        }.map { all[$0].value }
     }
 }

@@ -179,8 +179,7 @@ package struct SimulationChecker {
 
     /// Checks that the device shows each message in its final state, if its user may read all later changes.
     private func breachesOfChanges(to device: SimulationDevice, _ logs: [ConversationID: Log]) -> [Breach] {
-        // One that was given up may have lost a change.
-        guard device.start == .all, device.reconnects, !mayExpire else { return [] }
+        guard device.start == .all, device.reconnects else { return [] }
         return logs.sorted { $0.key < $1.key }.compactMap { conversation, log in
             let followed = log.reversed().prefix { $0.readers.contains(device.user) }.compactMap(\.message)
             let old = followed.filter { message in

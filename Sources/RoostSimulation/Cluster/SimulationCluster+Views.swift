@@ -71,6 +71,15 @@ extension SimulationCluster {
         }
     }
 
+    /// Whether retention has removed the message, by any replica that runs.
+    func isRemoved(_ seq: UInt64, from conversation: ConversationID) -> Bool {
+        nodeIDs.contains { id in
+            let rows: [ConversationRow] =
+                onNode(id) { $0.snapshots() }?[partition(of: conversation)]?.conversations ?? []
+            return rows.contains { $0.id == conversation && seq <= $0.retention.floor }
+        }
+    }
+
     /// For each running replica, the seqs whose content is on its disk.
     package func storedSeqs(of conversation: ConversationID) -> [[UInt64]] {
         nodeIDs.compactMap { running[$0] }.map { life in

@@ -52,6 +52,8 @@ package final class SimulationNetwork: @unchecked Sendable {
     private var untold: [NodeID: [(other: NodeID, reason: String)]] = [:]
     private var arrival: [Lane: UInt64] = [:]
     private var slow: [Side: ClosedRange<UInt64>] = [:]
+    /// The percentage of packets that each link loses.
+    private var losses: [Pair: UInt64] = [:]
     /// Directions whose next delivery is lost within the sender.
     private var losing: Set<Side> = []
     /// The latest batches that arrived on a link, to be repeated after a reconnect.
@@ -139,14 +141,31 @@ package final class SimulationNetwork: @unchecked Sendable {
         slow[Side(node: from, other: to)] = delay
     }
 
+    /// The link loses this percentage of its packets. TCP sends them again, so frames are only late.
+    package func lose(percent: UInt64, between a: NodeID, _ b: NodeID) { losses[Pair(a, b)] = percent }
+
+    /// Whether frames from or to the node are still waiting for TCP to send them again.
+    func isBackedUp(at node: NodeID) -> Bool {
+        arrival.contains { ($0.side.node == node || $0.side.other == node) && $1 > executor.now + latency.upperBound }
+    }
+
+    /// TCP waits 200 ms before it sends a packet again, and twice as long after each further loss.
+    private func retransmissions(on side: Side) -> UInt64 {
+        guard let percent = losses[Pair(side.node, side.other)] else { return 0 }
+        var delay: UInt64 = 0
+        while delay < Self.silence / 2, executor.random(0...99) < percent { delay += delay + 200_000_000 }
+        return delay
+    }
+
     /// The next delivery is lost, and nobody is told: no link breaks.
     package func loseDelivery(from: NodeID, to: NodeID) { losing.insert(Side(node: from, other: to)) }
     package func loseNone() { losing.removeAll() }
 
-    /// Ends a cut, a stall and a muting, whichever there is.
+    /// Ends a cut, a stall, a muting and a loss of packets, whichever there is.
     package func heal(_ a: NodeID, _ b: NodeID) {
         let pair = Pair(a, b)
         cut.remove(pair)
+        losses[pair] = nil
         silent.subtract(pair.sides)
         blockageChanged(pair)
     }
@@ -324,7 +343,7 @@ package final class SimulationNetwork: @unchecked Sendable {
     private func deliver(_ batch: Batch) {
         let key = Lane(side: batch.side, lane: batch.lane)
         // Later than all before it: events of one instant have no order.
-        let delay = executor.random(slow[batch.side] ?? latency)
+        let delay = executor.random(slow[batch.side] ?? latency) + retransmissions(on: batch.side)
         let time = max(executor.now + delay, (arrival[key] ?? 0) + 1)
         arrival[key] = time
         executor.schedule(after: time - executor.now) { [self] in

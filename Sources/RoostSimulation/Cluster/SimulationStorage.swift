@@ -12,6 +12,10 @@ package struct DiskBehaviour: Sendable {
     package var failsNext = false
     /// No space: commits wait.
     package var isFull = false
+    /// A sync does not return, and nobody is told.
+    package var hangsOnWrites: Bool = false
+    /// Nor does a read on a reader thread.
+    package var hangsOnReads: Bool = false
     package init() {}
 }
 
@@ -35,6 +39,8 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
     private var queue: [Item] = []
     private var underWay: [Item] = []
     private var busy = false
+    /// The syncs and reads that hang. Each is tried again when the disk's behaviour changes.
+    private var hanging: [@Sendable () -> Void] = []
     /// All queued writes are lazy.
     private var allMayWait = true
     private var waiting: SimulationTimer?
@@ -58,6 +64,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
     package func change(_ behaviour: DiskBehaviour) {
         self.behaviour = behaviour
         if !behaviour.isFull { tellStall() }
+        for work in exchange(&hanging, with: []) { executor.schedule(after: 0, work) }
         pump()
     }
 
@@ -81,6 +88,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
         guard !crashed else { return }
         crashed = true
         queue.removeAll()
+        hanging.removeAll()
         // The process is gone, but the disk may have got that far.
         if failure == nil, !underWay.isEmpty, executor.random(0...1) == 1 { _ = commit(underWay) }
         underWay.removeAll()
@@ -151,6 +159,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
 
     private func sync() {
         guard !crashed else { return }
+        guard !behaviour.hangsOnWrites else { return hanging.append { [self] in sync() } }
         let batch = underWay
         underWay.removeAll()
         let result: Result<Void, StoreError>
@@ -205,20 +214,27 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         completion: @escaping @Sendable (Result<T, StoreError>) -> Void
     ) {
-        counted.reads += 1
-        executor.schedule(after: executor.random(behaviour.read)) { [self] in
+        counted.openReads += 1
+        executor.schedule(after: executor.random(behaviour.read)) { [self] in finishRead(job, completion) }
+    }
+
+    private func finishRead<T: Sendable>(
+        _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
+        _ completion: @escaping @Sendable (Result<T, StoreError>) -> Void
+    ) {
+        guard !crashed else { return }
+        guard !behaviour.hangsOnReads else { return hanging.append { [self] in finishRead(job, completion) } }
+        gate.pass { [self] in
             guard !crashed else { return }
-            gate.pass { [self] in
-                guard !crashed else { return }
-                let result: Result<T, StoreError>
-                do throws(StoreError) {
-                    if isCorrupt { throw StoreError.corrupt("simulated") }
-                    result = .success(try job(database))
-                } catch {
-                    result = .failure(error)
-                }
-                completion(result)
+            (counted.reads, counted.openReads) = (counted.reads + 1, counted.openReads - 1)
+            let result: Result<T, StoreError>
+            do throws(StoreError) {
+                if isCorrupt { throw StoreError.corrupt("simulated") }
+                result = .success(try job(database))
+            } catch {
+                result = .failure(error)
             }
+            completion(result)
         }
     }
 

@@ -104,16 +104,17 @@ struct DamageBook {
         }
     }
 
-    /// Whether all disks are intact. Rechecked once a second.
-    mutating func isWhole() -> Bool {
+    /// The nodes whose disks were lost or damaged since all disks were last intact. Rechecked once a second.
+    mutating func damagedNodes() -> Set<NodeID> {
         if cluster.condemned.count != seenCondemned {
             seenCondemned = cluster.condemned.count
             lostNodes.formUnion(cluster.condemned.keys)
         }
-        guard !lostNodes.isEmpty || !damages.isEmpty else { return true }
-        guard cluster.executor.now >= checkedAt + 1_000_000_000 else { return false }
-        checkedAt = cluster.executor.now
-        return unmended().isEmpty
+        if !lostNodes.isEmpty || !damages.isEmpty, cluster.executor.now >= checkedAt + 1_000_000_000 {
+            checkedAt = cluster.executor.now
+            _ = unmended()
+        }
+        return lostNodes.union(damages.map(\.node))
     }
 
     /// One line per unrepaired damage.

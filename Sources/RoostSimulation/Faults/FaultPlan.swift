@@ -50,13 +50,19 @@ package struct FaultPlan: Sendable {
         case remove
         /// An operator raises or lowers `replication`.
         case replication
+        /// Syncs do not return, or take seconds.
+        case hungDisk = "hung-disk"
+        /// Reads of the disk do not return.
+        case hungReads = "hung-reads"
+        /// A node runs only for moments, as on a machine that swaps or is throttled.
+        case slowNode = "slow-node"
+        /// A link loses most of its packets.
+        case lossyLink = "lossy-link"
+        /// All links of a node do, as with a failing network card.
+        case lossyNode = "lossy-node"
 
         /// Mistakes of operators: off until a run asks for them.
         package static let mistakes: [Kind] = [.oldDisk]
-        /// Faults that other nodes detect at once.
-        package static let loud: Set<Kind> = [
-            .crash, .crashAll, .drain, .failedSync, .lostConnection, .lostDelivery, .cut,
-        ]
         /// The faults that change the ring. Only scenarios about membership draw them.
         package static let membership: [Kind] = [.join, .leave, .remove, .replication]
     }
@@ -98,10 +104,10 @@ package struct FaultPlan: Sendable {
         plan.gap = 1_500 << random(doublings)
         plan.gap += random(0...plan.gap)
         if scenario == .operators { plan.gap /= 3 }
-        plan.sparesMajority = random(0...2) != 0 && scenario != .losses
+        plan.sparesMajority = random(0...2) != 0 && scenario != .losses || scenario == .halfDead
         let longest: UInt64 = [3_000, 10_000, 30_000][Int(random(0...2))]
         // Where nothing else happens, long enough for everything to come to rest.
-        plan.lasts = scenario == .idle ? 10_000...20_000 : 100...longest
+        plan.lasts = scenario == .idle ? 10_000...20_000 : scenario == .halfDead ? 3_000...12_000 : 100...longest
         plan.latency = [50_000...300_000, 50_000...2_000_000, 1_000_000...40_000_000][Int(random(0...2))]
         plan.commit = [50_000...300_000, 100_000...3_000_000, 500_000...30_000_000][Int(random(0...2))]
         plan.duplicates = random(0...1) == 0 ? 0 : random(1...1_000)
@@ -123,9 +129,6 @@ package struct FaultPlan: Sendable {
     }
 
     var commands: [Kind] { kinds.map(\.kind).filter(Kind.membership.contains) }
-
-    /// Whether all of the plan's faults are detected at once.
-    package var isLoud: Bool { kinds.allSatisfy { Kind.loud.contains($0.kind) } }
 
     private mutating func drawRetention(using generator: inout SeededGenerator) {
         func has(_ kind: Kind) -> Bool { kinds.contains { $0.kind == kind } }
@@ -205,22 +208,30 @@ package enum Scenario: String, Sendable, CaseIterable {
     case operators
     /// Users call each other, while nodes die and links fail.
     case voiceCalls = "voice-calls"
+    /// Disks, links and processes fail without a sign, long enough to show, and always leave a majority.
+    case halfDead = "half-dead"
 
     package var kinds: Set<FaultPlan.Kind> {
         switch self {
         case .mixed, .gentle, .brutal, .operators: Set(FaultPlan.Kind.allCases)
         case .quiet: []
         case .voiceCalls: [.crash, .crashAll, .drain, .pause, .lostConnection, .cut, .isolation, .slowLink]
+        case .halfDead:
+            [
+                .hungDisk, .hungReads, .slowDisk, .slowNode, .pause, .silence, .oneWay, .lossyLink, .lossyNode,
+                .isolation,
+            ]
         case .calls: [.lostConnection, .oneWay, .silence]
         case .crashes: [.crash, .crashAll, .drain, .failedSync, .wipe, .oldDisk]
-        case .partitions: [.lostConnection, .lostDelivery, .cut, .silence, .oneWay, .isolation, .split, .slowLink]
-        case .pauses: [.pause, .slowLink, .slowDisk]
+        case .partitions:
+            [.lostConnection, .lostDelivery, .cut, .silence, .oneWay, .isolation, .split, .slowLink, .lossyLink]
+        case .pauses: [.pause, .slowLink, .slowDisk, .slowNode]
         case .clocks: [.clockJump, .wrongClock, .crash, .pause]
         case .connections: [.lostConnection, .lostDelivery]
         case .handovers: [.drain, .lostConnection]
         case .losses: [.wipe, .oldDisk, .crash, .crashAll]
-        case .idle: [.crash, .lostConnection]
-        case .disks: [.slowDisk, .failedSync, .fullDisk, .wipe, .flippedBit, .crash]
+        case .idle: [.crash, .lostConnection, .pause, .hungDisk]
+        case .disks: [.slowDisk, .failedSync, .fullDisk, .wipe, .flippedBit, .crash, .hungDisk, .hungReads]
         case .membership:
             Set(FaultPlan.Kind.membership + [.crash, .lostConnection, .cut, .isolation, .drain, .slowDisk])
         }
@@ -241,7 +252,7 @@ package enum Scenario: String, Sendable, CaseIterable {
     var doublings: ClosedRange<UInt64> {
         switch self {
         case .gentle: 3...5
-        case .brutal, .losses, .calls, .operators: 0...1
+        case .brutal, .losses, .calls, .operators, .halfDead: 0...1
         case .pauses: 0...2
         case .idle: 2...3
         default: 0...4

@@ -1,4 +1,4 @@
-package import RoostModel
+import RoostModel
 internal import RoostNode
 
 /// Injects the faults of a plan into a cluster, and undoes them.
@@ -25,7 +25,7 @@ package final class Nemesis: @unchecked Sendable {
     package private(set) var changedAt: UInt64 = 0
     package private(set) var counts: [FaultPlan.Kind: Int] = [:]
     private var damage: DamageBook
-    private var wasWhole = true
+    private var damagedNodes: Set<NodeID> = []
 
     package init(cluster: SimulationCluster, logs: LogWatch, plan: FaultPlan, seed: UInt64) throws {
         self.cluster = cluster
@@ -109,24 +109,14 @@ package final class Nemesis: @unchecked Sendable {
 
     // MARK: Who is well
 
-    /// Nodes that no fault touches, where so few are touched that every partition has a majority among them; nil if
-    /// that is not so, or where links or disks are slow.
-    package var unharmed: [NodeID]? {
-        guard isWhole else { return nil }
-        let mild: Set<FaultPlan.Kind> = [.crash, .isolation, .drain, .failedSync]
-        guard active.allSatisfy({ mild.contains($0.kind) }) else { return nil }
-        let harmed = Set(active.flatMap(\.nodes)).union(administrator.named)
-        guard harmed.count <= tolerable else { return nil }
-        let well = cluster.nodeIDs.filter { !harmed.contains($0) }
-        return well.allSatisfy { cluster.running[$0] != nil && !cluster.isPaused($0) } ? well : nil
-    }
-
-    /// Where a disk was lost, a node more may be missing than those that are harmed.
-    private var isWhole: Bool {
-        let isWhole = damage.isWhole()
-        if isWhole != wasWhole { changedAt = cluster.executor.now }
-        wasWhole = isWhole
-        return isWhole
+    /// What the faults and commands of this moment do to the nodes.
+    var harm: Harm {
+        let damaged: Set<NodeID> = damage.damagedNodes()
+        if damaged != exchange(&damagedNodes, with: damaged) { changedAt = cluster.executor.now }
+        var harm = Harm(nodes: damaged.union(administrator.named), tolerable: tolerable, changedAt: changedAt)
+        harm.absent = Set(administrator.named)
+        for fault in active { harm.add(fault.kind, on: fault.nodes) }
+        return harm
     }
 
     /// Damage to disks that is not mended and commands that are not carried out, a line each.
@@ -193,10 +183,13 @@ package final class Nemesis: @unchecked Sendable {
             }
         }
         switch kind {
-        case .crash, .crashAll, .drain, .pause, .failedSync, .wipe, .oldDisk: try inflict(process: kind, node)
-        case .lostConnection, .lostDelivery, .cut, .silence, .oneWay, .isolation, .split, .slowLink:
+        case .crash, .crashAll, .drain, .pause, .slowNode, .failedSync, .wipe, .oldDisk:
+            try inflict(process: kind, node)
+        case .lostConnection, .lostDelivery, .cut, .silence, .oneWay, .isolation, .split, .slowLink, .lossyLink,
+            .lossyNode:
             if let other = nodes.dropFirst().first { inflict(network: kind, node, other, nodes) }
-        case .slowDisk, .fullDisk, .flippedBit, .clockJump, .wrongClock: try inflict(machine: kind, node)
+        case .slowDisk, .hungDisk, .hungReads, .fullDisk, .flippedBit, .clockJump, .wrongClock:
+            try inflict(machine: kind, node)
         case .join, .leave, .remove, .replication: break
         }
     }
@@ -243,6 +236,9 @@ package final class Nemesis: @unchecked Sendable {
         case .pause:
             cluster.pause(node)
             begin(kind, [node]) { [cluster] in cluster.resume(node) }
+        case .slowNode:
+            let throttle = Throttle(node, in: cluster, pauseMilliseconds: random(100...1_500))
+            begin(kind, [node]) { throttle.end() }
         case .wipe:
             guard damage.mayLose(node) else { return }
             damage.lost(node)
@@ -282,6 +278,10 @@ package final class Nemesis: @unchecked Sendable {
         case .oneWay:
             network.mute(from: node, to: other)
             begin(kind, [node]) { network.heal(node, other) }
+        case .lossyLink, .lossyNode:
+            let (percent, others) = (random(50...90), kind == .lossyLink ? [other] : Array(nodes.dropFirst()))
+            for other in others { network.lose(percent: percent, between: node, other) }
+            begin(kind, [node]) { for other in others { network.heal(node, other) } }
         case .isolation:
             separate([node], from: Array(nodes.dropFirst()), kind)
         case .split:
@@ -314,6 +314,13 @@ package final class Nemesis: @unchecked Sendable {
             let least = random(5_000_000...400_000_000)
             cluster.changeDisk(node) { $0.commit = least...(3 * least) }
             begin(kind, [node]) { [cluster, plan] in cluster.changeDisk(node) { $0.commit = plan.commit } }
+        case .hungDisk where random(0...1) == 0:
+            cluster.changeDisk(node) { $0.commit = 2_000_000_000...4_000_000_000 }
+            begin(kind, [node]) { [cluster, plan] in cluster.changeDisk(node) { $0.commit = plan.commit } }
+        case .hungDisk, .hungReads:
+            let hangs: WritableKeyPath<DiskBehaviour, Bool> = kind == .hungDisk ? \.hangsOnWrites : \.hangsOnReads
+            cluster.changeDisk(node) { $0[keyPath: hangs] = true }
+            begin(kind, [node]) { [cluster] in cluster.changeDisk(node) { $0[keyPath: hangs] = false } }
         case .fullDisk:
             cluster.changeDisk(node) { $0.isFull = true }
             begin(kind, [node]) { [cluster] in cluster.changeDisk(node) { $0.isFull = false } }

@@ -79,6 +79,8 @@ struct HeldList: Sendable {
         guard await held.update(at: node) != .incomplete, await whole.update(at: node) == .whole else {
             return (held, nil)
         }
+        // Without a leader, names may come from a replica that is behind. Such a list has no usable state.
+        let withNames: Bool = withNames && whole.state != .unusable
         var later: HeldList = held.unpaged
         guard case .changes(let changed, let removed) = await later.update(at: node) else { return (held, nil) }
         let wrong: [ConversationID] = held.differences(from: whole).filter { id in

@@ -26,6 +26,8 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     private var lists: [HeldList]
     private var lastSeqs: [ConversationID: UInt64] = [:]
     private var hasAccounts: Bool = false
+    /// It rises when a change of name begins and when it is complete, so it is odd while names cannot be compared.
+    private var renamings: Int = 0
     /// The lists that have not been compared since the faults.
     private var uncompared: [Int] = Array(names.indices)
 
@@ -45,35 +47,37 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         switch random(0...11) {
         case 0...5: if let command = someCommand() { propose(command) }
         case 6, 7: compare(random(0...40) == 0 ? 3 : random(0...2))
+        case 8 where renamings.isMultiple(of: 2) && random(0...3) == 0: rename(users[random(0...3)])
         default: break
         }
     }
 
     func heal() { makeAccounts() }
 
-    /// Once the cluster has settled, each list is compared after a member's new name. A notice of that would be lost
-    /// with its node, so names do not change during the faults.
+    /// Once the cluster has settled, each list is compared after a member's new name.
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         guard let place = uncompared.first else { return [] }
         let change: Command = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
-        ask { [user = users[0]] node in
+        ask { [users] node in
             _ = await node.propose(change)
-            await node.touchConversations(of: user, cause: .profile)
+            for user in users { await node.touchConversations(of: user, cause: .profile) }
         } then: { [weak self] in
-            self?.compare(place, withNames: true)
+            self?.compare(place, isLast: true)
         }
         return [Breach(.lists, "list \(place) cannot be compared after the faults")]
     }
 
     // MARK: Comparing
 
-    private func compare(_ place: Int, withNames: Bool = false) {
+    private func compare(_ place: Int, isLast: Bool = false) {
+        let before: Int = renamings
         ask { [given = lists[place]] node in
-            await given.compared(at: node, withNames: withNames)
+            await given.compared(at: node, withNames: isLast || before.isMultiple(of: 2))
         } then: { [weak self] held, wrong in
             guard let self else { return }
             lists[place] = held
-            if withNames, wrong != nil { uncompared.removeAll { $0 == place } }
+            guard renamings == before else { return }
+            if isLast, wrong != nil { uncompared.removeAll { $0 == place } }
             for text in wrong ?? [] { history.broke(.lists, "list \(place) has missed a change: it has \(text)") }
         }
     }
@@ -83,6 +87,23 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     private func makeAccounts() {
         hasAccounts = true
         for name in Self.names { propose(.account(named: name)) }
+    }
+
+    /// Does what a node does for a new name. If the node dies on the way, its notices are lost, and names are not compared
+    /// again until the faults are over.
+    private func rename(_ user: UserID) {
+        renamings += 1
+        let change = Command(ChangeAccountCommand(user, .profile(ProfileChange(name: "имя \(renamings)"))))
+        ask { node -> Bool in
+            guard await node.propose(change) != .rejected(.unavailable) else { return false }
+            for partition in await node.footprint(of: user) {
+                let touch = TouchConversationsCommand(of: user, in: partition, cause: .profile)
+                guard await node.propose(Command(touch)) == .done else { return false }
+            }
+            return true
+        } then: { [weak self] isComplete in
+            if isComplete { self?.renamings += 1 }
+        }
     }
 
     private func someCommand() -> Command? {

@@ -28,7 +28,9 @@ struct QuorumWatch {
     mutating func look() {
         let former: [RaftPeer] = working
         working = cluster.nodeIDs.compactMap { node in
-            guard cluster.running[node]?.storage.behaviour.isFull == false, !cluster.isPaused(node) else { return nil }
+            guard let disk = cluster.running[node]?.storage.behaviour, !disk.isFull, !disk.hangsOnWrites,
+                !cluster.isPaused(node)
+            else { return nil }
             return cluster.stores[node].map { RaftPeer(node: node, store: $0) }
         }
         if former.contains(where: { !working.contains($0) && !wasTakenOut($0.node) }) {

@@ -20,6 +20,7 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     private struct Asked {
         var place: Place
         var poll: Poll
+        var question: String?
         var device: SimulationDevice
     }
 
@@ -33,6 +34,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     private var unaccepted: [MessageID: Poll] = [:]
     private var polls: [Asked] = []
     private var votes: LastWrites<Voter, [Int]> = LastWrites()
+    /// The question that each voter was shown.
+    private var ballots: [MessageID: (place: Place, question: String)] = [:]
     private var closings: LastWrites<Place, Bool> = LastWrites()
     /// The polls that are being closed. Somebody votes in each as soon as that is accepted.
     private var closers: [MessageID: Asked] = [:]
@@ -57,7 +60,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
             device.onAnswered.append { [weak self] in self?.answered($1, $2, at: $0) }
             guard random(0...2) > 0 else { continue }
             device.features.append("polls")
-            device.connect()
+            // The session that has not asked for polls must end now, even if the next one cannot be opened.
+            device.disconnect()
         }
     }
 
@@ -66,7 +70,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         switch random(0...8) {
         case 0: close(asked)
         case 1, 2: look(at: asked)
-        default: for _ in 0..<random(1...3) { vote(in: asked) }
+        case 3: edit(asked)
+        default: for _ in 0..<random(1...4) { vote(in: asked) }
         }
     }
 
@@ -89,10 +94,19 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         guard let device = pick(workload.devices), workload.mayChange(device) else { return }
         let chosen: [Int] = asked.poll.options.indices.filter { _ in random(0...1) == 0 }
         let options: [Int] = asked.poll.isMultiple ? chosen : Array(chosen.prefix(1))
-        let id: MessageID = send(.vote(for: options), to: asked.place, by: device)
-        votes.begin(id, writing: options, to: Voter(user: device.user, place: asked.place), at: now)
+        let question: String? = device.message(asked.place.seq, in: asked.place.conversation).flatMap(Self.question)
+        let id: MessageID = send(.vote(for: options), to: asked.place, by: device, question: question)
+        votes.begin(id, writing: options, to: Voter(user: device.user, place: asked.place), by: device.device, at: now)
+        ballots[id] = question.map { (asked.place, $0) }
         let isOpen: Bool = closings.values(of: asked.place, initially: false, since: now).contains(false)
         if !isOpen { lateVotes[id] = asked.place }
+    }
+
+    /// It succeeds only while the poll has no votes.
+    private func edit(_ asked: Asked) {
+        guard let first = asked.question, !asked.device.isChanging, workload.mayChange(asked.device) else { return }
+        workload.changes.begins(at: asked.place, first: ByteBuffer(string: "\"\(first)\""))
+        asked.device.change(asked.place.conversation, asked.place.seq, .edit(type: "text", content: text()))
     }
 
     /// It does not wait for the votes of its user, so that the two race.
@@ -102,8 +116,17 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         closers[id] = asked
     }
 
-    private func send(_ change: PollChange, to place: Place, by device: SimulationDevice) -> MessageID {
-        device.change(place.conversation, place.seq, .extended(ExtensionChange(poll: change)))
+    private func send(_ change: PollChange, to place: Place, by device: SimulationDevice, question: String? = nil)
+        -> MessageID
+    {
+        device.change(place.conversation, place.seq, .extended(ExtensionChange(poll: change)), question: question)
+    }
+
+    private static func question(of message: Message) -> String? { message.isDeleted ? nil : unquoted(message.content) }
+
+    /// The workload's texts need no escapes.
+    private static func unquoted(_ content: ByteBuffer) -> String {
+        String(String(buffer: content).dropFirst().dropLast())
     }
 
     private func answered(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
@@ -111,9 +134,11 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         case .accepted(let answer):
             if let poll = unaccepted.removeValue(forKey: id) {
                 let place: Place = Place(conversation: answer.conversation, seq: answer.seq)
-                polls.append(Asked(place: place, poll: poll, device: device))
+                let sent: ByteBuffer? = device.sent.last { $0.id == id }?.send.content
+                polls.append(Asked(place: place, poll: poll, question: sent.map(Self.unquoted), device: device))
             }
             if let place = lateVotes[id] { broke(place, "a vote is accepted after the poll was closed") }
+            if let ballot = ballots.removeValue(forKey: id) { judge(ballot.question, of: ballot.place, at: answer.seq) }
             votes.accept(id, at: now)
             closings.accept(id, at: now)
             guard let asked = closers.removeValue(forKey: id) else { return }
@@ -149,6 +174,20 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
                 broke(place, "\(user) has the vote \(view.options(of: user)), not one of \(possible)")
             }
         }
+    }
+
+    /// A vote that has got this seq must be for the question that was asked then. It is judged only against edits that
+    /// were accepted by now.
+    private func judge(_ question: String, of place: Place, at seq: UInt64) {
+        let edits: [Message] = workload.devices.flatMap { device in
+            device.sessions.flatMap(\.messages).filter {
+                $0.conversation == place.conversation && $0.change?.target == place.seq && $0.change?.kind == .edit
+            }
+        }
+        let seen: UInt64 = edits.first { Self.question(of: $0) == question }?.seq ?? 0
+        let isFirst: Bool = polls.contains { $0.place == place && $0.question == question }
+        guard seen > 0 || isFirst, let later = edits.first(where: { seen < $0.seq && $0.seq < seq }) else { return }
+        broke(place, "a vote for \(question) counts under \(String(buffer: later.content))")
     }
 
     private func judge(result counts: [UInt32], of place: Place) {

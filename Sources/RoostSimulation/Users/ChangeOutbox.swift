@@ -5,12 +5,15 @@ import RoostProtocol
 /// The changes that a device asks for, sent again with their ids until they are answered, as a client would.
 struct ChangeOutbox {
     private(set) var waiting: [ClientChange] = []
+    private(set) var accepted: [ClientChange] = []
 
     mutating func add(_ change: ClientChange) { waiting.append(change) }
 
     /// Nil if the answer is to something else.
     mutating func take(_ answer: AcceptedFrame) -> ClientChange? {
-        waiting.firstIndex { $0.id == answer.id }.map { waiting.remove(at: $0) }
+        guard let place = waiting.firstIndex(where: { $0.id == answer.id }) else { return nil }
+        accepted.append(waiting.remove(at: place))
+        return accepted.last
     }
 
     /// Nil if the error is about something else. What may be tried again stays.

@@ -315,14 +315,22 @@ package final class SimulationDevice: @unchecked Sendable {
 
     @discardableResult
     package func change(
-        _ conversation: ConversationID, _ target: UInt64, _ kind: ClientChange.Kind, mentions: [UserID]? = nil
+        _ conversation: ConversationID, _ target: UInt64, _ kind: ClientChange.Kind, mentions: [UserID]? = nil,
+        question: String? = nil
     ) -> MessageID {
         let id: MessageID = MessageID(.version4(using: &ids))
-        let change = ClientChange(id: id, conversation: conversation, target: target, kind: kind, mentions: mentions)
+        var change = ClientChange(id: id, conversation: conversation, target: target, kind: kind, mentions: mentions)
+        change.question = question
         changes.add(change)
         attempt(change)
         return id
     }
+
+    /// The changes that were accepted, in the order of their answers.
+    package var acceptedChanges: [ClientChange] { changes.accepted }
+
+    /// Sends an accepted change once more, as a client does that has lost the answer. It must have no effect.
+    package func repeatChange(_ change: ClientChange) { session?.change(change) }
 
     private func attempt(_ change: ClientChange) {
         guard let session, let id = change.id else { return }
@@ -373,6 +381,8 @@ package final class SimulationDevice: @unchecked Sendable {
                 onChangeRefused?(self, change)
                 return tellRefusal(of: id, error.code)
             }
+            // The message of a repeated change may be gone by now.
+            if changes.accepted.contains(where: { $0.id == id }) { return }
             cluster.note("\(user) \(device): \(id) is refused: \(error.codeText)")
             if error.retryable {
                 unknownAt[id] = cluster.executor.now

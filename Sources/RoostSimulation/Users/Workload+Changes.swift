@@ -16,22 +16,28 @@ extension Workload {
         }
         device.onReceipts = { [changes] in changes.told($0) }
         device.onCaughtUp = { [weak self] device in
-            // Skip cases that users are not told about: retention, and changes after they left a group.
-            guard let self, history.keeps == nil, regulars.contains(device.user) else { return }
-            changes.caughtUp(device)
+            // Users are not told of changes after they left a group, or to messages that retention has removed.
+            guard let self, regulars.contains(device.user) else { return }
+            changes.caughtUp(device) { cluster.isRemoved($0.seq, from: $0.conversation) }
         }
     }
 
     // MARK: During the faults
 
-    /// One change after the other for each user, so that the last to be accepted counts.
-    func mayChange(_ device: SimulationDevice) -> Bool { !devices.contains { $0.user == device.user && $0.isChanging } }
+    /// Only one device of a user has changes under way, because the order of two devices' changes is not promised.
+    func mayChange(_ device: SimulationDevice) -> Bool {
+        !devices.contains { $0.user == device.user && $0 !== device && $0.isChanging }
+    }
 
     func changeSomething() {
-        guard let device = pick(devices), mayChange(device) else { return }
+        guard let device = pick(devices) else { return }
+        if random(0...3) == 0, let old = pick(Array(device.acceptedChanges.suffix(5))) { device.repeatChange(old) }
+        guard mayChange(device) else { return }
         count += 1
         // Only the device that has sent a message changes its text.
-        if random(0...1) == 0, let sent = pick(Array(device.sent.suffix(50))), let answer = device.accepted[sent.id] {
+        if random(0...1) == 0, !device.isChanging, let sent = pick(Array(device.sent.suffix(50))),
+            let answer = device.accepted[sent.id]
+        {
             let text = ByteBuffer(string: "\"e\(count)\"")
             let kind = random(0...3) == 0 ? ClientChange.Kind.delete : .edit(type: "text", content: text)
             let place = ChangeWatch.Place(conversation: answer.conversation, seq: answer.seq)
@@ -43,8 +49,11 @@ extension Workload {
         // Mostly where there are some already, so that sets take each other's place.
         let known = random(0...2) > 0 ? pick(changes.lastReacted(in: group)) : nil
         guard let seq = known ?? pick(Array((device.received[group] ?? []).suffix(20)))?.seq else { return }
-        let emoji = ["👍", "❤️", "🎉"].filter { _ in random(0...1) == 0 }
-        device.change(group, seq, random(0...4) == 0 ? .pin(random(0...1) == 0) : .react(emoji))
+        // People change their minds before the first answer has come.
+        for _ in 0..<random(1...3) {
+            let emoji = ["👍", "❤️", "🎉"].filter { _ in random(0...1) == 0 }
+            changes.made(device.change(group, seq, random(0...4) == 0 ? .pin(random(0...1) == 0) : .react(emoji)))
+        }
     }
 
     /// Sometimes less than before: that changes nothing.

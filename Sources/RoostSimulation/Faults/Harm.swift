@@ -1,0 +1,34 @@
+internal import RoostCore
+
+/// Which nodes the faults of one moment touch, in the terms of the guarantee `available`.
+struct Harm {
+    /// The nodes that may be missing from any majority. A fault of a link counts against one of its ends.
+    var nodes: Set<NodeID>
+    /// So many nodes may be missing while every partition keeps a majority.
+    var tolerable: Int
+    /// When a fault or a command last began or ended, in virtual nanoseconds.
+    var changedAt: UInt64
+    /// The harmed nodes that can neither lead nor serve their own clients. One with a bad disk or link can.
+    var absent: Set<NodeID> = []
+    /// The nodes with more than one bad link. They may still lead, but may have no way to some other leader.
+    private(set) var withBadLinks: Set<NodeID> = []
+    private var withBadLink: Set<NodeID> = []
+
+    init(nodes: Set<NodeID>, tolerable: Int, changedAt: UInt64) {
+        (self.nodes, self.tolerable, self.changedAt) = (nodes, tolerable, changedAt)
+    }
+
+    mutating func add(_ kind: FaultPlan.Kind, on affected: [NodeID]) {
+        switch kind {
+        case .clockJump, .wrongClock, .lostConnection, .lostDelivery: return
+        case .slowDisk, .hungDisk, .hungReads, .fullDisk, .flippedBit: break
+        case .cut, .silence, .oneWay, .slowLink, .lossyLink:
+            withBadLinks.formUnion(withBadLink.intersection(affected))
+            withBadLink.formUnion(affected)
+        case .crash, .crashAll, .drain, .pause, .slowNode, .failedSync, .wipe, .oldDisk, .isolation, .split, .lossyNode,
+            .join, .leave, .remove, .replication:
+            absent.formUnion(affected)
+        }
+        nodes.formUnion(affected)
+    }
+}

@@ -1,0 +1,121 @@
+import NIOCore
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+import RoostSimulation
+import RoostTesting
+import Testing
+
+/// Changes that are repeated, overtaken, or made on an old copy of their message.
+@Suite(.simulated) struct LateChangeTests {
+    enum Subject: CaseIterable {
+        case reaction, vote, pin, edit
+
+        /// The first and the second thing that Ada asks for.
+        var kinds: [ClientChange.Kind] {
+            switch self {
+            case .reaction: [.react(["👍"]), .react(["🎉"])]
+            case .vote: [0, 1].map(vote(for:))
+            case .pin: [.pin(false), .pin(true)]
+            case .edit: ["Where?", "Куда?"].map(edit(to:))
+            }
+        }
+
+        func showsSecond(_ message: Message) -> Bool {
+            switch self {
+            case .reaction: message.state?.reactions == [ReactionCount(emoji: "🎉", count: 1)]
+            case .vote: message.details?.poll?.counts == [0, 1]
+            case .pin: message.state?.isPinned == true
+            case .edit: String(buffer: message.content) == #""Куда?""#
+            }
+        }
+    }
+
+    private static func vote(for option: Int) -> ClientChange.Kind {
+        .extended(ExtensionChange(poll: .vote(for: [option])))
+    }
+
+    private static func edit(to text: String) -> ClientChange.Kind {
+        .edit(type: "text", content: ByteBuffer(string: "\"\(text)\""))
+    }
+
+    private let world: World
+    private let group: ConversationID
+    private let ada: SimulationDevice
+    private let seq: UInt64
+
+    /// Ada has sent a poll. She may send 5 messages at once, and one more each second.
+    init() throws {
+        let world = try World(seed: 1, partitions: 1) { $0.limits.messagesPerSecondUser = 1 }
+        let (group, ada) = (try world.conversation(.group, "ada", "bob"), try world.device("ada", "phone"))
+        var details = MessageDetails()
+        details.poll = Poll(options: ["Lake", "Hills"])
+        let content = ByteBuffer(string: #""Where to?""#)
+        let id = ada.send(ClientSend(id: nil, conversation: group, content: content, details: details))
+        world.run(2_000)
+        (self.world, self.group, self.ada, seq) = (world, group, ada, try #require(ada.accepted[id]).seq)
+    }
+
+    private func change(_ kind: ClientChange.Kind, question: String? = nil) -> ClientChange {
+        let id = MessageID(.version4(using: &world.generator))
+        var change = ClientChange(id: id, conversation: group, target: seq, kind: kind)
+        change.question = question
+        return change
+    }
+
+    /// Returns the code of the refusal, or "accepted".
+    private func ask(_ change: ClientChange, by device: SimulationDevice? = nil) throws -> String? {
+        let session = try #require((device ?? ada).session)
+        let (accepted, errors) = (session.accepted.count, session.errors.count)
+        session.change(change)
+        world.run(3_000)
+        return session.accepted.dropFirst(accepted).contains { $0.id == change.id }
+            ? "accepted" : session.errors.dropFirst(errors).first { $0.id == change.id }?.codeText
+    }
+
+    private func message() throws -> Message {
+        try #require(
+            world.read(HistoryRead(of: group, for: ada.user, before: seq + 1, after: nil, limit: 1)).get().first)
+    }
+
+    /// Choices that come within a second share one entry, which has only one id.
+    @Test(arguments: [Subject.reaction, .vote]) func gatheredChoicesAreKnownWhenRepeated(subject: Subject) throws {
+        let changes = (subject.kinds.prefix(1) + subject.kinds).map { change($0) }
+        for change in changes { ada.session?.change(change) }
+        world.run(3_000)
+        for node in world.cluster.nodeIDs { world.cluster.kill(node) }
+        try world.cluster.startAll()
+        #expect(world.run(10_000) { ada.isCaughtUp })
+        for repeated in changes + changes.reversed() {
+            #expect(try ask(repeated) == "accepted")
+            #expect(try subject.showsSecond(message()))
+        }
+        var other = changes[1]
+        other.kind = subject.kinds[1]
+        #expect(try ask(other) == "id_reused")
+    }
+
+    @Test(arguments: Subject.allCases) func aRefusedChangeCannotOverrideALaterOne(subject: Subject) throws {
+        let (first, second) = (change(subject.kinds[0]), change(subject.kinds[1]))
+        for _ in 0..<5 { ada.send(to: group, "uses up the rate") }
+        #expect(try ask(first) == "rate_limited")
+        #expect(try ask(second) == "accepted")
+        ada.connect(to: world.node(2))
+        world.run(1_000)
+        #expect(try ask(first) == "accepted")
+        #expect(try subject.showsSecond(message()))
+    }
+
+    @Test func aVoteForAnEarlierQuestionIsRefused() throws {
+        let bob = try world.device("bob", "phone")
+        #expect(try ask(change(Self.edit(to: #"\u041a\u0443\u0434\u0430?"#))) == "accepted")
+        #expect(try ask(change(Self.vote(for: 0), question: "Where to?"), by: bob) == "not_allowed")
+        #expect(try message().details?.poll?.counts == [0, 0])
+        // The text counts, however it is spelled in JSON.
+        #expect(try ask(change(Self.vote(for: 1), question: "Куда?"), by: bob) == "accepted")
+        #expect(try ask(change(Self.vote(for: 1))) == "accepted")
+        #expect(try message().details?.poll?.counts == [0, 2])
+    }
+}
