@@ -21,6 +21,7 @@ import Testing
             var stopped: Set<Int> = []
             var cut: Set<ProxiedLinks.Pair> = []
             var full: Set<Int> = []
+            var hung: Set<Int> = []
             #expect(round.steps.map(\.at) == round.steps.map(\.at).sorted(), "\(round)")
             for step in round.steps {
                 switch step.act {
@@ -38,17 +39,21 @@ import Testing
                 case .mend(let pair): cut.remove(pair)
                 case .fill(let node): full.insert(node)
                 case .empty(let node): full.remove(node)
+                case .hang(let node): hung.insert(node)
+                case .unhang(let node): hung.remove(node)
+                case .expectAnswers: #expect(!hung.isEmpty || !cut.isEmpty, "\(round)")
                 case .drop(let client): #expect((0..<20).contains(client))
                 case .restart: Issue.record("only an upgrade restarts a node with another program")
                 }
             }
-            #expect(down.isEmpty && stopped.isEmpty && cut.isEmpty && full.isEmpty, "\(round)")
+            #expect(down.isEmpty && stopped.isEmpty && cut.isEmpty && full.isEmpty && hung.isEmpty, "\(round)")
         }
     }
 
     @Test func everyKindComes() {
         let names = rounds(seed: 1).map(\.name)
-        for word in ["kill all", "kill node-1,", "twice", "stop ", "cut ", "silence ", "wipe ", "fill ", "; "] {
+        for word in ["kill all", "kill node-1,", "twice", "stop ", "cut ", "silence ", "wipe ", "fill ", "hang ", "; "]
+        {
             #expect(names.contains { $0.contains(word) }, "\(word)")
         }
         let killed = Set(

@@ -11,6 +11,8 @@ package struct Prerequisite: Sendable {
         "Node.js, and aiohttp for Python", "command -v node && python3 -c 'import aiohttp'")
     package static let openssl = Self("Debian's openssl", "test -x /usr/bin/openssl")
     package static let prlimit = Self("prlimit", "prlimit --pid=$$ --fsize=65536")
+    package static let ptrace = Self(
+        "the right to trace a child process", "! grep -q '[23]' /proc/sys/kernel/yama/ptrace_scope")
 
     // What these mount ends with their namespace.
     package static let tmpfs = Self("root, to mount a tmpfs", "unshare --mount mount -t tmpfs none /tmp")

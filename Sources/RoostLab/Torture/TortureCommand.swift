@@ -23,7 +23,8 @@ struct TortureCommand: AsyncParsableCommand {
     @Option(help: "Messages a second from all senders together.")
     var rate = 200.0
 
-    @Option(help: "Faults to use: kill, stop, cut, wipe, full, separated by commas (default: all but full).")
+    @Option(
+        help: "Faults to use: kill, stop, cut, silence, hang, wipe, full, separated by commas (default: all but full).")
     var faults: String?
 
     @Option(
@@ -64,10 +65,10 @@ struct TortureCommand: AsyncParsableCommand {
         if abuse { return try await runAbuse() }
         guard minutes > 0, minutes <= 100_000 else { throw Failure("--minutes must be above 0", .usage) }
         try checkLoad()
-        let faults = faults ?? (upgrade == nil ? "kill,stop,cut,wipe" : "")
+        let faults = faults ?? (upgrade == nil ? "kill,stop,cut,silence,hang,wipe" : "")
         let kinds = try faults.split(separator: ",").map { word in
             guard let fault = TortureFault(rawValue: String(word)) else {
-                throw Failure("--faults: \"\(word)\" must be kill, stop, cut, wipe or full", .usage)
+                throw Failure("--faults: \"\(word)\" must be kill, stop, cut, silence, hang, wipe or full", .usage)
             }
             return fault
         }

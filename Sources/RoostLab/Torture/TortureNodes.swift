@@ -3,12 +3,17 @@ internal import NIOCore
 internal import NIOPosix
 internal import RoostCLI
 internal import RoostClient
+internal import Synchronization
 
 /// The cluster under torture: applies each round's faults and checks its health.
 final class TortureNodes: Sendable {
     let local: LocalCluster
     private let disks: FullDisks?
     private let links = ProxiedLinks()
+    private let hungDisks = Mutex<[Int: HungDisk]>([:])
+    /// Half a second less than a silent link takes to time out, counted from the step `expectAnswers`. The promise is 2 s
+    /// from the fault, but all nodes and clients share this machine.
+    private static let answerSeconds: Double = 3.5
 
     private init(local: LocalCluster, disks: FullDisks?) {
         self.local = local
@@ -27,7 +32,7 @@ final class TortureNodes: Sendable {
         let made = TortureNodes(local: local, disks: disks)
         do {
             try await prepare(local)
-            if faults.contains(.cut) {
+            if faults.contains(.cut) || faults.contains(.silence) {
                 try await made.links.insert(into: local, on: MultiThreadedEventLoopGroup.singleton.next())
             }
             try await local.startAll()
@@ -39,6 +44,7 @@ final class TortureNodes: Sendable {
     }
 
     func end() {
+        for disk in hungDisks.withLock({ Array($0.values) }) { disk.end() }
         local.killAll()
         links.stop()
         disks?.unmount()
@@ -75,8 +81,22 @@ final class TortureNodes: Sendable {
             try? FileManager.default.removeItem(atPath: "\(local.directory)/data/\(local.nodes[node].id)")
         case .fill(let node): try disks?.fill(node)
         case .empty(let node): disks?.empty(node)
+        case .hang(let node): try await hang(node)
+        case .unhang(let node): hungDisks.withLock { $0.removeValue(forKey: node) }?.end()
+        case .expectAnswers:
+            try await load.stopSending()
+            guard try await load.answered(within: Self.answerSeconds) < Self.answerSeconds else {
+                throw ClusterFailure("sends are not answered while the fault lasts")
+            }
+            try await load.startSending(now: BenchLoop.now)
         case .drop(let client): try await load.drop(client)
         }
+    }
+
+    private func hang(_ node: Int) async throws {
+        guard let child = local.child(node) else { return }
+        let disk = try await HungDisk(of: child.pid)
+        hungDisks.withLock { $0[node] = disk }
     }
 
     /// As an operator upgrades a node: SIGTERM, start the other program, wait until it is ready.

@@ -12,9 +12,16 @@ enum TortureFault: String, CaseIterable, Sendable {
     case wipe
     /// A node's disk is full for a while.
     case full
+    /// A node's syncs hang for a while.
+    case hang
+    /// One link carries nothing for a while, and neither end is told.
+    case silence
 
     /// Roost promises to survive these only on one node while all others are healthy.
-    var isAlone: Bool { self == .wipe || self == .full }
+    var isAlone: Bool { self == .wipe || self == .full || mustNotStopSends }
+
+    /// Whether every sender must be answered while the fault lasts, wherever it is connected.
+    var mustNotStopSends: Bool { self == .hang || self == .silence }
 }
 
 /// What is done to the nodes in one round, and when. Drawn from a seed alone.
@@ -33,6 +40,10 @@ struct TortureRound: Equatable, Sendable {
         case wipe(Int)
         case fill(Int)
         case empty(Int)
+        case hang(Int)
+        case unhang(Int)
+        /// Fails the run unless all that was sent so far is answered soon, before the next step.
+        case expectAnswers
         /// A client's connection breaks; it continues at another node.
         case drop(client: Int)
     }
@@ -111,7 +122,18 @@ struct TorturePlan {
                 name: "\(name) \(Self.seconds(time))",
                 steps: [.init(at: begin, act: act), .init(at: begin + time, act: end)])
         }
+        func survived(_ outage: TortureRound) -> TortureRound {
+            TortureRound(name: outage.name, steps: outage.steps + [.init(at: begin + 1_000, act: .expectAnswers)])
+        }
         switch fault {
+        case .hang:
+            let (node, time) = (anyNode(), draw(2_000...10_000))
+            return survived(outage("hang the disk of \(Self.names([node])) for", time, .hang(node), .unhang(node)))
+        case .silence:
+            let (two, time) = (some(2), draw(2_000...10_000))
+            let pair = ProxiedLinks.Pair(two[0], two[1])
+            return survived(
+                outage("silence the link of \(Self.names(two)) for", time, .cut(pair, .stalled), .mend(pair)))
         case .kill: return kills(from: begin)
         case .cut: return cuts(from: begin)
         case .stop:

@@ -1,0 +1,88 @@
+internal import Foundation
+internal import RoostCLI
+internal import Synchronization
+
+/// Makes a node's next sync hang, as on a disk that has stopped answering. It traces the node's writer thread, and holds
+/// that at the entry of `fsync` or `fdatasync`. So it works on any build, and needs only the right to trace a child.
+final class HungDisk: Sendable {
+    private typealias Trace = @convention(c) (Int, pid_t, Int, UnsafeMutableRawPointer?) -> Int
+
+    /// The numbers of the `ptrace` requests, which Swift does not import.
+    private enum Request: Int {
+        case untilSystemCall = 24
+        case seize = 0x4206
+        case interrupt = 0x4207
+        case systemCallInfo = 0x420e
+    }
+
+    #if arch(x86_64)
+    private static let syncCalls: Set<UInt64> = [74, 75]
+    #else
+    private static let syncCalls: Set<UInt64> = [82, 83]
+    #endif
+    /// `PTRACE_O_TRACESYSGOOD`, which marks the stops at system calls.
+    private static let markedStops: Int = 1
+    /// `__WALL | __WNOTHREAD`, which waits for a thread that the calling thread traces.
+    private static let ownTracees: Int32 = 0x6000_0000
+
+    private let hasEnded = Atomic<Bool>(false)
+
+    /// - Throws: if the process has no writer thread, or may not be traced.
+    init(of process: pid_t) async throws {
+        let tasks = "/proc/\(process)/task"
+        let writer: String? = try FileManager.default.contentsOfDirectory(atPath: tasks).first {
+            (try? String(contentsOfFile: "\(tasks)/\($0)/comm", encoding: .utf8)) == "roost-writer\n"
+        }
+        guard let thread = writer.flatMap({ pid_t($0) }) else { throw Failure("process \(process) has no writer") }
+        try await withCheckedThrowingContinuation { (seized: CheckedContinuation<Void, any Error>) in
+            // Only the thread that has seized another can trace it. When that thread ends, the kernel lets go.
+            Thread.detachNewThread { [self] in
+                guard Self.trace(.seize, thread, data: UnsafeMutableRawPointer(bitPattern: Self.markedStops)) else {
+                    let reason = String(cString: strerror(errno))
+                    return seized.resume(throwing: Failure("--faults hang needs ptrace, which fails here: \(reason)"))
+                }
+                seized.resume()
+                hold(thread)
+            }
+        }
+    }
+
+    /// The sync goes on.
+    func end() { hasEnded.store(true, ordering: .relaxed) }
+
+    private func hold(_ thread: pid_t) {
+        Self.trace(.interrupt, thread)
+        var status: Int32 = 0
+        while !hasEnded.load(ordering: .relaxed) {
+            let changed: pid_t = waitpid(thread, &status, Self.ownTracees | WNOHANG)
+            guard changed != 0 else {
+                Thread.sleep(forTimeInterval: 0.000_5)
+                continue
+            }
+            guard changed == thread, status & 0xff == 0x7f else { return }
+            guard !Self.entersSync(thread) else { continue }
+            // A signal that has stopped the thread on its way must still reach the process.
+            let signal: Int = status >> 16 == 0 && status & 0x8000 == 0 ? Int(status >> 8) : 0
+            Self.trace(.untilSystemCall, thread, data: UnsafeMutableRawPointer(bitPattern: signal))
+        }
+    }
+
+    /// `struct ptrace_syscall_info` begins with a byte that is 1 at an entry, and has the call's number in its fourth word.
+    private static func entersSync(_ thread: pid_t) -> Bool {
+        var info = [UInt64](repeating: 0, count: 4)
+        let isKnown: Bool = info.withUnsafeMutableBytes {
+            trace(.systemCallInfo, thread, $0.count, data: $0.baseAddress)
+        }
+        return isKnown && info[0] & 0xff == 1 && syncCalls.contains(info[3])
+    }
+
+    @discardableResult
+    private static func trace(
+        _ request: Request, _ thread: pid_t, _ address: Int = 0, data: UnsafeMutableRawPointer? = nil
+    )
+        -> Bool
+    {
+        guard let call = dlsym(nil, "ptrace").map({ unsafeBitCast($0, to: Trace.self) }) else { return false }
+        return call(request.rawValue, thread, address, data) >= 0
+    }
+}
