@@ -183,7 +183,8 @@ export class MessageList extends Live {
 
   /** @param {Message} message @param {number[]} options */
   vote(message, options) {
-    return this.#perform('vote', { options: [...new Set(options)].sort((a, b) => a - b) }, message)
+    const chosen = [...new Set(options)].sort((a, b) => a - b)
+    return this.#perform('vote', { options: chosen, question: message.text }, message)
   }
 
   /** @param {Message} message */

@@ -357,8 +357,11 @@ class Roost:
         return await self._change(message, "pin", pinned=pinned)
 
     async def vote(self, message: Message, *options: int) -> Message:
-        """Replaces the user's whole choice in a poll with these indexes. Without any, it takes the vote back."""
-        return await self._change(message, "vote", options=sorted(set(options)))
+        """Replaces the user's whole choice in a poll with these indexes. Without any, it takes the vote back.
+
+        It fails with `not_allowed` if the poll's question is no longer that of `message`.
+        """
+        return await self._change(message, "vote", options=sorted(set(options)), question=message.text)
 
     async def close_poll(self, message: Message) -> Message:
         """The poll's sender, the conversation's owner and its admins may close it."""

@@ -67,10 +67,15 @@ function obstacleTo({ poll, state }, { role, silencedUntil }) {
 function vote(chat, message, options) {
   return chat.vote(message, options).catch(error => {
     if (error.code === 'discarded') return
-    const reason = error.code !== 'not_allowed' ? explain(error)
-      : /closed/.test(error.message) ? t('This poll is closed.') : explain(error, 'send')
-    note(`\u2068${summary(message)}\u2069 · ${t('Your vote was not counted.')} ${reason}`)
+    note(`\u2068${summary(message)}\u2069 · ${t('Your vote was not counted.')} ${reasonFor(error)}`)
   })
+}
+
+/** @param {any} error the refusal of a vote */
+function reasonFor(error) {
+  if (error.code !== 'not_allowed') return explain(error)
+  if (/closed/.test(error.message)) return t('This poll is closed.')
+  return /question/.test(error.message) ? t('The question has changed.') : explain(error, 'send')
 }
 
 /** @param {Chat} chat @param {PollMessage} message */
