@@ -42,6 +42,14 @@ groups:
           summary: "{{ $labels.instance }} cannot reach {{ $labels.peer }}"
           runbook: docs/operating.md#the-network-is-unreliable
 
+      - alert: RoostLinkRelayed
+        expr: roost_link_relayed == 1 and roost_link_up == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The link from {{ $labels.instance }} to {{ $labels.peer }} does not answer in time"
+          runbook: docs/operating.md#the-network-is-unreliable
+
       - alert: RoostFrequentElections
         expr: increase(roost_elections_total[5m]) > 5
         for: 20m
@@ -73,6 +81,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is close to its limit of open files"
           runbook: docs/operating.md#a-node-is-overloaded
+
+      - alert: RoostDiskStalled
+        expr: roost_storage_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs or is very slow"
+          runbook: docs/operating.md#a-disk-hangs
 
       - alert: RoostDiskSlow
         expr: histogram_quantile(0.9, rate(roost_commit_seconds_bucket[5m])) > 0.1

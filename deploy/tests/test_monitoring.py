@@ -20,10 +20,12 @@ TROUBLE = {
     },
     "RoostSendsFailing": {"roost_sends_unavailable_total": COUNTS},
     "RoostLinkDown": {"roost_link_up": DROPS},
+    "RoostLinkRelayed": {"roost_link_relayed": RISES, "roost_link_up": "1x50"},
     "RoostFrequentElections": {"roost_elections_total": COUNTS},
     "RoostReplicasUnfilled": {"roost_replicas_unfilled": RISES},
     "RoostOverloaded": {"roost_core_loop_lag_worst_seconds": "0.01x8 2 0.01 0.2x40"},
     "RoostOpenFilesHigh": {'process_open_fds{job="roost"}': "50x10 90x40", 'process_max_fds{job="roost"}': "100x50"},
+    "RoostDiskStalled": {"roost_storage_stalled": RISES},
     "RoostDiskSlow": {
         'roost_commit_seconds_bucket{le="0.01"}': "0+10x10 100x40",
         'roost_commit_seconds_bucket{le="0.5"}': "0+10x50",

@@ -107,6 +107,8 @@ function disks(old, now) {
     const news = []
     if (storage.full !== former.full)
       news.push([`The disk of ${id} ${storage.full ? 'is full' : 'has space again'}`, !storage.full])
+    if (!storage.stalled !== !former.stalled)
+      news.push([`The disk of ${id} ${storage.stalled ? 'hangs or is very slow' : 'answers again'}`, !storage.stalled])
     const damaged = storage.damaged_rows - former.damaged_rows
     if (damaged > 0) news.push([`${several(damaged, 'damaged row')} found on the disk of ${id}`, false])
     const repaired = storage.repaired_rows - former.repaired_rows

@@ -12,7 +12,7 @@
  *   round_trip_us?: number, last_error: string | null
  * }} Link
  * @typedef {{
- *   full: boolean, damaged_rows: number, repaired_rows: number, waiting_rows: number,
+ *   full: boolean, stalled?: boolean, damaged_rows: number, repaired_rows: number, waiting_rows: number,
  *   scrub: { percent: number, last_pass_at: string | null }
  * }} Storage
  * @typedef {{ kind: string, valid_from: number, expires_at: number }} Certificate

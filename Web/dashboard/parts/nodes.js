@@ -17,6 +17,7 @@ export function stateOf(node) {
   if (node.status === 'suspect') return ['warn', 'does not answer']
   const storage = node.says?.cluster?.storage
   if (storage?.full) return ['bad', 'disk full']
+  if (storage?.stalled) return ['bad', 'disk hangs']
   if (storage?.waiting_rows) return ['bad', 'damaged']
   if (node.ring === 'leaving') return ['note', 'leaving']
   const phase = node.says?.cluster?.status ?? 'serving'

@@ -10,7 +10,7 @@ const { section, h2, p, ul, li, label, progress, a } = html
 export function repairs({ cluster, copies, partitions, nodes }) {
   const filling = nodes.filter((node) => node.fills > 0)
   const disks = nodes.flatMap(({ id, says }) => (says?.cluster ? [{ id, ...says.cluster.storage }] : []))
-  const sick = disks.filter((disk) => disk.full || disk.damaged_rows)
+  const sick = disks.filter((disk) => disk.full || disk.stalled || disk.damaged_rows)
   const known = disks.length === nodes.length ? 'any disk' : `the disk of ${list(disks.map((disk) => disk.id))}`
   const rest = sick.length ? 'the other disks that answer' : known
   const moving = cluster.unsettled_partitions
@@ -50,6 +50,7 @@ function filled(id, partitions) {
 /** @param {import('../model/overview.js').Storage} storage */
 export function damage(storage) {
   if (storage.full) return 'full or read-only'
+  if (storage.stalled) return 'hangs or is very slow'
   if (storage.waiting_rows) return `${several(storage.waiting_rows, 'damaged row')} to be repaired`
   return storage.damaged_rows ? `${several(storage.repaired_rows, 'damaged row')} repaired` : 'no damage found'
 }
