@@ -1,4 +1,5 @@
 import Foundation
+import NIOCore
 import RoostClient
 import RoostModel
 import RoostProtocol
@@ -17,6 +18,19 @@ import Testing
             "type":"text","content":"hi","sent_at":0,\(fields)}
             """
         return Message(try JSONDecoder().decode(StoredMessage.self, from: Data(json.utf8)))
+    }
+
+    @Test func aVoteNamesTheQuestionThatWasPrintedLast() throws {
+        var shown = ShownQuestions()
+        var edit: Message = try message(#""number":1"#)
+        (edit.seq, edit.change) = (13, MessageChange(target: 12, author: edit.sender, kind: .edit))
+        edit.content = .init(string: #""どこ?""#)
+        shown.note(edit)
+        #expect(shown[12] == nil)
+        shown.note(try message(#""poll":{"options":["a","b"],"multiple":false,"closed":false,"counts":[0,0]}"#))
+        #expect(shown[12] == "hi")
+        shown.note(edit)
+        #expect(shown[12] == "どこ?")
     }
 
     @Test(

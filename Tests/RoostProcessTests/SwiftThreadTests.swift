@@ -49,6 +49,30 @@ extension ProcessSuite {
             await ann.suspend()
         }
 
+        @Test(.timeLimit(.minutes(6))) func aVoteThatWaitedDoesNotCountUnderAnotherQuestion() async throws {
+            let (asker, voter): (Messenger, Messenger) = try await (signIn("asker"), signIn("voter"))
+            let hers: LiveChat = try await asker.open(with: "voter")
+            try hers.send("Where?", poll: Poll(options: ["湖", "Hills"]))
+            try await eventually("the poll is accepted") { hers.messages.first?.seq != nil }
+            let his: LiveChat = try await voter.open(hers.id)
+            try await eventually("the poll is shown") { his.messages.first?.poll != nil }
+
+            await voter.suspend()
+            try his.vote(in: try #require(his.messages.first), for: [1])
+            let desk: RoostSession = await asker.client.connect(
+                .credentials(Credentials(username: "asker", password: Self.password)),
+                device: DeviceID(validated: "desk"))
+            _ = try await desk.submit(.edit(text: "Where not?"), of: 1, in: hers.id).accepted()
+            await voter.resume()
+            try await eventually("the vote is undone") {
+                his.messages.first?.text == "Where not?" && his.messages.first?.poll?.ownVotes == []
+            }
+            #expect(try await his.votes(in: try #require(his.messages.first)).voters.isEmpty)
+            await desk.close()
+            await asker.suspend()
+            await voter.suspend()
+        }
+
         @Test(.timeLimit(.minutes(6))) func whatAnAppDidOfflineReachesABotThatAnswersInTheThread() async throws {
             var ada: Messenger = try await signIn("ada")
             let client: RoostClient = try RoostClient(servers: servers)

@@ -72,6 +72,21 @@ suite('threads and polls on a node', { skip }, () => {
     await assert.rejects(hers.vote(root, [0]), { code: 'not_allowed' })
   })
 
+  test('a vote that waited without a connection does not count under another question', async () => {
+    const { bob, hers, root, id } = await group(POLL)
+    await bob.keepsMessage('Where to?')
+    await bob.restart({ isOffline: true })
+    const offline = await bob.roost.open(id)
+    offline.vote(offline.messages[0], [1])
+    await bob.keeps('"options":[1]')
+    await hers.edit(root, 'Where not to?')
+    await bob.restart({ isOffline: false })
+    const his = await bob.roost.open(id)
+    await until(his, ({ messages: [poll] }) => poll.text === 'Where not to?' && poll.poll.myVotes.length === 0)
+    assert.deepEqual(await hers.votes(root), [])
+    assert.deepEqual((await his.vote(his.messages[0], [0])).poll.counts, [1, 0])
+  })
+
   test('many replies push the main line neither out of a page nor out of the store', async () => {
     const { bob, hers, his, root, id } = await group()
     const replies = Array.from({ length: 160 }, (_, index) => `reply ${index}`)

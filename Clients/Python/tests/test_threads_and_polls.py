@@ -161,6 +161,20 @@ def test_a_bot_answers_in_the_thread_that_it_was_asked_in(cluster: Cluster) -> N
     run(test())
 
 
+def test_a_vote_for_an_earlier_question_is_refused(cluster: Cluster) -> None:
+    async def test() -> None:
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
+            group = await ann.conversations.create("Trip", [(await bob.account.me()).username])
+            asked = await ann.send(group.id, "Куда?", poll=Poll(["Lake", "Hills"]))
+            seen = await first(bob.events(), Message)
+            edited = await ann.edit(asked, "Куда нет?")
+            with pytest.raises(RoostError, match="question"):
+                await bob.vote(seen, 1)
+            assert (await ann.vote(edited, 0)).my_votes == [0]
+
+    run(test())
+
+
 def test_a_poll_is_counted_and_closed(cluster: Cluster) -> None:
     async def test() -> None:
         async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:

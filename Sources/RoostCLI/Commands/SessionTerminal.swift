@@ -42,7 +42,7 @@ struct SessionTerminal {
         try await withThrowingTaskGroup(of: Bool?.self) { group in
             let state = TerminalState()
             group.addTask {
-                try await printMessages()
+                try await printMessages(state)
                 // The session was closed from here.
                 return nil
             }
@@ -67,9 +67,10 @@ struct SessionTerminal {
         }
     }
 
-    private func printMessages() async throws {
+    private func printMessages(_ state: TerminalState) async throws {
         for try await message in session.messages where showsMessages {
             await names.load(MessagePrinter.users(in: message))
+            if message.conversation == chat?.id { await state.showed(message) }
             Console.out(printer.line(message))
             guard isSeen else { continue }
             await session.markRead(message.conversation, upTo: message.seq)
@@ -224,7 +225,10 @@ struct SessionTerminal {
         case (.follow(let seq, let isOn), let chat?):
             try await client.follow(thread: seq, in: chat.id, isOn, token: token)
         case (.votes(let seq), let chat?): try await showVotes(seq, in: chat.id)
-        case (.change(let seq, let change), let chat?): return await session.submit(change, of: seq, in: chat.id)
+        case (.change(let seq, let change), let chat?):
+            // A device is not told of its own edit.
+            if case .edit = change { await state.edited(seq) }
+            return await submit(change, of: seq, in: chat.id, question: state.questions[seq])
         case (.read(let seq), let chat?): await session.markRead(chat.id, upTo: seq)
         case (.hide(let seq), let chat?): try await client.deleteForMe(seq, in: chat.id, token: token)
         case (.search(let words), _): try await search(words)
@@ -294,6 +298,7 @@ private actor TerminalState {
     private(set) var failed = false
     private var lastRaw: Date?
     private var readers = Readers()
+    private(set) var questions = ShownQuestions()
     private var waiting: CheckedContinuation<Void, Never>?
 
     func connected() {
@@ -305,6 +310,8 @@ private actor TerminalState {
     func sentRaw() { lastRaw = Date() }
     func couldNotSend() { failed = true }
     func sent(_ seq: UInt64) { readers.sent(seq) }
+    func showed(_ message: Message) { questions.note(message) }
+    func edited(_ seq: UInt64) { questions.forget(seq) }
     func newReaders(_ marks: [MemberMark]) -> [UserID] { readers.received(marks) }
 
     var isDone: Bool {

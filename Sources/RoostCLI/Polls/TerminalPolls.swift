@@ -46,6 +46,16 @@ extension MessagePrinter {
 }
 
 extension SessionTerminal {
+    /// Sends a change. If it is a vote, it names the question that was printed.
+    func submit(_ change: ClientChange.Kind, of seq: UInt64, in id: ConversationID, question: String?) async
+        -> SendTicket
+    {
+        guard let question, case .extended(let extended) = change, let vote = extended.poll?.users.first else {
+            return await session.submit(change, of: seq, in: id)
+        }
+        return await session.vote(for: vote.options, on: question, in: seq, of: id)
+    }
+
     /// Prints a poll, and who has chosen each option.
     func showVotes(_ seq: UInt64, in id: ConversationID) async throws {
         guard let message = try await client.messages([seq], in: id, token: token).first, let poll = message.poll else {

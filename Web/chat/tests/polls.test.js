@@ -102,6 +102,19 @@ describe('polls', { skip, timeout: 600_000 }, () => {
     await shows(0, 0)
   })
 
+  test('a vote without a connection is undone if the question has changed meanwhile', async () => {
+    const chat = await scene.openGroup('Changed')
+    const poll = await ask(chat)
+    await shows(0, 0)
+    await scene.client('close')
+    await page.click('.poll label', 'Hills')
+    await page.see('.poll', 'Waiting to be sent')
+    await chat.edit(poll, 'Where not to?')
+    await scene.client('connect')
+    await page.seeNote('Your vote was not counted. The question has changed.')
+    await shows(0, 0)
+  })
+
   test('somebody who is silenced is told why they cannot vote', async () => {
     const chat = await scene.openGroup('Quiet')
     await ask(chat, true)
