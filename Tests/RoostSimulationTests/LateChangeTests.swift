@@ -65,6 +65,20 @@ import Testing
         return change
     }
 
+    @Test func aRepeatedChangeDoesNotMakeTheSessionForgetALaterOne() {
+        var unsettled = UnsettledChanges()
+        var commands: [SendCommand] = ["👍", "🎉", "❤️"].map { emoji in
+            let asked = change(.react([emoji]))
+            return asked.command(id: MessageID(.version4(using: &world.generator)), from: ada.user, on: ada.device)
+        }
+        // The second has no answer yet when the first, which was accepted long ago, comes again.
+        unsettled.begin(&commands[1])
+        unsettled.begin(&commands[0])
+        unsettled.settle(commands[0].id)
+        unsettled.begin(&commands[2])
+        #expect(commands[2].terms?.replaced == [ChangeIdentity(of: commands[1])])
+    }
+
     /// Returns the code of the refusal, or "accepted".
     private func ask(_ change: ClientChange, by device: SimulationDevice? = nil) throws -> String? {
         let session = try #require((device ?? ada).session)

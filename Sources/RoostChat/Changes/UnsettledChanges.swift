@@ -34,14 +34,9 @@ package struct UnsettledChanges: Sendable {
         if changes.count > Self.capacity { changes.removeFirst() }
     }
 
-    /// The change is stored, and so are the ids that it has named.
-    package mutating func accepted(_ command: SendCommand) {
-        let named: [ChangeIdentity] = command.terms?.replaced ?? []
-        changes.removeAll { $0.identity.key.id == command.id || named.contains($0.identity) }
-    }
-
-    /// The change was refused for good.
-    package mutating func refused(_ id: MessageID) { changes.removeAll { $0.identity.key.id == id } }
+    /// The change is stored, or was refused for good. Those that it has named stay, because it may have been a repetition
+    /// that had no effect.
+    package mutating func settle(_ id: MessageID) { changes.removeAll { $0.identity.key.id == id } }
 }
 
 extension MessageChange.Kind {

@@ -27,7 +27,7 @@ extension Device {
     private func changeAnswered(_ result: CommandResult, to command: SendCommand, given: MessageID?) {
         pendingSends -= 1
         defer { resumeReading() }
-        if case .sent = result { unsettled.accepted(command) }
+        if case .sent = result { unsettled.settle(command.id) }
         guard socket != nil, !explain(result, to: command, given: given) else { return }
         guard result == .rejected(.notAllowed) else {
             return tell(result, id: command.id, given: given, isChange: true)

@@ -199,7 +199,7 @@ extension Device {
     }
 
     func refuse(_ code: ErrorCode, _ detail: String, id: MessageID?, retryAfter: UInt32? = nil) {
-        if let id, !code.retryable { unsettled.refused(id) }
+        if let id, !code.retryable { unsettled.settle(id) }
         trace("refused", id, ["code": "\(code.rawValue)"])
         write(ServerError(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id))
     }
