@@ -36,6 +36,8 @@ extension Partition {
         let (known, now) = (filter, clusterTime)
         let early = inPlace(&state) { $0.rejection(of: command, call: proposed.call, known: known, at: now) }
         if abandonsDistrusted() { return refuse(key) }
+        // The send has had its turn, and its refusal was lost. Only its client's next attempt can get a new turn.
+        if early == .rejected(.outOfOrder), command.sending != nil { return reply(.rejected(.unavailable), to: key) }
         if let early {
             if case .rejected = early, !isPlanted(.refusesUnproven) {
                 // A "no" comes from the applied state of a proven leader. While entries are under way one of them may
