@@ -7,7 +7,7 @@ import Synchronization
 /// that slot was truncated or replaced by an older copy ([0010](../../docs/decisions/0010-commit-mark.md)).
 ///
 /// The mark is written after each commit, so it is never ahead of the database. It is synced once a second: it survives
-/// a crash of the process, and lags by a second at most after a power cut. Errors are ignored, because a stale mark
+/// a crash of the process, and lags by a second after a power cut, or more on a slow disk. Errors are ignored, because a stale mark
 /// only detects less.
 final class CommitMark: Sendable {
     struct Value: Sendable, Equatable {
@@ -20,7 +20,7 @@ final class CommitMark: Sendable {
         var store: StoreID?
         var descriptor: CInt?
         /// `Monotonic`.
-        var syncedAt: UInt64 = 0
+        var syncDueAt: UInt64 = 0
         var isSynced = true
     }
 
@@ -62,7 +62,7 @@ final class CommitMark: Sendable {
             _ = words.map { $0.littleEndian }.withUnsafeBytes { pwrite(descriptor, $0.baseAddress, $0.count, 0) }
             state.isSynced = false
             let now = Monotonic.now()
-            if now - state.syncedAt >= Self.grain { Self.sync(&state, now) }
+            if now >= state.syncDueAt { Self.sync(&state, now) }
         }
     }
 
@@ -77,7 +77,8 @@ final class CommitMark: Sendable {
 
     private static func sync(_ state: inout sending State, _ now: UInt64) {
         if let descriptor = state.descriptor { _ = fdatasync(descriptor) }
-        state.syncedAt = now
+        // A slow disk must not spend more than a tenth of its time on the mark.
+        state.syncDueAt = now + max(grain, 10 * (Monotonic.now() - now))
         state.isSynced = true
     }
 
