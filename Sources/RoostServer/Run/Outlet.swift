@@ -16,7 +16,8 @@ package final class Outlet: Sendable {
     }
 
     private let descriptor: Int32
-    /// A file has no reader to wait for. Writing to it at once also keeps the last lines before a crash.
+    /// A line for a file is waited for, which keeps the last lines before a crash. But its disk may hang, so the wait is
+    /// short, and nobody waits behind a line that is stuck.
     private let isFile: Bool
     private let state: NIOLockedValueBox<State>
     private let queue = DispatchQueue(label: "roost.outlet")
@@ -60,19 +61,16 @@ package final class Outlet: Sendable {
     /// - Returns: false if the bytes are known to be lost.
     @discardableResult
     package func write(_ line: [UInt8]) -> Bool {
-        state.withLockedValue { state in
+        var isFirst: Bool = false
+        let isTaken: Bool = state.withLockedValue { state in
             guard let notice = state.notice else { return ProcessSetup.write(line, to: descriptor) }
-            if isFile {
-                let lost = state.backlog.takeLost()
-                let isWritten = send(line, after: lost, notice)
-                if !isWritten { state.backlog.failed(after: lost) }
-                return isWritten
-            }
             state.backlog.append(line)
-            if !state.isDraining { queue.async { self.drain(notice) } }
-            state.isDraining = true
+            isFirst = !exchange(&state.isDraining, with: true)
+            if isFirst { queue.async { self.drain(notice) } }
             return true
         }
+        if isFirst, isFile { flush(until: .now() + .milliseconds(100)) }
+        return isTaken
     }
 
     private func drain(_ notice: (Int) -> String) {
