@@ -100,6 +100,7 @@ enum StatusTable {
         func number(_ key: String) -> Int { storage[key]?.intValue ?? 0 }
         var parts: [String] = []
         if storage["full"] == .bool(true) { parts.append("NO SPACE, it leads nothing") }
+        if storage["stalled"] == .bool(true) { parts.append("THE DISK HANGS or is very slow") }
         if number("damaged_rows") > 0 {
             parts.append("\(number("damaged_rows")) damaged rows found, \(number("repaired_rows")) repaired")
         }

@@ -4,6 +4,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostOperations
 internal import RoostServer
+internal import Synchronization
 
 /// Measures what a node needs of its machine, whether or not the node runs.
 struct MachineChecks {
@@ -20,7 +21,20 @@ struct MachineChecks {
         return (0..<unsynchronized).contains(adjtimex(&timex))
     }
 
+    /// The disk may hang, so it is measured on another thread, and given up after 10 s.
     func disk() -> [Finding] {
+        let findings = Mutex<[Finding]>([])
+        let done = DispatchSemaphore(value: 0)
+        DispatchQueue.global().async {
+            let measured: [Finding] = measureDisk()
+            findings.withLock { $0 = measured }
+            done.signal()
+        }
+        guard done.wait(timeout: .now() + .seconds(10)) == .timedOut else { return findings.withLock { $0 } }
+        return [Finding("disk: it hangs or is very slow").fail("Check the disk of data_dir, and read dmesg.")]
+    }
+
+    private func measureDisk() -> [Finding] {
         // Before the first start, the directory in which the node will create its own.
         var directory = URL(fileURLWithPath: node.dataDirectory).standardizedFileURL
         while access(directory.path, F_OK) != 0, directory.path != "/" { directory.deleteLastPathComponent() }
