@@ -1,11 +1,11 @@
 import RoostChat
 import RoostCore
 import RoostModel
-import RoostSimulation
 import RoostTesting
 import Testing
 
 @testable import RoostNode
+@testable import RoostSimulation
 
 /// Ada has a device at each node, and a group with Bob in each partition.
 private struct Office {
@@ -57,6 +57,20 @@ private struct Office {
         }
     }
 
+    /// All disks hang, and the checker is told of one, or of two.
+    @Test(arguments: [1, 2]) func theCheckerExcusesAPauseOnlyWithoutAMajority(admitted: Int) throws {
+        let office = try Office(seed: 1)
+        let cluster = office.world.cluster
+        var watch = AvailabilityWatch(cluster: cluster)
+        let harm = Harm(nodes: Set(cluster.nodeIDs.prefix(admitted)), tolerable: 1, changedAt: cluster.executor.now)
+        for node in cluster.nodeIDs { cluster.changeDisk(node) { $0.hangsOnWrites = true } }
+        office.senders[0].send(to: office.groups[0], "м")
+        office.world.run(1_900)
+        #expect(watch.check(office.senders, harm).isEmpty)
+        office.world.run(200)
+        #expect(watch.check(office.senders, harm).map(\.promise) == (admitted == 1 ? [.available] : []))
+    }
+
     @Test(arguments: DiskFault.allCases, World.seeds(5))
     func aNodeWhoseDiskStallsHandsOverAndComesBack(fault: DiskFault, seed: UInt64) throws {
         let office = try Office(seed: seed)
@@ -75,6 +89,27 @@ private struct Office {
         #expect(world.run(20_000) { office.leaders == before })
         #expect(try !office.view(victim).storage.isStalled && !office.view(victim).repelsClients)
         world.expectWhole()
+    }
+
+    @Test func theOnlyNodeKeepsItsClients() throws {
+        let world = try World(seed: 1, nodes: 1, partitions: 1)
+        let (group, node) = (try world.conversation(.group, "ada", "bob"), world.node(1))
+        let ada = try world.device("ada", "phone")
+        world.cluster.changeDisk(node) { $0.hangsOnWrites = true }
+        ada.send(to: group, "м")
+        world.run(2_000)
+        let running = try #require(world.cluster.running[node]?.node)
+        let view = try #require(world.cluster.await { await running.view() })
+        #expect(view.storage.isStalled && !view.repelsClients)
+    }
+
+    @Test(arguments: World.seeds(5)) func aNodeLosesItsDiskAndALinkAtOnce(seed: UInt64) throws {
+        let office = try Office(seed: seed)
+        let (cluster, victim) = (office.world.cluster, try #require(office.leaders[0]))
+        cluster.changeDisk(victim) { $0.hangsOnWrites = true }
+        cluster.network.stall(victim, try #require(cluster.nodeIDs.first { $0 != victim }))
+        #expect(office.longestWait(during: 4_000) < 2_000)
+        #expect(!office.leaders.contains(victim))
     }
 
     @Test(arguments: World.seeds(5)) func readsThatHangGoToAnotherNode(seed: UInt64) throws {
@@ -128,6 +163,7 @@ private struct Office {
         #expect(office.longestWait(during: 3_000) < 2_000)
         // The link's own timeout, and its return, cost nothing.
         #expect(office.longestWait(during: 5_000) < 200)
+        #expect(try office.view(one).leaderless.isEmpty && office.view(two).leaderless.isEmpty)
         network.heal(one, two)
         #expect(office.longestWait(during: 16_000) < 1_000)
         #expect(world.cluster.onNode(one) { $0.links.isTrusted(two) && !$0.links.isRelayed(two) } == true)

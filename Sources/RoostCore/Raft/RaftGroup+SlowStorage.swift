@@ -11,10 +11,12 @@ extension RaftGroup {
         pacingIndex = log.lastIndex
     }
 
-    /// Whether the other voters have shown that they can commit without this leader's disk.
+    /// Whether the other voters have shown that they can commit without this leader's disk. One that is unreachable
+    /// gets the benefit of the doubt, because the fault may be this machine's too.
     var isOutpaced: Bool {
         guard let pacingIndex else { return false }
-        return peers.count { isFit($0) && $0.match >= pacingIndex } >= quorum
+        let quick: Int = peers.count { isFit($0) && $0.match >= pacingIndex }
+        return quick > 0 && quick + peers.count { $0.isVoter && !$0.isReachable } >= quorum
     }
 
     mutating func appendNoop(_ now: UInt64, _ actions: inout [Action]) {

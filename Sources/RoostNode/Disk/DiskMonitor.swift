@@ -47,7 +47,8 @@ final class DiskMonitor: NodePart {
 
     private func announce() {
         if isStalled {
-            context.logger.warning("the disk hangs or is very slow: nodes with a quicker one take over. Check the disk")
+            context.logger.warning(
+                "the disk hangs or is very slow: if other nodes have quicker ones, they take over. Check the disk")
         } else {
             context.logger.notice("the disk answers in time again")
         }

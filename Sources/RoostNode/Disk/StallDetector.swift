@@ -17,7 +17,7 @@ struct StallDetector: Sendable {
     /// The fewest ticks between two probes.
     private static let probeInterval: Int = 5
 
-    /// The ticks that one transaction may take. A read has twice as long, because it may wait for a thread.
+    /// The ticks that one transaction may take. A read has a third longer, because it may wait for a thread.
     private let timeout: Int
     private(set) var isStalled: Bool = false
     var probe: Probe = .idle {
@@ -39,7 +39,7 @@ struct StallDetector: Sendable {
         defer { last = progress }
         writeTicks = progress.awaitsWrite && progress.finishedWrites == last.finishedWrites ? writeTicks + 1 : 0
         probeTicks += 1
-        let delay: Int = max(writeTicks, probe == .writing ? probeTicks : probe == .reading ? probeTicks / 2 : 0)
+        let delay: Int = max(writeTicks, probe == .writing ? probeTicks : probe == .reading ? probeTicks * 3 / 4 : 0)
         quickTicks = 2 * delay < timeout ? quickTicks + 1 : 0
         isStalled = delay >= timeout || isStalled && quickTicks < Self.recovery
 

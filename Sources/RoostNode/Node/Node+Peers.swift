@@ -116,10 +116,15 @@ extension Node {
         switch frame {
         case .raft(let envelopes):
             guard let store = links.store(of: node), !links.unheard.contains(node) else { return }
+            let isOverdue: Bool = links.isOverdue(node)
             for envelope in envelopes where store.replicaNumber(of: envelope.fromStore) != nil {
                 if let partition = replicas[envelope.partition], partition.me.store == envelope.toStore {
                     let sender = RaftPeer(node: node, store: envelope.fromStore)
-                    partition.onCore { $0.receive(.received(envelope.message, from: sender)) }
+                    partition.onCore {
+                        $0.receive(.received(envelope.message, from: sender))
+                        // The odd frame that gets through a bad link must not keep its leader in office.
+                        if isOverdue, !$0.isLeader { $0.receive(.peerUnreachable(node)) }
+                    }
                 } else {
                     keeper.consider(envelope)
                 }

@@ -9,7 +9,7 @@ extension Node {
             cluster: configuration.cluster, clusterID: ring.record?.clusterID ?? .zero, node: context.id,
             phase: life.phase, waitingFor: startup.waitingFor, members: gossip.swim.allMembers.map(ring.view),
             ringVersion: ring.version, replication: ring.replication,
-            partitions: replicas.all.map { $0.onCore { $0.view() } }, links: linkViews,
+            partitions: replicas.all.map { partitionView(of: $0) }, links: linkViews,
             presenceVersions: gossip.presence.versions, onlineDevices: gossip.presence.onlineDevices,
             localSessions: users.deviceCount, unfilled: mover.unfilled, filling: mover.filling, storage: storageView,
             ring: ring.newest?.members ?? [], leaderless: context.allPartitions.filter { !hasWorkingLeader($0) },
@@ -31,10 +31,21 @@ extension Node {
         }
     }
 
+    /// A replica that has no link to its leader hears of it only through the relay.
+    private func partitionView(of replica: Partition) -> NodeView.PartitionView {
+        var view: NodeView.PartitionView = replica.onCore { $0.view() }
+        if view.leader == nil, let leader = streams.leader(of: replica.id), links.isRelayed(leader),
+            !streams.isLeaderless(replica.id)
+        {
+            view.leader = leader
+        }
+        return view
+    }
+
     /// The last known leader stays on record until another is elected, which never happens without a majority.
     private func hasWorkingLeader(_ id: PartitionID) -> Bool {
         func answers(_ node: NodeID) -> Bool { node == context.id || links.isReachable(node) }
-        let replica = replicas[id]?.onCore { $0.view() }
+        let replica = replicas[id].map { partitionView(of: $0) }
         guard let leader = replica == nil ? streams.leader(of: id) : replica?.leader else { return false }
         let voters =
             replica?.replicas.filter(\.isVoter).map(\.node) ?? (ring.layout.isEmpty ? [leader] : ring.holders(of: id))

@@ -55,12 +55,13 @@ final class Fitness {
     var drainingPeers: [NodeID] { draining.sorted() }
     func isDraining(_ node: NodeID) -> Bool { draining.contains(node) }
 
-    /// Whether the other nodes would serve this node's clients no better, because too many of their disks fail too.
+    /// Whether the other nodes would serve this node's clients no better, because there are none, or too many of their
+    /// disks fail too.
     var areOthersNoBetter: Bool {
         let failing: Int = links.linked.count {
             peers[$0].map { $0.isFull || $0.partitions.count == context.partitionCount } ?? false
         }
-        return failing > 0 && 2 * (links.linked.count - failing) <= links.count
+        return links.count == 1 || failing > 0 && 2 * (links.linked.count - failing) <= links.count
     }
 
     func mayTakeOver(_ node: NodeID, _ partition: PartitionID) -> Bool {
