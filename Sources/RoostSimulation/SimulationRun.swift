@@ -30,7 +30,6 @@ package struct SimulationRun {
     private let features: [any FeatureWatch]
     private var breaches: [Breach] = []
     private var nextCheck: UInt64 = 0
-    private var availability: AvailabilityWatch
     private let trace: ((String) -> Void)?
 
     package init(seed: UInt64, options: Options = Options(), trace: ((String) -> Void)? = nil) throws {
@@ -75,7 +74,6 @@ package struct SimulationRun {
             cluster: cluster, watch: watch, history: history, seed: generator.next(),
             scenario: options.scenario)
         features = watches.map { [workload] in $0.init(workload, seed: seed) }
-        availability = AvailabilityWatch(cluster: cluster)
         if plan.durability.retentionSeconds > 0 {
             let clocksJump = plan.kinds.contains { $0.kind == .clockJump }
             // Log time may be off by what clocks may.
@@ -112,6 +110,7 @@ package struct SimulationRun {
     private mutating func trouble() throws {
         for feature in features { feature.begin() }
         cluster.note("the faults begin")
+        var availability = AvailabilityWatch(cluster: cluster)
         let end = cluster.executor.now + options.virtualSeconds * 1_000_000_000
         var deed = cluster.executor.now
         nextCheck = deed
@@ -127,6 +126,7 @@ package struct SimulationRun {
             }
             if cluster.executor.now >= nextCheck {
                 check()
+                breaches += availability.check(workload.devices, nemesis.harm)
                 nextCheck = cluster.executor.now + 250_000_000
             }
         }
@@ -140,7 +140,6 @@ package struct SimulationRun {
             Breach(.selfHealing, "the database of \($0.key) is set aside: \($0.value)")
         }
         for device in workload.devices { breaches += device.breaches }
-        breaches += availability.check(workload.devices, nemesis.harm)
     }
 
     // MARK: The phase without

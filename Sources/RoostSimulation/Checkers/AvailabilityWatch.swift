@@ -12,18 +12,18 @@ struct AvailabilityWatch {
     private let answer: UInt64
     /// The nodes that were harmed, and have not caught up since.
     private var recovering: Set<NodeID> = []
-    /// The nodes that are stopped or cut off.
-    private var absent: Set<NodeID> = []
+    /// The nodes that may lead, but cannot serve their clients in time.
+    private var impaired: Set<NodeID> = []
     /// How far each partition was committed at the last check.
     private var committed: [PartitionID: UInt64] = [:]
     /// The last check at which a partition may have lacked a majority.
-    private var excusedAt: UInt64 = 0
+    private var excusedAt: UInt64
     /// The last check at which each node could not serve its clients.
     private var absentAt: [NodeID: UInt64] = [:]
     private var ledAt: [PartitionID: UInt64] = [:]
 
     init(cluster: SimulationCluster) {
-        self.cluster = cluster
+        (self.cluster, excusedAt) = (cluster, cluster.executor.now)
         answer = UInt64(cluster.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000 + 500_000_000
     }
 
@@ -39,10 +39,11 @@ struct AvailabilityWatch {
                 let text = "a send was neither accepted nor refused for \(session.longestWait / 1_000_000) ms"
                 found.append(Breach(.available, "\(who): \(text)"))
             }
-            guard let waiting = device.waitingSince else { continue }
-            let pause: UInt64 = now - max(waiting, session.openedAt, since, absentAt[home] ?? 0)
+            guard let oldest = device.outbox.first else { continue }
+            let pause: UInt64 = now - max(oldest.at, session.openedAt, since, absentAt[home] ?? 0)
             guard pause > Self.longestPause else { continue }
-            found.append(Breach(.available, "\(who): a send has waited \(pause / 1_000_000) ms for a healthy majority"))
+            let text = "\(oldest.id) has waited \(pause / 1_000_000) ms for a healthy majority"
+            found.append(Breach(.available, "\(who): \(text)"))
         }
         for partition in (0..<UInt16(clamping: cluster.configuration.partitions)).map({ PartitionID($0) })
         where now > max(since, ledAt[partition] ?? 0) + Self.longestPause {
@@ -56,13 +57,14 @@ struct AvailabilityWatch {
         let stopped: [NodeID] = cluster.nodeIDs.filter { cluster.running[$0] == nil || cluster.isPaused($0) }
         // A loss of packets lasts until TCP has sent them again.
         let lagging: Set<NodeID> = recovering.filter(cluster.network.isBackedUp)
-        absent = harm.absent.union(stopped).union(absent.intersection(lagging))
+        let absent: Set<NodeID> = harm.absent.union(stopped.filter { !harm.impaired.contains($0) })
+        impaired = harm.impaired.union(impaired.intersection(lagging))
         recovering = recovering.filter { !hasCaughtUp($0) }.union(harm.nodes).union(absent).union(lagging)
         if recovering.count > harm.tolerable { excusedAt = now }
         for node in cluster.nodeIDs {
             let views: [PartitionID: Node.ReplicaView] = cluster.onNode(node) { $0.replicaViews() } ?? [:]
             committed.merge(views.mapValues(\.commitIndex), uniquingKeysWith: max)
-            if absent.contains(node) || harm.withBadLinks.contains(node) { absentAt[node] = now }
+            if absent.contains(node) || impaired.contains(node) { absentAt[node] = now }
             // A draining or leaving node leads until it has handed over.
             guard !absent.contains(node) || cluster.onNode(node, { $0.isServing }) == false else { continue }
             for partition in cluster.onNode(node, { $0.ledPartitions() }) ?? [] { ledAt[partition] = now }

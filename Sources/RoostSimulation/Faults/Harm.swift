@@ -10,8 +10,8 @@ struct Harm {
     var changedAt: UInt64
     /// The harmed nodes that can neither lead nor serve their own clients. One with a bad disk or link can.
     var absent: Set<NodeID> = []
-    /// The nodes with more than one bad link. They may still lead, but may have no way to some other leader.
-    private(set) var withBadLinks: Set<NodeID> = []
+    /// The nodes that crawl, or have more than one bad link. They may still lead, but cannot serve their clients in time.
+    private(set) var impaired: Set<NodeID> = []
     private var withBadLink: Set<NodeID> = []
 
     init(nodes: Set<NodeID>, tolerable: Int, changedAt: UInt64) {
@@ -23,9 +23,10 @@ struct Harm {
         case .clockJump, .wrongClock, .lostConnection, .lostDelivery: return
         case .slowDisk, .hungDisk, .hungReads, .fullDisk, .flippedBit: break
         case .cut, .silence, .oneWay, .slowLink, .lossyLink:
-            withBadLinks.formUnion(withBadLink.intersection(affected))
+            impaired.formUnion(withBadLink.intersection(affected))
             withBadLink.formUnion(affected)
-        case .crash, .crashAll, .drain, .pause, .slowNode, .failedSync, .wipe, .oldDisk, .isolation, .split, .lossyNode,
+        case .slowNode, .lossyNode: impaired.formUnion(affected)
+        case .crash, .crashAll, .drain, .pause, .failedSync, .wipe, .oldDisk, .isolation, .split,
             .join, .leave, .remove, .replication:
             absent.formUnion(affected)
         }

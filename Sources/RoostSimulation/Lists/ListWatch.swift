@@ -25,7 +25,8 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     /// The last one is rarely updated, so that its state grows old.
     private var lists: [HeldList]
     private var lastSeqs: [ConversationID: UInt64] = [:]
-    private var hasAccounts: Bool = false
+    /// The accounts that are not known to exist yet. As in a real cluster, nobody joins a conversation without one.
+    private var lackingAccounts: Set<String> = Set(names)
     /// It rises when a change of name begins and when it is complete, so it is odd while names cannot be compared.
     private var renamings: Int = 0
     /// The lists that have not been compared since the faults.
@@ -43,7 +44,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     }
 
     func act() {
-        if !hasAccounts { makeAccounts() }
+        guard lackingAccounts.isEmpty else { return makeAccounts() }
         switch random(0...11) {
         case 0...5: if let command = someCommand() { propose(command) }
         case 6, 7: compare(random(0...40) == 0 ? 3 : random(0...2))
@@ -85,8 +86,13 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     // MARK: Changing
 
     private func makeAccounts() {
-        hasAccounts = true
-        for name in Self.names { propose(.account(named: name)) }
+        for name in lackingAccounts.sorted() {
+            ask { node in
+                await node.propose(.account(named: name))
+            } then: { [weak self] result in
+                if result != .rejected(.unavailable) { self?.lackingAccounts.remove(name) }
+            }
+        }
     }
 
     /// Does what a node does for a new name. If the node dies on the way, its notices are lost, and names are not compared

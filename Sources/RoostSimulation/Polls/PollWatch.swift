@@ -34,8 +34,9 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     private var unaccepted: [MessageID: Poll] = [:]
     private var polls: [Asked] = []
     private var votes: LastWrites<Voter, [Int]> = LastWrites()
-    /// The question that each voter was shown.
-    private var ballots: [MessageID: (place: Place, question: String)] = [:]
+    /// The question that each voter was shown, until their device has voted under another one. That vote overrides
+    /// the earlier one, which may then be answered `accepted` without counting.
+    private var ballots: [MessageID: (voter: Voter, device: DeviceID, question: String)] = [:]
     private var closings: LastWrites<Place, Bool> = LastWrites()
     /// The polls that are being closed. Somebody votes in each as soon as that is accepted.
     private var closers: [MessageID: Asked] = [:]
@@ -96,8 +97,10 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         let options: [Int] = asked.poll.isMultiple ? chosen : Array(chosen.prefix(1))
         let question: String? = device.message(asked.place.seq, in: asked.place.conversation).flatMap(Self.question)
         let id: MessageID = send(.vote(for: options), to: asked.place, by: device, question: question)
-        votes.begin(id, writing: options, to: Voter(user: device.user, place: asked.place), by: device.device, at: now)
-        ballots[id] = question.map { (asked.place, $0) }
+        let voter = Voter(user: device.user, place: asked.place)
+        votes.begin(id, writing: options, to: voter, by: device.device, at: now)
+        ballots = ballots.filter { $1.voter != voter || $1.device != device.device || $1.question == question }
+        ballots[id] = question.map { (voter, device.device, $0) }
         let isOpen: Bool = closings.values(of: asked.place, initially: false, since: now).contains(false)
         if !isOpen { lateVotes[id] = asked.place }
     }
@@ -138,7 +141,9 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
                 polls.append(Asked(place: place, poll: poll, question: sent.map(Self.unquoted), device: device))
             }
             if let place = lateVotes[id] { broke(place, "a vote is accepted after the poll was closed") }
-            if let ballot = ballots.removeValue(forKey: id) { judge(ballot.question, of: ballot.place, at: answer.seq) }
+            if let ballot = ballots.removeValue(forKey: id) {
+                judge(ballot.question, of: ballot.voter.place, at: answer.seq)
+            }
             votes.accept(id, at: now)
             closings.accept(id, at: now)
             guard let asked = closers.removeValue(forKey: id) else { return }

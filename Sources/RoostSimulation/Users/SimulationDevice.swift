@@ -346,7 +346,11 @@ package final class SimulationDevice: @unchecked Sendable {
 
     private func attempt(_ list: [Sent]) {
         guard let session, !list.isEmpty else { return }
-        for item in list { attempted[item.id, default: 0] += 1 }
+        for item in list {
+            attempted[item.id, default: 0] += 1
+            guard let conversation = item.send.conversation else { continue }
+            cluster.note("\(user) \(device) sends \(item.id) to partition \(cluster.partition(of: conversation))")
+        }
         session.send(list.map(\.send))
     }
 

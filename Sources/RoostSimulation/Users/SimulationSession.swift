@@ -58,7 +58,7 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
     private var acknowledged: UInt64 = 0
     private var lastSeqs: [ConversationID: UInt64] = [:]
     /// Unanswered sends: when each was sent, and the node's total pause time at that moment.
-    private var unanswered: [MessageID: (sent: UInt64, paused: UInt64)] = [:]
+    private var unanswered: [MessageID: (sent: UInt64, paused: UInt64, calls: UInt64)] = [:]
 
     package init(executor: SimulationExecutor, window: Int = 256, gate: SimulationGate? = nil) {
         self.executor = executor
@@ -209,7 +209,10 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
 
     /// Frames that arrive in one read.
     package func send(_ list: [ClientSend]) {
-        for send in list { if let id = send.id { unanswered[id] = (executor.now, gate.paused) } }
+        for send in list {
+            // A first message to a user waits for two lookups before it is proposed.
+            if let id = send.id { unanswered[id] = (executor.now, gate.paused, send.conversation == nil ? 3 : 1) }
+        }
         let buffers = list.map(\.text)
         executor.perform { sendFrames(buffers) }
     }
@@ -222,11 +225,12 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
         send([ClientSend(id: id, conversation: nil, toUser: user, content: ByteBuffer(string: "\"\(text)\""))])
     }
 
-    /// For how long the oldest send has been without an answer, in nanoseconds of the node's running.
+    /// For how long the oldest send has been without an answer, in nanoseconds of the node's running for each call
+    /// that it needs.
     package var longestWait: UInt64 {
         guard closeCode == nil else { return 0 }
         let paused = gate.paused
-        return unanswered.values.reduce(0) { max($0, executor.now - $1.sent - (paused - $1.paused)) }
+        return unanswered.values.reduce(0) { max($0, (executor.now - $1.sent - (paused - $1.paused)) / $1.calls) }
     }
 
     // MARK: Its end
