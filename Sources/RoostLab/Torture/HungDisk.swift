@@ -2,8 +2,8 @@ internal import Foundation
 internal import RoostCLI
 internal import Synchronization
 
-/// Makes a node's next sync hang, as on a disk that has stopped answering. It traces the node's writer thread, and holds
-/// that at the entry of `fsync` or `fdatasync`. So it works on any build, and needs only the right to trace a child.
+/// Makes a node's next sync hang, as on a disk that has stopped answering. It traces the node's threads, and holds
+/// each at the entry of `fsync` or `fdatasync`. So it works on any build, and needs only the right to trace a child.
 final class HungDisk: Sendable {
     private typealias Trace = @convention(c) (Int, pid_t, Int, UnsafeMutableRawPointer?) -> Int
 
@@ -22,27 +22,32 @@ final class HungDisk: Sendable {
     #endif
     /// `PTRACE_O_TRACESYSGOOD`, which marks the stops at system calls.
     private static let markedStops: Int = 1
-    /// `__WALL | __WNOTHREAD`, which waits for a thread that the calling thread traces.
+    /// `__WALL | __WNOTHREAD`, which waits for the threads that the calling thread traces.
     private static let ownTracees: Int32 = 0x6000_0000
 
     private let hasEnded = Atomic<Bool>(false)
 
-    /// - Throws: if the process has no writer thread, or may not be traced.
+    /// - Throws: if the process may not be traced.
     init(of process: pid_t) async throws {
         let tasks = "/proc/\(process)/task"
-        let writer: String? = try FileManager.default.contentsOfDirectory(atPath: tasks).first {
-            (try? String(contentsOfFile: "\(tasks)/\($0)/comm", encoding: .utf8)) == "roost-writer\n"
+        // Tracing would slow the event loop down, and would take the main thread's exit status from its parent.
+        let threads: [pid_t] = try FileManager.default.contentsOfDirectory(atPath: tasks).compactMap { thread in
+            let name: String? = try? String(contentsOfFile: "\(tasks)/\(thread)/comm", encoding: .utf8)
+            return name?.hasPrefix("NIO-") == false && pid_t(thread) != process ? pid_t(thread) : nil
         }
-        guard let thread = writer.flatMap({ pid_t($0) }) else { throw Failure("process \(process) has no writer") }
         try await withCheckedThrowingContinuation { (seized: CheckedContinuation<Void, any Error>) in
             // Only the thread that has seized another can trace it. When that thread ends, the kernel lets go.
             Thread.detachNewThread { [self] in
-                guard Self.trace(.seize, thread, data: UnsafeMutableRawPointer(bitPattern: Self.markedStops)) else {
+                let traced: [pid_t] = threads.filter {
+                    Self.trace(.seize, $0, data: UnsafeMutableRawPointer(bitPattern: Self.markedStops))
+                        && Self.trace(.interrupt, $0)
+                }
+                guard !traced.isEmpty else {
                     let reason = String(cString: strerror(errno))
                     return seized.resume(throwing: Failure("--faults hang needs ptrace, which fails here: \(reason)"))
                 }
                 seized.resume()
-                hold(thread)
+                holdSyncs()
             }
         }
     }
@@ -50,17 +55,17 @@ final class HungDisk: Sendable {
     /// The sync goes on.
     func end() { hasEnded.store(true, ordering: .relaxed) }
 
-    private func hold(_ thread: pid_t) {
-        Self.trace(.interrupt, thread)
+    private func holdSyncs() {
         var status: Int32 = 0
         while !hasEnded.load(ordering: .relaxed) {
-            let changed: pid_t = waitpid(thread, &status, Self.ownTracees | WNOHANG)
-            guard changed != 0 else {
+            let thread: pid_t = waitpid(-1, &status, Self.ownTracees | WNOHANG)
+            guard thread != 0 else {
                 Thread.sleep(forTimeInterval: 0.000_5)
                 continue
             }
-            guard changed == thread, status & 0xff == 0x7f else { return }
-            guard !Self.entersSync(thread) else { continue }
+            guard thread > 0 else { return }
+            // A thread that has ended, or that begins a sync, is not resumed.
+            guard status & 0xff == 0x7f, !Self.entersSync(thread) else { continue }
             // A signal that has stopped the thread on its way must still reach the process.
             let signal: Int = status >> 16 == 0 && status & 0x8000 == 0 ? Int(status >> 8) : 0
             Self.trace(.untilSystemCall, thread, data: UnsafeMutableRawPointer(bitPattern: signal))
