@@ -108,8 +108,9 @@ import Testing
         world.run(12_000)
         var isTold = false
         ada.onReceipts = { told in
-            guard case .marks(let marks) = told.receipts else { return }
-            isTold = isTold || marks.contains { $0.user == bob.user && $0.read == 1 }
+            if case .marks(let marks) = told.receipts, marks.contains(where: { $0.user == bob.user && $0.read == 1 }) {
+                isTold = true
+            }
         }
         ada.send(to: group, "hi")
         #expect(world.run(1_000) { bob.received[group]?.count == 1 })

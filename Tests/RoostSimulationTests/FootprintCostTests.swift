@@ -13,7 +13,7 @@ import Testing
         ProcessInfo.processInfo.environment["ROOST_SIM_NODES"]?.split(separator: ",").compactMap { Int($0) }
         ?? [3, 9, 32]
 
-    /// Frames between nodes, without gossip, statuses and the end of the last session. It is the least of three tries,
+    /// Frames between nodes, without gossip, checks, statuses and the last session's end. It is the least of three tries,
     /// because heartbeats and moving leaders add theirs to some. `questions` omits the answers to reads and opens.
     private func frames(
         in world: World, after prepare: () -> Void = {}, during body: () throws -> Void
@@ -22,7 +22,7 @@ import Testing
         world.cluster.network.onSend = { _, _, frames in
             for frame in frames {
                 switch frame {
-                case .swim, .presence, .clock, .streamStatus, .unsubscribe: break
+                case .swim, .presence, .clock, .linkCheck, .streamStatus, .unsubscribe: break
                 case .readReplies, .opened, .footprints: answers += 1
                 default: questions += 1
                 }

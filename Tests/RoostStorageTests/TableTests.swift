@@ -69,6 +69,11 @@ import Testing
         VoiceCall(
             .init(MessageID(.zero), in: conversation(1)), from: .init(user(1), on: device("d")), to: user(2),
             isVideo: true, at: 3),
+        ReplacedChange(
+            ChangeIdentity(user: user(1), id: MessageID(.zero), contentHash: .max),
+            by: MessageRow(
+                conversation: conversation(1), seq: 4, index: 5, sentAt: 6, id: MessageID(.zero), sender: user(2),
+                contentHash: 7, target: 3)),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {
@@ -83,6 +88,10 @@ import Testing
         }
         func stored(like row: any TableRow) throws -> [any TableRow] {
             if let row = row as? any PartitionRow { return try found(row) }
+            if let key = (row as? ReplacedChange)?.identity.key {
+                return try Array(
+                    store.replacedChanges(among: [key], partition: 4, conversation: conversation(1), target: 3).values)
+            }
             let state = try store.wholeState(4)
             let seq = try store.read { try $0.firstInteger("SELECT seq FROM attachments") }
             let marks = seq.map { [AttachmentRow(conversation: conversation(1), seq: UInt64($0))] } ?? []

@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 import RoostModel
 
 @testable import RoostServer
