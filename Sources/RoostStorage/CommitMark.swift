@@ -7,8 +7,8 @@ import Synchronization
 /// that slot was truncated or replaced by an older copy ([0010](../../docs/decisions/0010-commit-mark.md)).
 ///
 /// The mark is written after each commit, so it is never ahead of the database. It is synced once a second: it survives
-/// a crash of the process, and lags by a second after a power cut, or more on a slow disk. Errors are ignored, because a stale mark
-/// only detects less.
+/// a crash of the process, and lags by a second after a power cut, or more on a slow disk. Errors are ignored, because
+/// a stale mark only detects less.
 final class CommitMark: Sendable {
     struct Value: Sendable, Equatable {
         var store: StoreID

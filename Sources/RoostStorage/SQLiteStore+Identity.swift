@@ -14,12 +14,8 @@ extension SQLiteStore {
         partition: PartitionID, conversation: ConversationID, sender: UserID, id: MessageID
     ) -> MessageRow? {
         do throws(StoreError) {
-            return try mappingErrors(directory: directory, lookups) {
-                try lookups.inDatabase { db in
-                    try db.transaction {
-                        try find(ConversationKey(partition: partition, id: conversation), sender, id, db)
-                    }
-                }
+            return try lookups.read {
+                try find(ConversationKey(partition: partition, id: conversation), sender, id, $0)
             }
         } catch {
             switch error {

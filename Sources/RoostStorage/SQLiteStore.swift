@@ -40,7 +40,7 @@ package final class SQLiteStore: TableStore {
     /// Nil for an in-memory database.
     let directory: String?
     let writer: DatabaseQueue
-    let lookups: DatabaseQueue
+    let lookups: LookupConnection
     let readers: ReaderPool
     let keys: ConversationKeys
     /// Once set, every commit fails with this error. See `knownMessage`.
@@ -121,7 +121,7 @@ package final class SQLiteStore: TableStore {
             return (writer, readers, try writer.inDatabase { try LogWriter($0, marked: mark.read()?.slot).lastSlot })
         }
         writer = opened.0
-        lookups = opened.1[0]
+        lookups = LookupConnection(opened.1[0], directory: directory)
         readers = ReaderPool(Array(opened.1.dropFirst()))
         lastSlot = Mutex(opened.2)
         try DirectoryLock.syncNames(directory)
@@ -141,7 +141,7 @@ package final class SQLiteStore: TableStore {
             return queue
         }
         writer = queue
-        lookups = queue
+        lookups = LookupConnection(queue, directory: nil)
         distrusted = Distrusted(directory: nil)
         mark = nil
         pageCheck = nil

@@ -80,9 +80,7 @@ extension SQLiteStore {
     }
 
     package func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows {
-        try mappingErrors(directory: directory, lookups) {
-            try lookups.inDatabase { db in try db.transaction { try StateReader(db, partition).rows(for: request) } }
-        }
+        try lookups.read { try StateReader($0, partition).rows(for: request) }
     }
 
     /// With all accounts and conversations. For tests and simulations.

@@ -57,6 +57,29 @@ extension ProcessSuite {
             }
         }
 
+        @Test("Clients are turned away while a read holds up the event loop", .needs(.ptrace), .timeLimit(.minutes(6)))
+        func hungRead() async throws {
+            try await ProcessCluster.run { cluster in
+                let (alice, bob) = (try await cluster.account("alice"), try await cluster.account("bob"))
+                let groups = try await Self.groups(of: alice, with: bob, cluster)
+                let (near, far) = (
+                    try await cluster.live(alice, "near", at: 0), try await cluster.live(alice, "far", at: 1)
+                )
+                let disk = try await HungDisk(of: cluster.child(0).pid, on: .read)
+                defer { disk.end() }
+                // Every replica looks up the id of a conversation's first message.
+                try await Self.expectAccepted(groups, [far])
+                try await eventually("its client is disconnected", within: .seconds(20)) { near.isEnded }
+                #expect(try await onThread { try Wire(port: cluster.nodes[0].clientPort).read() }.isEmpty)
+
+                disk.end()
+                try await cluster.ready()
+                #expect(try cluster.child(0).errors.contains("the disk hangs on a read"))
+                let reader = try await cluster.live(bob, "phone", at: 0)
+                #expect(reader.messages.count == groups.count)
+            }
+        }
+
         @Test("A silent link is bypassed before its connections time out", .timeLimit(.minutes(6)))
         func silentLink() async throws {
             try await ProcessCluster.run(proxied: true) { cluster in

@@ -6,7 +6,7 @@ package import RoostModel
 package struct ChangeBatch {
     /// The changes that take effect, in their order.
     package private(set) var changes: [SendCommand] = []
-    /// Those changes, and all that they override.
+    /// The changes in `changes`, and every earlier change that they override.
     private var covered: OrderedDictionary<ChangeIdentity.Key, ChangeIdentity> = [:]
 
     package init() {}

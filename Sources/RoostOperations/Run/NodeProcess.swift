@@ -153,6 +153,9 @@ struct NodeProcess: Sendable {
             )
         }
         await node.start()
+        LookupWatchdog(
+            currentLookup: { opened.store.currentLookup }, ports: [own.clientPort, own.adminPort], logger: logger
+        ).start()
         return NodeProcess(
             node: node, own: own, config: config, storage: storage, transport: transport, services: services,
             parts: parts, admin: admin, client: client)

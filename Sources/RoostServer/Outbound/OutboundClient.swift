@@ -90,8 +90,9 @@ package struct OutboundClient: OutboundHTTP {
     private static func makeClient(_ options: HTTPClient.Options, allowPrivate: Bool) -> HTTPClient {
         var options = options
         options.maxCallsPerOrigin = 256
-        options.maxIdleConnections = min(1_024, FileBudget.current.limit / 16)
-        options.hasFilesToSpare = { FileBudget.current.hasRoom }
+        let files: FileBudget = .current
+        options.maxIdleConnections = files.idleOutboundConnections
+        options.hasFilesToSpare = { files.hasRoom }
         // The client connects to the very addresses that were checked, so DNS rebinding gains nothing.
         options.checkAddress = { remote in
             let address = ClientAddress(remote)

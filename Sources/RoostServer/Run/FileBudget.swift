@@ -18,6 +18,8 @@ struct FileBudget: Sendable {
     var adminConnections: Int { min(1_024, limit / 16) }
     /// The most connections to the peer port in each of the two stages of a handshake.
     var peerHandshakes: Int { limit / 16 }
+    /// The most idle connections that a client of other servers keeps.
+    var idleOutboundConnections: Int { min(1_024, limit / 16) }
     /// The number of descriptors that are kept for the links, their handshakes and the database.
     var reserve: Int { min(448, limit / 4) }
 
