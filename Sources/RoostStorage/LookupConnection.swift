@@ -1,4 +1,5 @@
 import GRDB
+import RoostChat
 import Synchronization
 
 /// The connection on which the event loop reads the rows that a decision needs at once.
