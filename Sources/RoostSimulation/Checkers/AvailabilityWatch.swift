@@ -57,7 +57,8 @@ struct AvailabilityWatch {
         let stopped: [NodeID] = cluster.nodeIDs.filter { cluster.running[$0] == nil || cluster.isPaused($0) }
         // A loss of packets lasts until TCP has sent them again.
         let lagging: Set<NodeID> = recovering.filter(cluster.network.isBackedUp)
-        let absent: Set<NodeID> = harm.absent.union(stopped.filter { !harm.impaired.contains($0) })
+        let still = Set(stopped).subtracting(harm.impaired)
+        let absent: Set<NodeID> = harm.absent.union(still)
         impaired = harm.impaired.union(impaired.intersection(lagging))
         recovering = recovering.filter { !hasCaughtUp($0) }.union(harm.nodes).union(absent).union(lagging)
         if recovering.count > harm.tolerable { excusedAt = now }
@@ -65,8 +66,8 @@ struct AvailabilityWatch {
             let views: [PartitionID: Node.ReplicaView] = cluster.onNode(node) { $0.replicaViews() } ?? [:]
             committed.merge(views.mapValues(\.commitIndex), uniquingKeysWith: max)
             if absent.contains(node) || impaired.contains(node) { absentAt[node] = now }
-            // A draining or leaving node leads until it has handed over.
-            guard !absent.contains(node) || cluster.onNode(node, { $0.isServing }) == false else { continue }
+            // Any other node really leads, even if it drains, leaves, or was started before the end of its fault.
+            guard !still.contains(node), !harm.cutOff.contains(node) else { continue }
             for partition in cluster.onNode(node, { $0.ledPartitions() }) ?? [] { ledAt[partition] = now }
         }
     }

@@ -8,8 +8,10 @@ struct Harm {
     var tolerable: Int
     /// When a fault or a command last began or ended, in virtual nanoseconds.
     var changedAt: UInt64
-    /// The harmed nodes that can neither lead nor serve their own clients. One with a bad disk or link can.
+    /// The harmed nodes that may not serve their own clients. One with a bad disk or link does.
     var absent: Set<NodeID> = []
+    /// The nodes that may go on believing that they lead, although a majority cannot hear them.
+    private(set) var cutOff: Set<NodeID> = []
     /// The nodes that crawl, or have more than one bad link. They may still lead, but cannot serve their clients in time.
     private(set) var impaired: Set<NodeID> = []
     private var withBadLink: Set<NodeID> = []
@@ -26,8 +28,10 @@ struct Harm {
             impaired.formUnion(withBadLink.intersection(affected))
             withBadLink.formUnion(affected)
         case .slowNode, .lossyNode: impaired.formUnion(affected)
-        case .crash, .crashAll, .drain, .pause, .failedSync, .wipe, .oldDisk, .isolation, .split,
-            .join, .leave, .remove, .replication:
+        case .isolation, .split:
+            absent.formUnion(affected)
+            cutOff.formUnion(affected)
+        case .crash, .crashAll, .drain, .pause, .failedSync, .wipe, .oldDisk, .join, .leave, .remove, .replication:
             absent.formUnion(affected)
         }
         nodes.formUnion(affected)
