@@ -31,6 +31,8 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     private var renamings: Int = 0
     /// The lists that have not been compared since the faults.
     private var uncompared: [Int] = Array(names.indices)
+    /// One of them is being compared. The next new name must wait, because its notices take a while.
+    private var isComparingLast: Bool = false
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
@@ -58,6 +60,8 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     /// Once the cluster has settled, each list is compared after a member's new name.
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         guard let place = uncompared.first else { return [] }
+        let owed: [Breach] = [Breach(.lists, "list \(place) cannot be compared after the faults")]
+        guard !exchange(&isComparingLast, with: true) else { return owed }
         let change: Command = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
         ask { [users] node in
             _ = await node.propose(change)
@@ -65,7 +69,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         } then: { [weak self] in
             self?.compare(place, isLast: true)
         }
-        return [Breach(.lists, "list \(place) cannot be compared after the faults")]
+        return owed
     }
 
     // MARK: Comparing
@@ -77,6 +81,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         } then: { [weak self] held, wrong in
             guard let self else { return }
             lists[place] = held
+            if isLast { isComparingLast = false }
             guard renamings == before else { return }
             if isLast, wrong != nil { uncompared.removeAll { $0 == place } }
             for text in wrong ?? [] { history.broke(.lists, "list \(place) has missed a change: it has \(text)") }
