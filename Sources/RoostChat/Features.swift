@@ -29,7 +29,7 @@ extension Feature {
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
 package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, GroupStore,
-    PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, TallyStore, ThreadStore
+    PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, RevisionStore, TallyStore, ThreadStore
 {}
 
 package enum Features {
@@ -39,10 +39,10 @@ package enum Features {
         MessagesFeature.self, PushFeature.self, ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self,
         SearchFeature.self, SyncFeature.self, WebhooksFeature.self, AnswersFeature.self, ListsFeature.self,
         ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self, ChangesFeature.self,
+        RevisionsFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }
-    package static let countNames: [String] = extensions.compactMap { $0.countName }
 
     static var commands: [any StoredCommand.Type] { all.flatMap { $0.commands } }
     package static var rows: [any TableRow.Type] { all.flatMap { $0.rows } }

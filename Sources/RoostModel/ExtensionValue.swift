@@ -8,8 +8,6 @@ package protocol ExtensionValue: Sendable, Equatable {
     var remnant: Self? { get }
     /// How many bytes it adds to the message, if that can be many.
     var payloadBytes: Int { get }
-    /// Set if it takes the message out of the conversation's main line.
-    var sideLine: SideLine? { get }
     /// Whether its message shows that the sender has read the main line up to there.
     var movesReadMark: Bool { get }
 }
@@ -18,22 +16,11 @@ extension ExtensionValue {
     package var asSent: Self? { self }
     package var remnant: Self? { nil }
     package var payloadBytes: Int { 0 }
-    package var sideLine: SideLine? { nil }
     package var movesReadMark: Bool { true }
 
     package var tag: UInt8 { Self.tag }
 
     fileprivate func equals(_ other: any ExtensionValue) -> Bool { self == other as? Self }
-}
-
-/// A part of a conversation that has read marks and notifications of its own.
-package struct SideLine: Sendable, Equatable {
-    /// It is unique within the conversation, and never 0.
-    package var id: UInt64
-    /// Whether the message is shown in the main line as well.
-    package var isAlsoInMain: Bool
-
-    package init(id: UInt64, isAlsoInMain: Bool) { (self.id, self.isAlsoInMain) = (id, isAlsoInMain) }
 }
 
 /// The extension values of one message, at most one of each type.
@@ -80,8 +67,6 @@ public struct ExtensionChange: Sendable, Equatable {
 }
 
 extension MessageDetails {
-    package var sideLine: SideLine? { extensions.all.lazy.compactMap { $0.sideLine }.first }
-
     package var movesReadMark: Bool { extensions.all.allSatisfy { $0.movesReadMark } }
 
     /// What a sender is charged besides the content. The server has yet to fill in the attachments.
@@ -93,8 +78,4 @@ extension MessageDetails {
         self.init()
         self.extensions = extensions
     }
-}
-
-extension Message {
-    package var isInMainLine: Bool { details?.sideLine?.isAlsoInMain ?? true }
 }

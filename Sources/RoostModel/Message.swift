@@ -26,6 +26,11 @@ public struct Message: Sendable, Equatable {
     @OutOfLine public var state: MessageState?
     /// Set if this event changes another message.
     @OutOfLine public var change: MessageChange?
+    /// The seq of the last event that has changed what its reader is shown of it, or 0 if none has.
+    package var revisedAt: UInt64 = 0
+
+    /// Of two copies of a message, the one with the higher revision is newer.
+    public var revision: UInt64 { max(seq, revisedAt) }
 
     public init(
         id: MessageID, conversation: ConversationID, seq: UInt64, number: UInt64 = 0, sender: UserID,

@@ -9,10 +9,12 @@ extension MessageReader {
     /// Counts those of the main line, among the first that the query reaches.
     func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws -> UInt64 {
         let rows: RowCursor = try seqs(mentioning: user, query, limit: SQLiteStore.maxMentions)
-        var count: UInt64 = 0
+        var (count, member): (UInt64, Attention.Member) = (0, Attention.Member(user))
+        member.blocked = Array(blocked)
         while let seq = try rows.next()?.bits(0) {
             guard let message = try undeleted(seq, query)?.message else { continue }
-            if message.isInMainLine, !blocked.contains(message.sender) { count += 1 }
+            guard Attention(to: Attention.Subject(message, for: user), of: member) == .mention else { continue }
+            if try extensions.allSatisfy({ try $0.isCounted(seq, for: user) }) { count += 1 }
         }
         return count
     }

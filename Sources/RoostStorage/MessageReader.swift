@@ -18,7 +18,7 @@ struct MessageReader {
     /// Saves the lookups in conversations without any, which most are.
     private let hasChanges: Bool
     private let hasExpiring: Bool
-    private let extensions: [any StoredExtension]
+    let extensions: [any StoredExtension]
 
     init(_ db: Database, _ partition: PartitionID, _ conversation: ConversationID, _ key: Int64) throws {
         self.db = db
@@ -130,6 +130,7 @@ struct MessageReader {
         let expiresAt = send.change == nil ? try expiry(of: seq) : nil
         var ttl: UInt32? = try changes[.delete].flatMap { try lifetime(of: send, sentAt: sentAt, endedBy: $0.seq) }
         if query.changesEnd < .max { changes = Self.changes(changes, through: query.changesEnd) }
+        let lastChange: UInt64 = changes.values.reduce(0) { max($0, $1.seq) }
         if let expiresAt, expiresAt <= query.time || changes[.delete] == nil {
             ttl = UInt32(clamping: (expiresAt - sentAt) / 1_000_000)
             if expiresAt <= query.time { changes[.delete] = (seq, ByteBuffer()) }
@@ -157,6 +158,8 @@ struct MessageReader {
             message.details = details
         }
         if query.asksExtensions, send.change == nil { for rows in extensions { try rows.add(to: &message, query) } }
+        let revision: UInt64 = min(max(lastChange, message.revisedAt), query.maxRevision)
+        message.revisedAt = revision > seq ? revision : 0
         return LoggedMessage(index: index, message: message)
     }
 
@@ -212,6 +215,10 @@ struct MessageReader {
         }
         let choices: [Choice] = try users.map { Choice(of: $0, try rows.values(of: $0, for: target)) }
         return (stored ?? logged.withoutTotals).shown(with: choices).kind
+    }
+
+    func tallies(of changes: Changes) throws -> [any Tally] {
+        try changes.values.compactMap { try decode($0.value).kind.tally }
     }
 
     private func decode(_ value: ByteBuffer) throws -> MessageChange {
@@ -317,12 +324,4 @@ struct MessageReader {
 
 extension MessageQuery.Wanted {
     fileprivate var includesChanges: Bool { if case .messages = self { false } else { true } }
-
-    fileprivate var reader: UserID? {
-        switch self {
-        case .messages(let reader): reader
-        case .events(let reader): reader
-        case .everything: nil
-        }
-    }
 }

@@ -44,7 +44,9 @@ enum Schema {
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
-        migrator.registerMigration("1.3") { db in try db.execute(sql: replacedChanges) }
+        migrator.registerMigration("1.3") { db in
+            for part in [replacedChanges, threadSightings] { try db.execute(sql: part) }
+        }
         return migrator
     }
 
@@ -219,6 +221,15 @@ enum Schema {
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, id BLOB NOT NULL,
             content_hash INTEGER NOT NULL, seq INTEGER NOT NULL, sent_at INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (conversation, target, user, id)) WITHOUT ROWID;
+        """
+
+    private static let threadSightings: String = """
+        CREATE TABLE thread_sightings (
+            conversation INTEGER NOT NULL, user BLOB NOT NULL, root INTEGER NOT NULL, seen INTEGER NOT NULL,
+            hid_at INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, user, root)) WITHOUT ROWID;
+        CREATE INDEX thread_sightings_by_root ON thread_sightings (conversation, root, user);
+        DROP INDEX thread_replies_in_main;
+        CREATE INDEX thread_replies_in_main ON thread_replies (conversation, seq, root, sender) WHERE NOT is_aside;
         """
 
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.

@@ -58,6 +58,7 @@ extension StateReader {
         try find(id, by: Self.keyLookup) { keyRow in
             let key = try keyRow.integer(0)
             guard var state = try row(of: id, key: key).map({ ConversationState($0) }) else { return nil }
+            state.lastReplySeq = try ReplyRows(db: db, partition: partition, key: key).lastSeq()
             var count = 0
             defer { cost += count }
             func read(_ part: Part, _ body: (Row, UserID) throws -> Void) throws {

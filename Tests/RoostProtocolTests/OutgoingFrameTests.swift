@@ -12,7 +12,8 @@ import Testing
             let tail: String = String(repeating: "x", count: length)
             let text: ByteBuffer = ByteBuffer(
                 string: #"{"op":"\#(isChange ? "changed" : "message")","n":\#(n),\#(tail)"#)
-            let delivery: OutgoingFrame = OutgoingFrame(n: n, isChange: isChange, tail: ByteBuffer(string: tail))
+            let delivery: OutgoingFrame = OutgoingFrame(
+                isChange ? .changed : .message, n: n, tail: ByteBuffer(string: tail))
             #expect(delivery.text == text && delivery.count == text.readableBytes)
             frames += [delivery, OutgoingFrame(text)]
             for _ in 0..<2 { WebSocketFrames.write(.text, text, into: &expected) }

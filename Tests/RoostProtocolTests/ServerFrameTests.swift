@@ -12,8 +12,8 @@ struct ServerFrameTests {
     private static let id = "44444444-4444-7444-9444-444444444444"
     private static let conversation = "33333333-3333-4333-9333-333333333333"
     private static let members = """
-        "id":"\(id)","conversation_id":"\(conversation)","seq":7,"sender_id":"\(user)","origin_device_id":"phone",\
-        "type":"text","content":"hi","sent_at":1700000000.123456
+        "id":"\(id)","conversation_id":"\(conversation)","seq":7,"revision":7,"sender_id":"\(user)",\
+        "origin_device_id":"phone","type":"text","content":"hi","sent_at":1700000000.123456
         """
 
     private func text(_ write: (inout ByteBuffer) -> Void) -> String { String(buffer: encoded(write)) }
@@ -133,10 +133,10 @@ struct ServerFrameTests {
         let conversation = Samples.conversation
         let json = ByteBuffer(string: #"{"type":"group", "id":"\#(conversation)"}"#)
         #expect(
-            try parse(String(buffer: ConversationFrame(conversation, json).text))
+            try parse(String(buffer: ConversationFrame(conversation, json, lastSeq: 0).text))
                 == .conversation(conversation, json))
         #expect(
-            try parse(String(buffer: ConversationFrame(conversation, nil).text))
+            try parse(String(buffer: ConversationFrame(left: conversation, settings: nil, revision: 3).text))
                 == .conversation(conversation, nil))
         #expect(throws: FrameError.self) { try parse(#"{"op":"conversation","conversation":{"type":"group"}}"#) }
     }
@@ -191,6 +191,7 @@ struct ServerFrameTests {
             var message: Message = values.sample()
             message.type = values.sample()
             (message.details, message.change, message.state) = (nil, nil, nil)
+            if message.revisedAt <= message.seq { message.revisedAt = 0 }
             let text: String = values.sample()
             message.content = encoded { $0.writeJSON(string: text) }
             let json = JSONText { $0.value(message) }.bytes

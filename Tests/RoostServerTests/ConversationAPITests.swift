@@ -258,7 +258,7 @@ import Testing
             #expect(
                 first.text
                     == #"[{"id":"00000000-0000-0001-0000-000000000001","conversation_id":"\#(group)","seq":4,"#
-                    + #""sender_id":"\#(alice.id)","origin_device_id":"d","type":"text","#
+                    + #""revision":4,"sender_id":"\#(alice.id)","origin_device_id":"d","type":"text","#
                     + #""content":{"a" : 1.50, "b":"\u00e9"},"sent_at":1700000000.123456}]"#)
             func expect(_ before: UInt64?, _ after: UInt64?, _ skip: UInt32, _ limit: UInt32) -> ReadRequest {
                 HistoryRead(of: id, for: alice.id, before: before, after: after, skip: skip, limit: limit).request

@@ -18,12 +18,12 @@ import Testing
             let id = ada.id.description
             #expect(
                 try await connection.call("GET", "/api/me", token: ada.token).text
-                    == #"{"user_id":"\#(id)","username":"ada","name":null,"avatar":null,"meta":null,"role":"user","hide_receipts":false,"max_file_bytes":104857600}"#
+                    == #"{"user_id":"\#(id)","username":"ada","name":null,"avatar":null,"revision":0,"meta":null,"role":"user","hide_receipts":false,"max_file_bytes":104857600}"#
             )
             // The meta field byte for byte.
             #expect(
                 try await put(#"{"name":"Ada L.","meta":{"n" : 1.50}}"#).text
-                    == #"{"user_id":"\#(id)","username":"ada","name":"Ada L.","avatar":null,"meta":{"n" : 1.50},"role":"user","hide_receipts":false,"max_file_bytes":104857600}"#
+                    == #"{"user_id":"\#(id)","username":"ada","name":"Ada L.","avatar":null,"revision":1,"meta":{"n" : 1.50},"role":"user","hide_receipts":false,"max_file_bytes":104857600}"#
             )
             #expect(try await put(#"{"avatar":"a.png"}"#).object["name"] as? String == "Ada L.")
             #expect(try await put(#"{"name":null}"#).object["avatar"] as? String == "a.png")
@@ -41,7 +41,7 @@ import Testing
             let bob = try await server.user("bob")
             let connection = try await server.connect()
             _ = try await connection.call("PUT", "/api/me", token: ada.token, body: #"{"name":"Ada","avatar":"a.png"}"#)
-            let person = #"{"user_id":"\#(ada.id)","username":"ada","name":"Ada","avatar":"a.png"}"#
+            let person = #"{"user_id":"\#(ada.id)","username":"ada","name":"Ada","avatar":"a.png","revision":1}"#
             for query in ["username=ADA", "ids=ada", "ids=\(ada.id)", "q=ad"] {
                 let found = try await connection.call("GET", "/api/users?\(query)", token: bob.token)
                 #expect(found.text == (query.hasPrefix("username") ? person : "[\(person)]"), "\(query)")
@@ -49,7 +49,7 @@ import Testing
             // Names are as good as ids.
             let made = try await connection.call(
                 "POST", "/api/conversations", token: bob.token, body: #"{"type":"direct","user_ids":["ada"]}"#)
-            #expect(made.text.contains(#""avatar":"a.png","role":"member""#), "\(made.text)")
+            #expect(made.text.contains(#""avatar":"a.png","revision":1,"role":"member""#), "\(made.text)")
         }
     }
 
@@ -166,7 +166,7 @@ import Testing
             #expect(try await block("PUT", "nobody") == 404)
             #expect(try await block("PUT", "ada") == 400)
             let list = try await connection.call("GET", "/api/blocks", token: ada.token)
-            #expect(list.text == #"[{"user_id":"\#(eve.id)","username":"eve","name":null,"avatar":null}]"#)
+            #expect(list.text == #"[{"user_id":"\#(eve.id)","username":"eve","name":null,"avatar":null,"revision":0}]"#)
             let body = #"{"type":"group","user_ids":["ada"]}"#
             let refused = try await connection.call("POST", "/api/conversations", token: eve.token, body: body)
             #expect(refused.status == 403 && refused.code == "not_allowed")

@@ -23,7 +23,7 @@ import Testing
         "descriptions", "newcomers",
         // The row of a call names two devices, but is deleted half a minute after the call.
         "call_messages", "voice_calls",
-        "thread_follows", "thread_replies", "votes", "replaced_changes",
+        "thread_follows", "thread_replies", "thread_sightings", "votes", "replaced_changes",
     ]
 
     private let store: SQLiteStore

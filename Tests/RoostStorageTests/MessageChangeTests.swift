@@ -303,13 +303,13 @@ struct MessageChangeTests {
         for number: UInt64 in [1, 2] { try replica.apply(event(number, "1", by: author)) }
         let (seqs, lifetime): (Range<UInt64>, MessageDetails) = (3..<3 + count, MessageDetails(ttl: 5))
         for seq in seqs { try replica.apply(event(seq, "2", by: author, details: lifetime)) }
-        #expect(try replica.store.lastMessage(newest())?.seq == seqs.last)
-        #expect(try replica.store.lastMessage(newest(at: 6_000_000))?.seq == 2)
+        #expect(try replica.store.newest(newest())?.seq == seqs.last)
+        #expect(try replica.store.newest(newest(at: 6_000_000))?.seq == 2)
         for seq in seqs { try replica.apply(event(100 + seq, by: author, seq, .delete, details: lifetime)) }
         try replica.replay()
-        #expect(try replica.store.lastMessage(newest(at: 6_000_000))?.seq == 2)
-        #expect(try replica.store.lastMessage(newest(at: 6_000_000, hidden: [2]))?.seq == 1)
-        #expect(try replica.store.lastMessage(newest(at: 6_000_000, hidden: [1, 2])) == nil)
+        #expect(try replica.store.newest(newest(at: 6_000_000))?.seq == 2)
+        #expect(try replica.store.newest(newest(at: 6_000_000, hidden: [2]))?.seq == 1)
+        #expect(try replica.store.newest(newest(at: 6_000_000, hidden: [1, 2])) == nil)
     }
 
     @Test("Only a deleted message that had expired says when")
@@ -319,7 +319,7 @@ struct MessageChangeTests {
         try replica.apply(event(2, "2", by: author, details: MessageDetails(ttl: 5)))
         try replica.apply(event(3, by: author, 1, .delete))
         #expect(try page(replica, .messages(for: reader), at: 6_000_000).map(\.expiresAt) == [nil, 5_003_000])
-        #expect(try replica.store.lastMessage(newest(at: 6_000_000))?.seq == 1)
+        #expect(try replica.store.newest(newest(at: 6_000_000))?.seq == 1)
     }
 
     @Test("An answer is interrupted for a reader who left before its end, whatever becomes of it")
@@ -327,12 +327,12 @@ struct MessageChangeTests {
         var replica = try Replica()
         try replica.apply(event(1, #""""#, by: author, details: MessageDetails(stream: .open)))
         func stage(through end: UInt64) throws -> StreamStage? {
-            try replica.store.lastMessage(newest(changesEnd: end))?.details?.stream
+            try replica.store.newest(newest(changesEnd: end))?.details?.stream
         }
         #expect(try stage(through: 1) == .interrupted && stage(through: .max) == .open)
         try replica.apply(event(2, #""secret""#, by: author, 1, .edit, details: MessageDetails(stream: .done)))
         #expect(try stage(through: 1) == .interrupted && stage(through: 2) == .done)
-        #expect(try replica.store.lastMessage(newest(changesEnd: 1))?.content == ByteBuffer(string: #""""#))
+        #expect(try replica.store.newest(newest(changesEnd: 1))?.content == ByteBuffer(string: #""""#))
     }
 
     @Test("Mentions by blocked users do not count")
@@ -419,4 +419,8 @@ struct MessageChangeTests {
         #expect(try seqs(of: .events, replica, before: 5, limit: 2) == [3, 2])
         #expect(try page(replica, .everything).map(\.seq) == [1, 4, 5, 6])
     }
+}
+
+extension ReadingStore {
+    fileprivate func newest(_ query: MessageQuery) throws -> Message? { try lastMessage(query, isConcerning: false) }
 }

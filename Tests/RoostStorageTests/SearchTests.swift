@@ -67,7 +67,7 @@ struct SearchTests {
             let places = [group, conversation(2)].map { ($0, state.readable(user(2), $0, after: seq)) }
             return try store.search(
                 SearchQuery(
-                    partition: 1, text: text, user: user(2), at: time, places: places, before: before, limit: limit))
+                    partition: 1, text: text, readers: readers(of: places, at: time), before: before, limit: limit))
         }
 
         func found(_ text: String, after seq: UInt64 = 0) throws -> [String] {
@@ -193,7 +193,7 @@ struct SearchTests {
         for _ in 0..<20 { try replica.send(#""other""#) }
         try replica.send(#""mine""#, in: conversation(2))
         let places = [(conversation(2), [SeqRange(after: 0, through: nil)])]
-        let query = SearchQuery(partition: 1, text: "mine", user: user(2), at: 0, places: places, limit: 1)
+        let query = SearchQuery(partition: 1, text: "mine", readers: readers(of: places), limit: 1)
         try replica.store.indexMessages(for: query, maxBytes: 200)
         #expect(try replica.isIndexed("mine") && !replica.isIndexed("other"))
     }
@@ -288,7 +288,7 @@ struct SearchTests {
         func isFound(_ text: String) throws -> Bool {
             let places = [(conversation(1), [SeqRange(after: 0, through: 2)])]
             return try !store.search(
-                SearchQuery(partition: 1, text: text, user: user(2), at: 0, places: places, limit: 1)
+                SearchQuery(partition: 1, text: text, readers: readers(of: places), limit: 1)
             ).messages.isEmpty
         }
         #expect(try isFound("one") && !isFound("two"))
@@ -305,4 +305,8 @@ struct SearchTests {
         #expect(try isFound("three") && !other.isIndexed("one"))
         try store.close()
     }
+}
+
+private func readers(of places: [(ConversationID, [SeqRange])], at time: Int64 = 0) -> [ConversationReader] {
+    places.map { ConversationReader(user(2), reading: $1, of: $0, in: 1, at: time) }
 }

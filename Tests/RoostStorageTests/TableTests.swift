@@ -22,7 +22,7 @@ import Testing
             50: "thread_replies", 51: "thread_follows", 52: "push_lines",
             55: "descriptions", 56: "newcomers",
             60: "voice_calls", 61: "call_messages",
-            70: "replaced_changes",
+            70: "replaced_changes", 71: "thread_sightings",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }

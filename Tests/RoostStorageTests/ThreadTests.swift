@@ -84,15 +84,19 @@ extension LedGroup {
     ) throws {
         var details = MessageDetails(mentions: users, ttl: ttl)
         var reply = try read(ThreadRootRead(conversation: id, seq: seq, user: sender))
-        (reply.isAlsoInMain, reply.mentioned) = (inMain, users)
+        (reply.isAlsoInMain, reply.mentioned, reply.isRevised) = (inMain, users, true)
         details.thread = reply
         send(by: sender, details)
     }
 
     /// `unread`, `mentions` and `thread_unread`.
     fileprivate mutating func counts(_ user: UserID) throws -> [UInt64] {
-        let reading = try #require(try read(ConversationRead(id, for: user))?.reading)
-        return [reading.unread, reading.mentions, reading.details?.counts.first?.value ?? 0]
+        let reading = try reading(user)
+        return [reading.unread, reading.mentions, reading.details?.threads.unread.messages ?? 0]
+    }
+
+    fileprivate mutating func reading(_ user: UserID) throws -> ReadingState {
+        try #require(try read(ConversationRead(id, for: user))?.reading)
     }
 
     fileprivate mutating func thread(_ seq: UInt64, _ user: UserID) throws -> MemberThread {
@@ -134,7 +138,7 @@ extension LedGroup {
         #expect(try group.thread(1, ada).mentions == 1)
         #expect(try group.page(1) == [4, 3] && group.page(nil) == [4, 2, 1])
 
-        #expect(group.send(by: ada).news.map(\.users) == [[ada]], "her devices must learn the new count")
+        #expect(group.send(by: ada).threadNews.map(\.user) == [ada], "her devices must learn the new count")
         #expect(try group.counts(ada) == [0, 0, 2], "only the reply that is in the main line was read there")
         group.mark(1, 3, by: ada)
         group.mark(1, 1, by: ada)
@@ -162,7 +166,7 @@ extension LedGroup {
         group.apply(ChangeMembersCommand(conversation: group.id, actor: ada, users: [eve], action: .add))
         group.send(by: bob)
         try group.reply(to: 3, by: bob)
-        try group.reply(to: 3, by: bob, mentioning: [ada, .everybody])
+        try group.reply(to: 3, by: bob, mentioning: [ada])
         try group.reply(to: 3, by: ada)
         try group.change(.delete, 5, by: bob)
         group.apply(FollowThreadCommand(conversation: group.id, root: 3, user: bob, isFollowing: false))
@@ -182,6 +186,69 @@ extension LedGroup {
         #expect(try group.thread(1, bob).isFollowing == false && group.counts(bob).last == 0)
         try group.reply(to: 1, by: ada)
         #expect(try group.thread(1, bob).isFollowing == true && group.counts(bob).last == 2)
+    }
+
+    @Test mutating func aReplyToEverybodyIsAMentionForThoseWhoDoNotFollow() throws {
+        try group.reply(to: 1, by: ada)
+        #expect(try group.counts(bob) == [1, 0, 0])
+        try group.reply(to: 1, by: ada, mentioning: [.everybody])
+        for _ in 1...2 {
+            #expect(try group.counts(bob) == [1, 0, 1] && group.reading(bob).details?.threads.unread.mentions == 1)
+            #expect(try group.thread(1, bob).isFollowing == true)
+            try group.replay()
+        }
+    }
+
+    @Test mutating func aReplyInAnotherThreadIsNotTheLastMessageAndDoesNotLiftTheChat() throws {
+        let before = try group.reading(bob)
+        try group.reply(to: 1, by: ada)
+        let (his, hers) = try (group.reading(bob), group.reading(ada))
+        #expect(his.lastMessage?.seq == 1 && his.details?.activeAt == before.details?.activeAt)
+        #expect(hers.lastMessage?.seq == 2 && hers.details?.activeAt == hers.lastMessage?.sentAt)
+    }
+
+    @Test mutating func aReplyThatIsAlsoInTheMainLineIsReadInEitherPlace() throws {
+        try group.reply(to: 1, by: bob, mentioning: [ada], inMain: true)
+        try group.reply(to: 1, by: bob, inMain: true)
+        #expect(try group.counts(ada) == [2, 1, 2] && group.reading(ada).details?.threads.onlyInThreads == 0)
+        group.mark(1, 2, by: ada)
+        #expect(try group.counts(ada) == [1, 0, 1])
+        group.send(by: ada)
+        #expect(try group.counts(ada) == [0, 0, 0])
+    }
+
+    @Test mutating func aMentionInTheOldestOfManyFollowedThreadsIsCountedAndListed() throws {
+        for _ in 2...2_000 { group.send(by: ada) }
+        var details = MessageDetails()
+        details.thread = try group.read(ThreadRootRead(conversation: group.id, seq: 1, user: ada))
+        for root in UInt64(1)...2_000 {
+            details.thread?.root = root
+            group.send(by: ada, details)
+        }
+        try group.reply(to: 1, by: bob, mentioning: [ada])
+        #expect(try group.counts(ada) == [0, 0, 1] && group.reading(ada).details?.threads.unread.mentions == 1)
+        for onlyUnread in [true, false] {
+            let read = ThreadsRead(user: ada, after: nil, limit: 1, onlyUnread: onlyUnread, withRoots: false)
+            #expect(try group.read(read).threads.map { [$0.seq, $0.mentions] } == [[1, 1]])
+        }
+    }
+
+    @Test mutating func aRootsRevisionRisesWithAllThatItsReaderIsShown() throws {
+        var revisions: [UInt64] = []
+        func note() throws {
+            let page = try group.read(HistoryRead(of: group.id, for: ada, before: 2, after: nil, limit: 1))
+            revisions += page.map(\.revision)
+        }
+        try note()
+        for _ in 2...3 { try group.reply(to: 1, by: bob) }
+        try note()
+        for (kind, seq, user) in [
+            (MessageChange.Kind.edit, UInt64(1), ada), (.edit, 2, bob), (.delete, 2, bob), (.hide, 3, ada),
+        ] {
+            try group.change(kind, seq, by: user)
+            try note()
+        }
+        #expect(revisions == [1, 3, 4, 4, 6, 7])
     }
 
     @Test mutating func aThreadOutlivesItsRoot() throws {

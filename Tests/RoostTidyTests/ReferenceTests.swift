@@ -39,7 +39,7 @@ import Testing
         let written = Set(
             try lines(
                 with: "field(", in: "RoostProtocol/Client", "RoostProtocol/Polls", "RoostProtocol/Threads",
-                "RoostProtocol/VoiceCalls"
+                "RoostProtocol/VoiceCalls", "RoostProtocol/Revisions"
             )
             .matches(of: /field\("(\w+)"/).map { $0.1 })
         #expect(written.count > 40)

@@ -15,6 +15,8 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     package var about: String?
     /// A program uses the account. Only an API key or an operator may say so.
     package var isBot: Bool
+    /// It counts the changes of what others see, from `Revisions.since` on.
+    package var revision: UInt64 = 0
     package init(
         name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
     ) {
@@ -22,17 +24,27 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     }
 
     /// The version of the peer protocol that can carry it.
-    package var neededVersion: UInt16 { about != nil || isBot ? 3 : 1 }
+    package var neededVersion: UInt16 { revision > 0 ? Revisions.since : about != nil || isBot ? 3 : 1 }
 
     package func changed(by change: ProfileChange) -> Self {
-        Self(
+        var changed = Self(
             name: change.name ?? name, avatar: change.avatar ?? avatar, meta: change.meta ?? meta,
             about: change.about ?? about, isBot: change.isBot ?? isBot)
+        changed.revision = revision
+        return changed
     }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ (Widened($0.name, $0.about), Widened($0.avatar, $0.isBot ? true : nil), $0.meta) }) {
-            Self(name: $0.first, avatar: $1.first, meta: $2, about: $0.second, isBot: $1.second == true)
+        FieldList({
+            (
+                Widened($0.name, $0.about), Widened($0.avatar, $0.isBot ? true : nil),
+                Widened($0.meta, $0.revision > 0 ? $0.revision : nil)
+            )
+        }) {
+            var profile = Self(
+                name: $0.first, avatar: $1.first, meta: $2.first, about: $0.second, isBot: $1.second == true)
+            profile.revision = $2.second ?? 0
+            return profile
         }
     }
 }
@@ -96,13 +108,17 @@ package enum AccountChange: Sendable, Equatable {
     case mayStream(Bool)
 }
 
-package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var user: UserID
     package var change: AccountChange
+    /// From revision 4 on, a change that others see raises the profile's revision.
+    package var revision: UInt16 = Revisions.since
     package init(_ user: UserID, _ change: AccountChange) { (self.user, self.change) = (user, change) }
 
     package static let tag = CommandTag(3, "changeAccount")
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(Revisions.since, CommandTag(241, "changeAccount4"))]
     package static var needsIdentity: Bool { true }
+    var oldestRevision: UInt16 { neededVersion }
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
@@ -167,6 +183,8 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
         if record.revocations.floor > former.revocations.floor {
             state.changeDevices(of: user, into: &output) { $0.signOut() }
         }
+        record.profile.revision = former.profile.revision
+        if revision >= Revisions.since, Person(record) != Person(former) { record.profile.revision += 1 }
         guard record != former else { return .done }
         if change == .cleanedUp { output.hasAccountsToErase = true }
         state[user: user].record = record
@@ -183,7 +201,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
         switch change {
-        case .profile: .remnant(Command(Self(user, .profile(ProfileChange()))))
+        case .profile: .remnant(Command(Self(user, .profile(ProfileChange())).revised(for: revision)))
         case .deleted: .remnant(Command(self))
         default: .nothing
         }

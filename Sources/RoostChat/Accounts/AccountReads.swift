@@ -197,7 +197,7 @@ extension Person: WireValue {
             user: account.user, username: account.shownUsername, name: account.profile.name,
             avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
-        (about, isBot) = (account.profile.about, account.profile.isBot)
+        (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -205,7 +205,8 @@ extension Person: WireValue {
         buffer.writeText(username)
         Widened(name, about).encode(into: &buffer)
         Widened(avatar, isBot ? true : nil).encode(into: &buffer)
-        buffer.writeFlag(isDeleted)
+        buffer.writeByte((isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0))
+        if revision > 0 { buffer.writeVarint(revision) }
     }
 
     @specialized(where Source == ByteBuffer)
@@ -215,6 +216,7 @@ extension Person: WireValue {
         let avatarAndBot: Widened<String, Bool> = try buffer.read()
         (name, about) = (nameAndAbout.first, nameAndAbout.second)
         (avatar, isBot) = (avatarAndBot.first, avatarAndBot.second == true)
-        isDeleted = try buffer.read()
+        let bits: UInt8 = try buffer.readBits("flag", below: 4)
+        (isDeleted, revision) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : 0)
     }
 }

@@ -71,11 +71,40 @@ extension ReadingDetails: WireValue {
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeInteger(activeAt)
         buffer.writeArray(absences)
-        buffer.writeArray(counts)
+        // The further numbers are written by name, unless they are 0. A node ignores names that it does not know.
+        let numbers: [NamedNumber] = [
+            NamedNumber(name: "thread_unread", value: threads.unread.messages),
+            NamedNumber(name: "thread_mentions", value: threads.unread.mentions),
+            NamedNumber(name: "also_in_main", value: threads.alsoInMain),
+            NamedNumber(name: "revision", value: revision),
+        ]
+        buffer.writeArray(numbers.filter { $0.value > 0 })
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        try self.init(activeAt: buffer.read(), absences: buffer.read(), counts: buffer.read())
+        try self.init(activeAt: buffer.read(), absences: buffer.read())
+        for number in try buffer.read() as [NamedNumber] {
+            switch number.name {
+            case "thread_unread": threads.unread.messages = number.value
+            case "thread_mentions": threads.unread.mentions = number.value
+            case "also_in_main": threads.alsoInMain = number.value
+            case "revision": revision = number.value
+            default: break
+            }
+        }
+    }
+}
+
+private struct NamedNumber: WireValue {
+    var name: String
+    var value: UInt64
+
+    init(name: String, value: UInt64) { (self.name, self.value) = (name, value) }
+
+    func encode(into buffer: inout ByteBuffer) { buffer.write(name, value) }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        try self.init(name: buffer.read(), value: buffer.read())
     }
 }
 

@@ -81,8 +81,9 @@ package struct ReadingDetails: Sendable, Equatable {
     package var activeAt: Int64
     /// The members of the snapshot who have missed something.
     package var absences: [Absence]
-    /// The numbers of extensions, except those that are 0.
-    package var counts: [NamedCount] = []
+    package var threads = ThreadCounts()
+    /// See `ChangeJournal.revision`. It is 0 until all nodes speak `Revisions.since`.
+    package var revision: UInt64 = 0
 }
 
 extension MissedSeqs: WireRecord {

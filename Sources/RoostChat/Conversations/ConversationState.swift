@@ -23,8 +23,8 @@ package struct ConversationState: Sendable, Cacheable {
     var cursors = CursorTable()
     var deviceRows = DeviceRows()
     var access = ConversationAccess()
-    /// The last message outside the main line since the conversation was loaded, or 0. No entry's outcome depends on it.
-    var lastSideSeq: UInt64 = 0
+    /// The seq of the last reply in any thread, or 0. No entry's outcome depends on it.
+    package var lastReplySeq: UInt64 = 0
     @OutOfLine var summary: ConversationSummary?
 
     package init(_ row: ConversationRow) {
@@ -72,6 +72,7 @@ package struct ConversationState: Sendable, Cacheable {
     func view(for user: UserID) -> ConversationState {
         var view = ConversationState(row)
         view.access.rules = access.rules
+        view.lastReplySeq = lastReplySeq
         if let member = members.row(of: user) { view.restore(member) }
         for slot in cursors.slots(of: user) { _ = view.cursors.advance(user: user, device: slot.device, to: slot.seq) }
         return view

@@ -5,7 +5,10 @@ internal import RoostProtocol
 /// The lookups for a conversation's row in a list.
 package protocol ReadingStore {
     /// The newest message in the query's range that has not expired.
-    func lastMessage(_ query: MessageQuery) throws(StoreError) -> Message?
+    /// - Parameter isConcerning: whether to pass over the replies in threads that the query's reader does not follow.
+    func lastMessage(_ query: MessageQuery, isConcerning: Bool) throws(StoreError) -> Message?
+    /// When the newest message in the query's range was sent that concerns its reader, even if it is gone now.
+    func lastConcerningTime(_ query: MessageQuery) throws(StoreError) -> Int64?
     /// Counts the readable messages in the query's range that mention the user and are from none of the `blocked`.
     func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws(StoreError) -> UInt64
     /// Whether it is certain that no message in the query's range mentions anybody, will expire, or is counted by the
@@ -44,16 +47,17 @@ extension ReplicaView {
 }
 
 /// What the state says about one member's view of a conversation. The tables have the rest.
-private struct ReadingLookup: Sendable {
-    private let conversation: ConversationSnapshot
-    private let reader: ConversationReader
-    private let details: ReadingDetails?
+struct ReadingLookup: Sendable {
+    let conversation: ConversationSnapshot
+    let reader: ConversationReader
+    private(set) var details: ReadingDetails?
     /// What has reached the user, if a block has kept anything else from them.
     private let unblocked: [SeqRange]?
 
     init(_ conversation: ConversationSnapshot, of state: ConversationState, for user: UserID, in replica: ReplicaView) {
         (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
         details = replica.spoken >= ReadingDetails.since ? state.readingDetails(of: conversation) : nil
+        details?.revision = replica.revision(of: state, for: user)
         let memberships: [SeqRange] = conversation.type == .direct ? state.members.ranges(of: user) : []
         let end: UInt64 = reader.changesEnd
         unblocked =
@@ -64,7 +68,7 @@ private struct ReadingLookup: Sendable {
     private var unread: SeqRange { SeqRange(after: reader.read, through: reader.received.through) }
 
     /// Whether the member is shown every change of a message, like anybody else.
-    private var seesAllChanges: Bool { unblocked == nil && reader.changesEnd == .max }
+    var seesAllChanges: Bool { unblocked == nil && reader.changesEnd == .max }
 
     /// Nil unless the conversation's summary has all that is needed.
     func reading(in state: ConversationState) -> ReadingState? {
@@ -72,7 +76,7 @@ private struct ReadingLookup: Sendable {
         var reading: ReadingState = ReadingState(
             readSeq: unread.after, unread: 0, mentions: 0, lastMessage: nil, details: details)
         guard let first = reader.history.first, state.lastNumber > 0 else { return reading }
-        guard let summary = state.summary, summary.lastSeq == conversation.lastSeq, summary.hasNoCounts,
+        guard let summary = state.summary, summary.lastSeq == conversation.lastSeq, !reader.hasReplies,
             let last = summary.last, !reader.hidden.contains(last.seq)
         else { return nil }
         guard first.after < last.seq else { return reading }
@@ -91,9 +95,12 @@ private struct ReadingLookup: Sendable {
             partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
             hidden: reader.hidden,
             at: reader.time)
-        var reading: ReadingState = ReadingState(
+        // In a direct conversation every reply concerns both members.
+        let isFiltered: Bool = reader.hasReplies && !reader.isDirect
+        var reading = ReadingState(
             readSeq: unread.after, unread: counts.messages, mentions: counts.mentions,
-            lastMessage: try last(in: reader.history) { try store.lastMessage($0) }, details: details)
+            lastMessage: try last(in: reader.history) { try store.lastMessage($0, isConcerning: isFiltered) },
+            details: details)
         if counts.mentions > 0, !blocked.isEmpty {
             reading.mentions = min(
                 counts.mentions, try store.mentions(of: reader.user, reader.newest(in: unread), blocked: blocked))
@@ -106,19 +113,19 @@ private struct ReadingLookup: Sendable {
             }
             reading.details?.activeAt = max(conversation.createdAt, last?.sentAt ?? 0)
         }
-        let extra: [NamedCount] = try Features.extensions.compactMap { kind in
-            guard let name = kind.countName, let value = try kind.count(for: reader, in: store) else { return nil }
-            return NamedCount(name: name, value: value)
+        if isFiltered, reading.lastMessage?.sentAt != details?.activeAt {
+            var all: MessageQuery = reader.newest(in: SeqRange(after: 0, through: conversation.lastSeq))
+            all.hidden = []
+            reading.details?.activeAt = max(conversation.createdAt, try store.lastConcerningTime(all) ?? 0)
         }
-        reading.details?.counts = extra.filter { $0.value > 0 }
+        if reader.hasReplies { reading.details?.threads = try store.threadCounts(for: reader, blocked: Array(blocked)) }
         let lastSeq: UInt64 = conversation.lastSeq
-        guard seesAllChanges else { return (reading, ConversationSummary(lastSeq: lastSeq)) }
+        guard seesAllChanges, !reader.hasReplies else { return (reading, ConversationSummary(lastSeq: lastSeq)) }
         let isPlain: Bool =
             try counts.messages > 0 && unread.after + counts.messages == lastSeq
             && store.isPlain(reader.newest(in: unread))
-        var summary: ConversationSummary = ConversationSummary(
+        let summary = ConversationSummary(
             lastSeq: lastSeq, plainAfter: isPlain ? unread.after : nil, last: reading.lastMessage)
-        summary.hasNoCounts = extra.isEmpty
         return (reading, summary)
     }
 

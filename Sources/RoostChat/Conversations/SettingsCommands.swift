@@ -104,7 +104,9 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
             state.conversations[position].members.skip(for: user, from: hidden, to: head)
             settings.hiddenAbove = nil
         }
+        let wasBlocked: Bool = state.conversations[position].members.settings(of: user).hiddenAbove != nil
         state.set(settings, of: user, at: position, into: &output)
+        if wasBlocked != isBlocked, head > 0 { output.outdated.append((conversation, user, .messages)) }
         if missed != state.conversations[position].missed(by: user) { state.journal.note(conversation) }
         return .done
     }

@@ -11,7 +11,7 @@ extension PartitionState {
                 conversations[position].members.isCurrentOrFormer(advance.user)
             else { continue }
             if advance.device == .reader, advance.seq > conversations[position].readMark(of: advance.user) {
-                conversations[position].announceSideCounts(to: advance.user, into: &output)
+                conversations[position].announceThreadCounts(to: advance.user, into: &output)
             }
             let former: MemberMark = conversations[position].shownMark(of: advance.user)
             if conversations[position].cursors.advance(user: advance.user, device: advance.device, to: advance.seq) {

@@ -2,7 +2,8 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// What the state knows of one member's view of a conversation, for a lookup in the tables.
+/// What the state knows of one user's view of a conversation, for a lookup in the tables. Every read that shows a user
+/// a message gets it by one of these queries, so that it looks the same everywhere.
 package struct ConversationReader: Sendable {
     package let partition: PartitionID
     package let conversation: ConversationID
@@ -12,15 +13,28 @@ package struct ConversationReader: Sendable {
     /// What they can look up, in ascending order.
     package let history: [SeqRange]
     /// What has reached them since they last joined. Only these messages can be unread.
-    package let received: SeqRange
+    package private(set) var received = SeqRange(after: 0, through: 0)
     /// Their read mark in the main line, or the start of `received` if that is higher.
-    package let read: UInt64
-    package let hidden: [UInt64]
-    let changesEnd: UInt64
+    package private(set) var read: UInt64 = 0
+    package private(set) var hidden: [UInt64] = []
+    private(set) var changesEnd: UInt64
+    private(set) var maxRevision: UInt64 = 0
+    /// Whether the conversation has a thread.
+    private(set) var hasReplies: Bool = false
+    private(set) var isDirect: Bool = false
+
+    /// Describes somebody who can read these ranges, and who has nothing unread.
+    package init(
+        _ user: UserID, reading history: [SeqRange], of conversation: ConversationID, in partition: PartitionID,
+        at time: Int64
+    ) {
+        (self.user, self.history, self.conversation) = (user, history, conversation)
+        (self.partition, self.time, changesEnd) = (partition, time, history.last?.through ?? .max)
+    }
 
     init(of state: ConversationState, for user: UserID, in replica: ReplicaView) {
-        (partition, conversation, self.user, time) = (replica.partition, state.id, user, replica.time)
-        history = state.history(for: user, after: 0)
+        self.init(
+            user, reading: state.history(for: user, after: 0), of: state.id, in: replica.partition, at: replica.time)
         // What they missed before they came back is not unread.
         let joined: UInt64 = state.members.ranges(of: user).last?.after ?? 0
         let seen: SeqRange? = state.readable(by: user, after: joined).last
@@ -28,31 +42,40 @@ package struct ConversationReader: Sendable {
         received = SeqRange(after: max(seen?.after ?? joined, settings.clearedTo), through: seen?.through ?? joined)
         read = max(received.after, state.cursors.seq(user: user, device: .reader) ?? 0)
         (hidden, changesEnd) = (settings.hidden, state.members.changesEnd(for: user))
+        (hasReplies, isDirect) = (state.lastReplySeq > 0, state.isDirect)
+        // A former member must not learn how far the conversation has come since.
+        maxRevision = state.members.isCurrent(user) ? replica.maxRevision : min(replica.maxRevision, changesEnd &+ 1)
     }
 
-    /// A query for the newest message in the range, as this member sees it.
-    package func newest(in range: SeqRange) -> MessageQuery {
-        var query: MessageQuery = MessageQuery(
+    /// A query for the messages in the range as this user is shown them, oldest first.
+    package func messages(in range: SeqRange, limit: Int, maxBytes: Int = .max) -> MessageQuery {
+        var query = MessageQuery(
             partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
-            after: range.after, before: (range.through ?? range.after) + 1, descending: true, limit: 1, maxBytes: .max,
+            after: range.after, before: (range.through ?? range.after) + 1, limit: limit, maxBytes: maxBytes,
             changesEnd: changesEnd, hidden: hidden)
-        query.readable = history
+        (query.readable, query.maxRevision) = (history, maxRevision)
         return query
     }
-}
 
-extension ConversationState {
-    /// Call it before the user's mark in the main line moves. The mark may pass a message that a side line counts too,
-    /// and only the server knows that count.
-    func announceSideCounts(to user: UserID, into output: inout ApplyOutput) {
-        if lastSideSeq > 0, lastSideSeq > readMark(of: user) { output.news.append((id, [user])) }
+    /// A query for the newest message in the range.
+    package func newest(in range: SeqRange) -> MessageQuery {
+        var query: MessageQuery = messages(in: range, limit: 1)
+        query.descending = true
+        return query
+    }
+
+    /// A query for one message, or nil if it is outside of what the user can look up.
+    package func message(_ seq: UInt64) -> MessageQuery? {
+        history.contains { $0.contains(seq) } ? messages(in: SeqRange(after: seq - 1, through: seq), limit: 1) : nil
     }
 }
 
-/// A number that an extension adds to a conversation in a member's list.
-package struct NamedCount: Sendable, Equatable, WireRecord {
-    package var name: String
-    package var value: UInt64
+extension ReplicaView {
+    /// See `MessageQuery.maxRevision`.
+    var maxRevision: UInt64 { spoken >= Revisions.since ? .max : 0 }
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.value) }, Self.init) }
+    /// Nil if there is no such conversation.
+    func reader(of conversation: ConversationID, for user: UserID) -> ConversationReader? {
+        state.viewing(conversation, as: user) { ConversationReader(of: $0, for: user, in: self) }
+    }
 }

@@ -3,7 +3,7 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// A feature of a message, such as its attachments. Its `Feature` lists it, and the code that sends, changes and lists
+/// A feature of a message, such as its attachments. Its `Feature` lists it, and the code that sends and changes
 /// messages calls all extensions alike. None is called for a plain message, which has no details.
 ///
 /// An extension implements only what it needs. See docs/decisions/0050-message-extensions.md.
@@ -38,13 +38,6 @@ package protocol MessageExtension: SendableMetatype {
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message)
     /// Removes what no longer fits once an edit or the application has replaced the message's content.
     static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer)
-
-    // MARK: Listing
-
-    /// The name of a number that it adds to each conversation in a member's list.
-    static var countName: String? { get }
-    /// Looks that number up. Nil says that it is 0 for all members until a message leaves the main line.
-    static func count(for reader: ConversationReader, in store: any ChatStore) throws -> UInt64?
 }
 
 extension MessageExtension {
@@ -66,6 +59,4 @@ extension MessageExtension {
     }
     package static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {}
     package static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer) {}
-    package static var countName: String? { nil }
-    package static func count(for reader: ConversationReader, in store: any ChatStore) throws -> UInt64? { nil }
 }

@@ -130,6 +130,18 @@ final class ChangeJournal {
         stamps(Self.key(conversation, user), after: index).any > index
     }
 
+    /// An index at or after the last change that the user can see. It never falls, not even at the next leader, whose
+    /// term begins above all that earlier leaders have answered.
+    func revision(of conversation: ConversationID, for user: UserID, isMember: Bool) -> UInt64 {
+        max(lastChange(of: conversation, for: user, isMember: isMember), terms.last?.firstIndex ?? 0)
+    }
+
+    /// The index of the last change that the user can see, or a later one if that is forgotten.
+    func lastChange(of conversation: ConversationID, for user: UserID, isMember: Bool) -> UInt64 {
+        let shared: UInt64 = isMember ? stamps(Self.key(conversation), after: 0).shared : 0
+        return max(floor, shared, stamps(Self.key(conversation, user), after: 0).any)
+    }
+
     private func stamps(_ key: UInt64, after index: UInt64) -> Stamps {
         young[key] ?? (index < oldEnd ? old[key] : nil) ?? Stamps()
     }

@@ -13,13 +13,10 @@ struct ConversationSummary: Sendable, Equatable {
     private(set) var plainAfter: UInt64
     /// The newest message, if it is known.
     private(set) var last: Message?
-    /// Whether it is certain that the numbers which extensions add to a list are 0 for all members.
-    var hasNoCounts: Bool
 
     /// Takes what a lookup has found, or knows nothing yet.
     init(lastSeq: UInt64, plainAfter: UInt64? = nil, last: Message? = nil) {
         (self.lastSeq, self.plainAfter, self.last) = (lastSeq, plainAfter ?? lastSeq, last.flatMap(Self.kept))
-        hasNoCounts = lastSeq == 0
     }
 
     var heapBytes: Int { 192 + (last.map { $0.content.storageCapacity + ($0.details == nil ? 0 : 256) } ?? 0) }
@@ -33,7 +30,7 @@ struct ConversationSummary: Sendable, Equatable {
         } else {
             if let details = event.details, !details.mentions.isEmpty || details.ttl != nil { plainAfter = event.seq }
             if event.details?.movesReadMark == false { plainAfter = event.seq }
-            if event.details?.sideLine != nil { (plainAfter, hasNoCounts) = (event.seq, false) }
+            if event.details?.thread != nil { plainAfter = event.seq }
             last = Self.kept(event)
         }
     }
@@ -41,7 +38,6 @@ struct ConversationSummary: Sendable, Equatable {
     /// Adds what another summary of the same events knows.
     mutating func merge(_ other: ConversationSummary) {
         (plainAfter, last) = (min(plainAfter, other.plainAfter), last ?? other.last)
-        hasNoCounts = hasNoCounts || other.hasNoCounts
     }
 
     /// How many messages are unread for a member who has read up to `seq`. Nil if only the tables can tell; otherwise

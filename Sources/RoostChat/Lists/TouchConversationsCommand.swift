@@ -1,4 +1,5 @@
 package import RoostCore
+internal import RoostModel
 internal import RoostProtocol
 
 /// Tells a partition that its conversations look different because of a change in a member's account, which another
@@ -35,22 +36,27 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition, $0.cause) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        state.touchConversations(of: user, cause: cause)
+        for id in state.touchConversations(of: user, cause: cause) { output.outdated.append((id, user, .counts)) }
         if cause == .profile { state.journal.renamedAt = state.lastStamp }
         return .done
     }
 }
 
 extension PartitionState {
-    func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) {
+    /// Returns the conversations in which the user's own counts may have changed.
+    @discardableResult
+    func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) -> [ConversationID] {
+        var recounted: [ConversationID] = []
         forEachConversation(of: user) { conversation in
             guard conversation.members.isCurrent(user) else { return }
             switch cause {
             case .profile: journal.note(conversation.id)
             case .blocks:
-                let isRead: Bool = conversation.mark(of: user).read >= conversation.lastSeq
-                if !isRead { journal.note(conversation.id, for: user) }
+                guard conversation.mayHaveUnread(for: user) else { return }
+                journal.note(conversation.id, for: user)
+                if !conversation.isHidden(from: user) { recounted.append(conversation.id) }
             }
         }
+        return recounted
     }
 }

@@ -25,14 +25,14 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let ranges = state.readable(user, conversation, after: after)
         let head = state.lastSeq(of: conversation) ?? 0
         let lost = state.lost(by: user, in: conversation, after: after, before: nil)
-        guard !ranges.isEmpty || lost != nil && since > 0 else {
+        guard !ranges.isEmpty || lost != nil && since > 0, let reader = replica.reader(of: conversation, for: user)
+        else {
             return .answer(Backlog(messages: [], through: max(head, after), lost: lost))
         }
-        let query = MessageQuery(
-            partition: replica.partition, conversation: conversation, wanted: .events(for: user), at: replica.time,
-            after: 0, before: head + 1, limit: Int(limit), maxBytes: ReadLimits.bytes,
-            changesEnd: state.changesEnd(for: user, in: conversation))
-        return .lookUp(for: user, .messages(in: [conversation])) { store -> Page in
+        var events = reader.messages(
+            in: SeqRange(after: 0, through: head), limit: Int(limit), maxBytes: ReadLimits.bytes)
+        events.wanted = .events(for: user)
+        return .lookUp(for: user, .messages(in: [conversation])) { [query = events] store -> Page in
             let page = try Page(query, in: ranges, after: 0, from: store)
             guard since > 0, page.messages.first.map({ $0.sentAt < since }) ?? true else { return page }
             let start = try store.lastSeq(partition: query.partition, conversation: conversation, sentBefore: since)
@@ -68,7 +68,6 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         init(_ whole: MessageQuery, in ranges: [SeqRange], after start: UInt64, from store: any ChatStore) throws {
             self.start = start
             var query = whole
-            query.readable = ranges
             for range in ranges where query.limit > 0 && query.maxBytes > 0 {
                 let end = range.through ?? whole.before - 1
                 guard end > start else { continue }

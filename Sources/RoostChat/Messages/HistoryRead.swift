@@ -40,13 +40,12 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         in replica: ReplicaView, paging: @escaping @Sendable (any ChatStore, MessageQuery) throws -> MessagePage
     ) -> ReadStep<[Message]> {
         let state = replica.state
-        guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
+        guard let reader = replica.reader(of: conversation, for: user) else {
+            return .refuse(.noConversation(conversation))
+        }
         guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
         let ranges = state.history(for: user, of: conversation, after: after ?? 0)
         let floor = state.retention(of: conversation).floor
-        let (partition, time) = (replica.partition, replica.time)
-        let changesEnd = state.changesEnd(for: user, in: conversation)
-        let hidden = state.hidden(by: user, in: conversation)
         let descending = after == nil
         return .lookUp(for: user, .messages(in: [conversation])) { store in
             // Ranges are few; each is read apart, in the order asked for.
@@ -56,11 +55,10 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
             for range in descending ? ranges.reversed() : ranges {
                 let high = min((range.through ?? range.after) + 1, before ?? .max)
                 guard high > range.after + 1, found.count < Int(limit), room > 0 else { continue }
-                var query = MessageQuery(
-                    partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
-                    after: range.after, before: high, descending: descending, skip: toSkip,
-                    limit: Int(limit) - found.count, maxBytes: room, changesEnd: changesEnd, hidden: hidden)
-                (query.selection, query.readable) = (selection, ranges)
+                var query = reader.messages(
+                    in: SeqRange(after: range.after, through: high - 1), limit: Int(limit) - found.count, maxBytes: room
+                )
+                (query.descending, query.skip, query.selection) = (descending, toSkip, selection)
                 let page = try paging(store, query)
                 room -= page.bytes
                 toSkip -= page.skipped

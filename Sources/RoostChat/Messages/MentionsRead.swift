@@ -4,7 +4,7 @@ package import RoostModel
 /// A page of history that has only the messages in which others mention the user, or everybody.
 package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var history: HistoryRead
-    /// Narrows it to one side line, or with 0 to the main line.
+    /// Narrows it to one thread, or with 0 to the main line.
     package var line: UInt64?
     /// Mentions by these users are left out.
     package var blocked: [UserID]
@@ -28,6 +28,6 @@ package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     private func isInLine(_ message: Message) -> Bool {
         guard let line else { return true }
-        return line == 0 ? message.isInMainLine : message.details?.sideLine?.id == line
+        return line == 0 ? message.isInMainLine : message.details?.thread?.root == line
     }
 }

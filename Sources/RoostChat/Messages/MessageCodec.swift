@@ -12,7 +12,7 @@ extension Message: WireValue {
         buffer.writeDevice(originDevice)
         buffer.writeText(type)
         buffer.writeInteger(sentAt)
-        MessageParts(details: details, change: change, state: state).encode(into: &buffer)
+        MessageParts(details: details, change: change, state: state, revisedAt: revisedAt).encode(into: &buffer)
         buffer.writeBlob(content)
     }
 
@@ -31,6 +31,7 @@ extension Message: WireValue {
             id: id, conversation: conversation, seq: seq, number: number, sender: sender, originDevice: device,
             type: type, content: try buffer.readBlob(), sentAt: sentAt, details: parts.details, state: parts.state,
             change: parts.change)
+        revisedAt = parts.revisedAt
     }
 }
 
@@ -39,31 +40,40 @@ struct MessageParts: WireValue {
     var details: MessageDetails?
     var change: MessageChange?
     var state: MessageState?
+    /// It is 0 until all nodes speak `Revisions.since`.
+    var revisedAt: UInt64 = 0
 
-    init(details: MessageDetails? = nil, change: MessageChange? = nil, state: MessageState? = nil) {
+    init(
+        details: MessageDetails? = nil, change: MessageChange? = nil, state: MessageState? = nil, revisedAt: UInt64 = 0
+    ) {
+        self.revisedAt = revisedAt
         self.details = details
         self.change = change
         self.state = state
     }
 
     func encode(into buffer: inout ByteBuffer) {
-        buffer.writeByte((details == nil ? 0 : 1) | (change == nil ? 0 : 2) | (state == nil ? 0 : 4))
+        let present: UInt8 = (details == nil ? 0 : 1) | (change == nil ? 0 : 2) | (state == nil ? 0 : 4)
+        buffer.writeByte(present | (revisedAt == 0 ? 0 : 8))
         details?.encode(into: &buffer)
         change?.encode(into: &buffer)
         state?.encode(into: &buffer)
+        if revisedAt > 0 { buffer.writeVarint(revisedAt) }
     }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        let bits = try buffer.readBits("parts of a message", below: 8)
+        let bits = try buffer.readBits("parts of a message", below: 16)
         if bits & 1 != 0 { details = try MessageDetails(reading: &buffer) }
         if bits & 2 != 0 { change = try MessageChange(reading: &buffer) }
         if bits & 4 != 0 { state = try MessageState(reading: &buffer) }
+        if bits & 8 != 0 { revisedAt = try buffer.readVarint() }
+        guard bits & 8 == 0 || revisedAt > 0 else { throw .invalid("revision") }
     }
 }
 
 extension MessageDetails: WireValue {
     var neededVersion: UInt16 {
-        guard extensions.isEmpty else { return 3 }
+        guard extensions.isEmpty else { return thread?.isRevised == true ? Revisions.since : 3 }
         return isForwarded || stream != nil || attachments.contains { $0.neededVersion > 1 } ? 2 : 1
     }
 

@@ -37,6 +37,8 @@ package struct MessageQuery: Sendable {
     package var readable: [SeqRange] = []
     /// False spares a caller that does not need them the lookups of `StoredExtension`s.
     package var asksExtensions: Bool = true
+    /// The highest revision that a message may show. With 0 it shows none above its seq, which older nodes could not read.
+    package var maxRevision: UInt64 = 0
     /// - Parameter time: 0 ignores expiry.
     package init(
         partition: PartitionID, conversation: ConversationID, wanted: Wanted, at time: Int64, after: UInt64,
@@ -55,6 +57,16 @@ package struct MessageQuery: Sendable {
         self.time = time
         self.changesEnd = changesEnd
         self.hidden = hidden
+    }
+}
+
+extension MessageQuery.Wanted {
+    package var reader: UserID? {
+        switch self {
+        case .messages(let reader): reader
+        case .events(let reader): reader
+        case .everything: nil
+        }
     }
 }
 

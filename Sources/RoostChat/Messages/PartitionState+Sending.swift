@@ -199,10 +199,10 @@ extension PartitionState {
         }
         notePause(of: sender, at: position, into: &output)
         if limits.planted.contains(.ownUnread) { return }
-        if command.details?.sideLine != nil, !limits.planted.contains(.replyMarksMainLine) { return }
+        if command.details?.thread != nil, !limits.planted.contains(.replyMarksMainLine) { return }
         if command.details?.movesReadMark == false { return }
         let conversation = conversations[position].id
-        conversations[position].announceSideCounts(to: sender, into: &output)
+        conversations[position].announceThreadCounts(to: sender, into: &output)
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(
                 .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))

@@ -161,7 +161,7 @@ extension SendCommand: WireValue {
             session: SessionID(try buffer.readFixed()), run: try buffer.readVarint(as: UInt32.self, "run"),
             counter: try buffer.readVarint(), base: try buffer.readVarint())
         let parts = try MessageParts(reading: &buffer)
-        guard parts.state == nil else { throw .invalid("state") }
+        guard parts.state == nil, parts.revisedAt == 0 else { throw .invalid("state") }
         let hash: UInt64? = stripped ? try buffer.readFixed() : nil
         // Sharing storage is fine here: an entry or proposal owns its buffer, which is mostly content.
         self.init(

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// What a device has been pushed of one side line, which has a notification of its own. The seqs only rise.
+/// What a device has been pushed of one thread, which has a notification of its own. The seqs only rise.
 package struct LineMark: Sendable, Equatable, WireRecord {
     package var id: UInt64
     /// The last message that was pushed.
@@ -14,7 +14,7 @@ package struct LineMark: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.shown, $0.cleared) }, Self.init) }
 }
 
-/// The marks of one device's side lines in a conversation.
+/// The marks of one device's threads in a conversation.
 package struct LineMarks: Sendable, Equatable, WireRecord {
     /// Only so many notifications, the latest ones, can be taken back.
     private static let limit: Int = 8

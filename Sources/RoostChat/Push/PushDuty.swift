@@ -86,17 +86,18 @@ package struct PushDuty: Duty {
             }
     }
 
-    /// Whatever can outdate the notification of a side line, apart from a deletion, comes with news for its user. It may
+    /// Whatever can outdate the notification of a reply, apart from a deletion, comes with news for its user. It may
     /// also have happened while the push was under way.
     private func dueLines(after output: ApplyOutput, _ state: PartitionState) -> Errand {
         let pushed: [(conversation: ConversationID, users: [UserID])] = output.changes.compactMap {
             $0.written(LineMarks.self).map { ($0.conversation, [$0.user]) }
         }
-        return (output.news + pushed).compactMap { id, users in
-            state.position(of: id).flatMap {
-                users.contains(where: state.conversations[$0].isLineShown) ? (id, 0) : nil
-            }
+        func due(_ id: ConversationID, if isShown: (ConversationState) -> Bool) -> Errand.Element? {
+            state.position(of: id).flatMap { isShown(state.conversations[$0]) ? (id, 0) : nil }
         }
+        // A reply that is also in the main line is shown in that line's notification.
+        return (output.news + pushed).compactMap { id, users in due(id) { users.contains(where: $0.isLineShown) } }
+            + output.threadNews.compactMap { id, user in due(id) { $0.isShown(to: user) } }
     }
 
     /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through

@@ -96,13 +96,15 @@ extension PushRules {
     package func exemption(from message: Message?, at place: UInt64, in line: Line? = nil, now: Int64) -> String? {
         guard let message, message.state?.isDeleted != true else { return "it is a change, deleted or expired" }
         let user: UserID = mark.target.user
-        let (read, hidden): (UInt64, UInt64) = line.map { ($0.followers[user] ?? 0, joinedAfter) } ?? (read, hidden)
+        let thread: Attention.ThreadPart = line?.participants[user] ?? Attention.ThreadPart()
+        let (read, hidden): (UInt64, UInt64) =
+            message.isInMainLine ? (max(read, thread.seen), hidden) : (thread.read, joinedAfter)
         let reasons = [
             (message.sender == mark.target.user, "it is the user's own message"),
             (message.details?.isSilent == true, "it was sent as silent"),
             (message.sentAt < subscription.since, "the device subscribed later"),
             (message.details?.stream == .open, "it is still being written"),
-            (line != nil && line?.followers[user] == nil, "the user does not follow its thread"),
+            (!message.isInMainLine && !thread.isFollowing, "the user does not follow its thread"),
             (place <= acknowledged, "the device has it"),
             (message.seq <= read, place > message.seq ? "the user's read mark has passed it" : "the user has read it"),
             (message.seq <= hidden, "the user has left the conversation, or cleared it"),

@@ -28,7 +28,7 @@ package struct PushMark: Sendable, Equatable {
     package var shown: UInt64
     /// The device knows that no message up to here is unread, or has been told to take its notification back.
     package var cleared: UInt64
-    /// What a decision records of a side line besides. It has a command and a row of its own.
+    /// What a decision records of a thread besides. It has a command and a row of its own.
     package var line: LineMark?
     package init(_ target: PushTarget, settled: UInt64 = 0, shown: UInt64 = 0, cleared: UInt64 = 0) {
         (self.target, self.settled, self.shown, self.cleared) = (target, settled, shown, cleared)

@@ -92,7 +92,7 @@ package struct BadgeSourcesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// How many unread messages these users have in the partition's conversations, except muted and archived ones.
+/// The sum of `total_unread` over each of these users' conversations in the partition, except muted and archived ones.
 package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
@@ -105,21 +105,29 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     /// In the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> {
-        let (state, partition, now) = (replica.state, replica.partition, replica.time)
-        let unread = users.map { PushState.unreadRanges(of: $0, in: state, at: now, limit: Self.conversationsOfUser) }
-        let conversations = Set(unread.joined().map(\.conversation)).sorted()
-        guard !conversations.isEmpty else { return .answer(unread.map { _ in 0 }) }
+        let sources = users.map { replica.badgeSources(of: $0, limit: Self.conversationsOfUser) }
+        let conversations = Set(sources.joined().map(\.conversation)).sorted()
+        guard !conversations.isEmpty else { return .answer(sources.map { _ in 0 }) }
         return .lookUp(for: users.first, .messages(in: conversations)) { store in
-            // The members of a group often lack the same messages.
+            // The members of a group without threads often lack the same messages.
             var counted: [ConversationID: (range: SeqRange, hidden: [UInt64], count: UInt64)] = [:]
-            return try zip(users, unread).map { user, ranges in
-                try ranges.reduce(0) { sum, item in
-                    let (id, range, hidden) = item
-                    if let same = counted[id], same.range == range, same.hidden == hidden { return sum + same.count }
+            return try sources.map { readers in
+                try readers.reduce(0) { sum, reader in
+                    let (id, range) = (
+                        reader.conversation, SeqRange(after: reader.read, through: reader.received.through)
+                    )
+                    if let same = counted[id], same.range == range, same.hidden == reader.hidden {
+                        return sum + same.count
+                    }
                     let count = try store.unread(
-                        partition: partition, conversation: id, by: user, in: range, hidden: hidden, at: now
+                        partition: reader.partition, conversation: id, by: reader.user, in: range,
+                        hidden: reader.hidden,
+                        at: reader.time
                     ).messages
-                    counted[id] = (range, hidden, count)
+                    if reader.hasReplies {
+                        return try sum + count + store.threadCounts(for: reader, blocked: []).onlyInThreads
+                    }
+                    if !reader.isDirect { counted[id] = (range, reader.hidden, count) }
                     return sum + count
                 }
             }

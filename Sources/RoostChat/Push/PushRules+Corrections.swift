@@ -26,7 +26,7 @@ extension PushRules {
         let cleared = PushMark(mark.target, settled: settled, cleared: mark.shown)
         guard dependsOnShownMessage else { return tell(takingBack(mark.shown), then: cleared) }
         guard let shown = shownMessage(in: tail) else { return nil }
-        if let message = shown.message, isUnread(message) {
+        if let message = shown.message, isUnread(message, tail.lines) {
             let isUnwanted = blocked.contains(message.sender) || mutedUntil > now && isMuted(message)
             return isUnwanted ? tell(.withdrawn(mark.shown), then: cleared) : nil
         }
@@ -44,7 +44,7 @@ extension PushRules {
         guard unreadAfter > mark.cleared || hasDeletion(in: tail) else { return nil }
         // The mark goes on showing, because the badge still counts messages of this conversation.
         let told = PushMark(mark.target, settled: tail.head, cleared: unreadAfter)
-        guard let message = shown.message, isUnread(message) else {
+        guard let message = shown.message, isUnread(message, tail.lines) else {
             return tell(takingBack(shown.message?.seq ?? mark.shown), then: told)
         }
         return countsInBadge ? tell(.badge, then: told) : .skip(told)

@@ -1,28 +1,24 @@
 package import RoostModel
 
-/// A message outside the main line is pushed only to those who follow its side line, and by that line's read mark.
+/// A reply outside the main line has a notification of its own, one for each thread.
 extension PushRules {
-    /// What the tables say of one side line.
+    /// What the tables say of one thread.
     package struct Line: Sendable {
-        /// How far each follower has read it.
-        package var followers: [UserID: UInt64]
+        package var participants: [UserID: Attention.ThreadPart]
         /// Whether each message that a device shows is still there.
         package var isAlive: [UInt64: Bool] = [:]
 
-        package init(followers: [UserID: UInt64]) { self.followers = followers }
+        package init(participants: [UserID: Attention.ThreadPart]) { self.participants = participants }
+
+        /// How far the user has read it. Nil if they do not follow it.
+        func read(by user: UserID) -> UInt64? { participants[user].flatMap { $0.isFollowing ? $0.read : nil } }
     }
 
-    func isUnread(_ message: Message, in line: Line?) -> Bool {
-        guard let read = line?.followers[mark.target.user] else { return false }
-        return message.seq > max(read, joinedAfter) && message.state?.isDeleted != true
-            && !deleted.contains(message.seq)
-    }
-
-    /// Takes back the notification of a side line that the user has read or left, or whose message is gone.
+    /// Takes back the notification of a thread that the user has read or left, or whose message is gone.
     func lineWithdrawal(_ tail: Tail) -> Decision? {
         for shown in shownLines {
             guard let line = tail.lines[shown.id], let isAlive = line.isAlive[shown.shown] else { continue }
-            let read: UInt64? = line.followers[mark.target.user]
+            let read: UInt64? = line.read(by: mark.target.user)
             let isRead: Bool = read ?? 0 >= shown.shown
             guard isRead || read == nil || !isAlive || shown.shown <= joinedAfter || deleted.contains(shown.shown)
             else {
@@ -37,18 +33,17 @@ extension PushRules {
 }
 
 extension Message {
-    /// The side line in whose notification it is shown. Nil stands for the main line.
-    package var notifiedLine: UInt64? { isInMainLine ? nil : details?.sideLine?.id }
+    /// The thread in whose notification it is shown. Nil stands for the main line.
+    package var notifiedLine: UInt64? { isInMainLine ? nil : details?.thread?.root }
 }
 
 extension ChatStore {
-    /// Looks up the side lines of these messages, and those whose messages devices show.
+    /// Looks up the threads of these messages, and those whose messages devices show.
     func lines(of messages: [Message], shown: [LineMark], _ query: MessageQuery) throws -> [UInt64: PushRules.Line] {
         var lines: [UInt64: PushRules.Line] = [:]
-        for id in Set(messages.compactMap(\.notifiedLine) + shown.map(\.id)) {
-            let found: [(user: UserID, read: UInt64)] = try followers(
-                of: id, in: query.conversation, partition: query.partition)
-            lines[id] = PushRules.Line(followers: Dictionary(found, uniquingKeysWith: max))
+        for root in Set(messages.compactMap { $0.details?.thread?.root } + shown.map(\.id)) {
+            lines[root] = PushRules.Line(
+                participants: try participants(in: root, of: query.conversation, partition: query.partition))
         }
         for mark in shown where lines[mark.id]?.isAlive[mark.shown] == nil {
             var single: MessageQuery = query

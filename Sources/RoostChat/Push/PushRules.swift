@@ -29,7 +29,7 @@ package struct PushRules: Sendable {
         package var hasAllDeletions: Bool = true
         /// What has become of the messages that devices show. A device that is owed a newer message may be missing.
         package var shown: [PushTarget: ShownMessage] = [:]
-        /// The side lines of its messages, and those that devices show.
+        /// The threads of its messages, and of those that devices show.
         package var lines: [UInt64: Line] = [:]
 
         func place(of message: Message) -> UInt64 { ends[message.seq] ?? message.seq }
@@ -85,11 +85,11 @@ package struct PushRules: Sendable {
     package var isReadPending: Bool = false
     /// Messages up to here are hidden from the user, for example because they joined later.
     package var hidden: UInt64 = 0
-    /// Like `hidden`, but without the read mark of the main line, which does not count for side lines.
+    /// Like `hidden`, but without the read mark of the main line, which does not count for threads.
     package var joinedAfter: UInt64 = 0
-    /// The conversation's last message outside the main line, if that is known.
-    package var lastSideSeq: UInt64 = 0
-    /// The side lines of which the device shows a notification.
+    /// The conversation's last reply in a thread.
+    package var lastReplySeq: UInt64 = 0
+    /// The threads of which the device shows a notification.
     package var shownLines: [LineMark] = []
     /// The seqs of messages that the user has deleted for themselves.
     package var deleted: [UInt64] = []
@@ -106,8 +106,8 @@ package struct PushRules: Sendable {
 
     /// No message up to this seq is pushed.
     package var floor: UInt64 {
-        let sideFloor: UInt64 = max(mark.settled, acknowledged, joinedAfter)
-        return lastSideSeq > sideFloor ? sideFloor : max(sideFloor, unreadAfter)
+        let threadFloor: UInt64 = max(mark.settled, acknowledged, joinedAfter)
+        return lastReplySeq > threadFloor ? threadFloor : max(threadFloor, unreadAfter)
     }
 
     /// No message up to this seq is unread.
@@ -136,7 +136,9 @@ package struct PushRules: Sendable {
         } else if subscription.clears {
             (next.shown, next.cleared) = (tail.place(of: newest), hidden)
         }
-        let isMention: Bool = owed.contains { $0.notifiedLine == newest.notifiedLine && isMentioned(in: $0) }
+        let isMention: Bool = owed.contains {
+            $0.notifiedLine == newest.notifiedLine && attention(to: $0, tail.lines) == .mention
+        }
         return .push(.message(newest, mention: isMention), then: next)
     }
 
@@ -145,22 +147,24 @@ package struct PushRules: Sendable {
         tail.messages.lazy.prefix { tail.place(of: $0) > floor }.filter { wants($0, in: tail, now: now) }
     }
 
-    func isMentioned(in message: Message) -> Bool {
-        message.details?.mentions.contains { $0 == mark.target.user || $0 == .everybody } == true
+    /// - Parameter lines: they must include the message's thread.
+    func attention(to message: Message, _ lines: [UInt64: Line]) -> Attention {
+        var member = Attention.Member(mark.target.user)
+        (member.start, member.read, member.hidden, member.blocked) = (joinedAfter, unreadAfter, deleted, blocked)
+        member.thread = message.details?.thread.flatMap { lines[$0.root]?.participants[member.user] } ?? member.thread
+        return Attention(to: Attention.Subject(message, for: member.user), of: member)
     }
 
     /// A mention gets through although the conversation is muted.
-    func isMuted(_ message: Message) -> Bool { message.sentAt < mutedUntil && !isMentioned(in: message) }
-
-    func isUnread(_ message: Message) -> Bool {
-        message.seq > unreadAfter && message.state?.isDeleted != true && !deleted.contains(message.seq)
+    func isMuted(_ message: Message) -> Bool {
+        message.sentAt < mutedUntil && !Attention.Subject(message, for: mark.target.user).mentionsMember
     }
 
+    func isUnread(_ message: Message, _ lines: [UInt64: Line]) -> Bool { attention(to: message, lines) != .nothing }
+
     private func wants(_ message: Message, in tail: Tail, now: Int64) -> Bool {
-        let isUnread: Bool =
-            message.notifiedLine.map { self.isUnread(message, in: tail.lines[$0]) } ?? self.isUnread(message)
-        return message.sentAt >= max(subscription.since, now - Self.lifetime) && isUnread && !isMuted(message)
-            && message.sender != mark.target.user && !blocked.contains(message.sender)
+        message.sentAt >= max(subscription.since, now - Self.lifetime) && isUnread(message, tail.lines)
+            && !isMuted(message) && !blocked.contains(message.sender)
             && message.change == nil && message.details?.isSilent != true && message.details?.stream != .open
     }
 }
@@ -186,7 +190,7 @@ extension PushState {
                 rules.acknowledged = seq(device.id)
                 rules.read = min(seq(.reader), state.lastSeq)
                 rules.isReadPending = rules.read > hidden
-                (rules.hidden, rules.joinedAfter, rules.lastSideSeq) = (hidden, joinedAfter, state.lastSideSeq)
+                (rules.hidden, rules.joinedAfter, rules.lastReplySeq) = (hidden, joinedAfter, state.lastReplySeq)
                 rules.shownLines = state.lineMarks(target).lines.filter(\.isShowing)
                 rules.deleted = settings.hidden
                 rules.mutedUntil = settings.mutedUntil

@@ -41,8 +41,7 @@ package struct PushState {
         let last = state.members.visit(since: state.deviceRows.userCount > 0 ? 0 : .max, after: user) {
             let isMember = state.members.isCurrent($0)
             let isBehind =
-                isMember && state.members.changesEnd(for: $0) == .max
-                && (state.lastSideSeq > 0 || state.readMark(of: $0) < state.lastSeq)
+                isMember && state.members.changesEnd(for: $0) == .max && state.mayHaveUnread(for: $0)
             let isCandidate = isBehind || state.isShown(to: $0)
             if isCandidate { users.append($0) }
             room -= isMember || isCandidate ? Self.formerMembersAPlace : 1
@@ -67,28 +66,18 @@ extension PushDuty {
     }
 }
 
-extension PushState {
-    /// Returns up to `limit` conversations that count for the user's badge, preferring the latest activity.
-    /// - Parameter now: microseconds since 1970.
-    static func unreadRanges(
-        of user: UserID, in partition: PartitionState, at now: Int64, limit: Int
-    ) -> [(conversation: ConversationID, range: SeqRange, hidden: [UInt64])] {
+extension ReplicaView {
+    /// Returns up to `limit` conversations that may count for the user's badge, preferring the latest activity.
+    func badgeSources(of user: UserID, limit: Int) -> [ConversationReader] {
         var latest = Lowest<ConversationPlace>(limit)
-        partition.forEachConversation(of: user) { conversation in
-            let place = ConversationPlace(activeAt: conversation.activeAt, conversation: conversation.id)
-            guard latest.hasRoom(for: place), conversation.readMark(of: user) < conversation.lastSeq,
-                conversation.members.settings(of: user).countsInBadge(at: now),
-                conversation.unreadRange(of: user) != nil
+        state.forEachConversation(of: user) { conversation in
+            guard latest.hasRoom(for: conversation.place), conversation.mayHaveUnread(for: user),
+                conversation.members.settings(of: user).countsInBadge(at: time),
+                conversation.unreadRange(of: user, read: conversation.lastReplySeq > 0 ? 0 : nil) != nil
             else { return }
-            latest.insert(place)
+            latest.insert(conversation.place)
         }
-        return latest.take().compactMap { place in
-            partition.viewing(place.conversation, as: user) { conversation in
-                conversation.unreadRange(of: user).map {
-                    (conversation.id, $0, conversation.members.settings(of: user).hidden)
-                }
-            }
-        }
+        return latest.take().compactMap { reader(of: $0.conversation, for: user) }
     }
 }
 

@@ -16,7 +16,7 @@ extension ReplicaView {
         var asked: MessageQuery = MessageQuery(
             partition: partition, conversation: conversation, wanted: .messages(for: nil), at: time, after: floor,
             before: head + 1, descending: true, limit: Self.tailMessages, maxBytes: Self.tailBytes)
-        asked.asksExtensions = false
+        (asked.asksExtensions, asked.maxRevision) = (false, .max)
         return .lookUp(for: nil, .messages(in: [conversation])) { [query = asked] store in
             var tail = floor < head ? try store.pushTail(query) : empty
             tail.lines = try store.lines(of: tail.messages, shown: shownLines, query)
@@ -24,7 +24,7 @@ extension ReplicaView {
             let unreplaced = showing.filter { rules in
                 !tail.deletions.isEmpty || !rules.owed(in: tail, now: query.time).contains { _ in true }
             }
-            tail.shown = try store.shownMessages(of: unreplaced, query)
+            tail.shown = try store.shownMessages(of: unreplaced, query, addingTo: &tail.lines)
             return tail
         }
     }
@@ -52,7 +52,7 @@ extension ChatStore {
 
     /// The members of a group mostly show the same message and lack the same ones, so each is looked up once.
     fileprivate func shownMessages(
-        of showing: [PushRules], _ query: MessageQuery
+        of showing: [PushRules], _ query: MessageQuery, addingTo lines: inout [UInt64: PushRules.Line]
     ) throws -> [PushTarget: PushRules.ShownMessage] {
         var messages: [UInt64: Message?] = [:]
         var hasUnread: [[UInt64]: Bool] = [:]
@@ -61,8 +61,13 @@ extension ChatStore {
             let (target, place) = (rules.mark.target, rules.mark.shown)
             let message = try messages[place] ?? pushedMessage(at: place, query)
             messages.updateValue(message, forKey: place)
-            let isUnread = message.map(rules.isUnread) ?? false
+            if let message, let root = message.details?.thread?.root, lines[root] == nil {
+                lines[root] = try self.lines(of: [message], shown: [], query)[root]
+            }
+            let isUnread = message.map { rules.isUnread($0, lines) } ?? false
             let key = [rules.unreadAfter, place] + rules.deleted
+            // Where there are threads, members with the same mark may have read different messages.
+            if rules.lastReplySeq > 0 { hasUnread[key] = nil }
             if !isUnread, hasUnread[key] == nil {
                 let count = try unread(
                     partition: query.partition, conversation: query.conversation, by: target.user,

@@ -28,9 +28,11 @@ package struct ReportedMessageRead: Sendable, Equatable, DeclaredRead, WireRecor
         guard replica.state.reports.contains(where: { $0.conversation == conversation && $0.seq == seq }),
             seq > replica.state.retention(of: conversation).floor
         else { return .answer(nil) }
-        let query: MessageQuery = MessageQuery(
+        var query = MessageQuery(
             partition: replica.partition, conversation: conversation, wanted: .messages(for: nil), at: replica.time,
             after: seq - 1, before: seq + 1, limit: 1, maxBytes: .max)
-        return .lookUp(for: nil, .messages(in: [conversation])) { try $0.page(query).messages.first?.message }
+        query.maxRevision = replica.maxRevision
+        return .lookUp(for: nil, .messages(in: [conversation])) { [query] in try $0.page(query).messages.first?.message
+        }
     }
 }

@@ -35,8 +35,8 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
         guard !conversations.isEmpty else { return .answer(SearchPage()) }
         let query = SearchQuery(
-            partition: replica.partition, text: text, user: user, at: replica.time,
-            places: conversations.map { ($0, state.history(for: user, of: $0, after: 0)) }, before: before,
+            partition: replica.partition, text: text,
+            readers: conversations.compactMap { replica.reader(of: $0, for: user) }, before: before,
             limit: min(Int(limit), Self.maxFound))
         return .lookUp(for: user, .messages(in: conversations)) { store in
             // On a full disk, search what is indexed already.
@@ -69,24 +69,14 @@ package struct SearchPage: Sendable, Equatable, WireRecord {
 package struct SearchQuery: Sendable {
     package var partition: PartitionID
     package var text: String
-    package var user: UserID
-    /// The conversations to search, with the ranges that the user may read.
-    package var places: [(conversation: ConversationID, ranges: [SeqRange])]
+    /// The conversations to search, as the user sees them.
+    package var readers: [ConversationReader]
     /// Only what was sent earlier.
     package var before: Int64
-    /// As in `MessageQuery`.
-    package var time: Int64
     package var limit: Int
     package init(
-        partition: PartitionID, text: String, user: UserID, at time: Int64,
-        places: [(conversation: ConversationID, ranges: [SeqRange])], before: Int64 = .max, limit: Int
+        partition: PartitionID, text: String, readers: [ConversationReader], before: Int64 = .max, limit: Int
     ) {
-        self.partition = partition
-        self.text = text
-        self.user = user
-        self.places = places
-        self.before = before
-        self.time = time
-        self.limit = limit
+        (self.partition, self.text, self.readers, self.before, self.limit) = (partition, text, readers, before, limit)
     }
 }

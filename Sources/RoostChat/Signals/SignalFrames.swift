@@ -40,12 +40,22 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
         case aboutAnswer(ByteBuffer)
         /// For the sender of a streamed message: the leader has only so many bytes of it.
         case lacks(seq: UInt64, offset: UInt32)
+        /// For sessions with `features=state`: their copy of something is out of date, and no event will say so.
+        case outdated(Outdated)
+    }
+
+    /// Whether it may be dropped under load. The others are lost only with the stream, whose opening makes up for them.
+    package var isDroppable: Bool {
+        switch kind {
+        case .changed, .outdated: false
+        case .text, .typing, .piece, .aboutAnswer, .lacks: true
+        }
     }
 
     /// It is only for sessions that ask for streamed answers.
     package var isOfAnswer: Bool {
         switch kind {
-        case .text, .typing, .changed: false
+        case .text, .typing, .changed, .outdated: false
         case .piece, .aboutAnswer, .lacks: true
         }
     }
@@ -58,7 +68,7 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
     }
 
     static var tag: UInt8 { 0x4a }
-    var since: UInt16 { isOfAnswer ? 2 : 1 }
+    var since: UInt16 { if case .outdated = kind { Revisions.since } else { isOfAnswer ? 2 : 1 } }
     static func frame(_ items: [Self]) -> PeerFrame { .news(items) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -81,6 +91,7 @@ extension SessionNews.Kind: WireValue {
         case piece = 4
         case aboutAnswer = 5
         case lacks = 6
+        case outdated = 7
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -91,6 +102,7 @@ extension SessionNews.Kind: WireValue {
         case .piece(let piece): buffer.write(Tag.piece, piece)
         case .aboutAnswer(let text): buffer.write(Tag.aboutAnswer, text)
         case .lacks(let seq, let offset): buffer.write(Tag.lacks, seq, offset)
+        case .outdated(let what): buffer.write(Tag.outdated, what)
         }
     }
 
@@ -102,6 +114,7 @@ extension SessionNews.Kind: WireValue {
         case .piece: self = .piece(try buffer.read())
         case .aboutAnswer: self = .aboutAnswer(try buffer.read())
         case .lacks: self = try .lacks(seq: buffer.read(), offset: buffer.read())
+        case .outdated: self = .outdated(try buffer.read())
         }
     }
 }
@@ -109,7 +122,7 @@ extension SessionNews.Kind: WireValue {
 /// A user's new name or avatar, on its way from the account's leader to the leaders of their conversations.
 extension Person: FrameItem {
     static var tag: UInt8 { 0x4b }
-    var since: UInt16 { about != nil || isBot ? 3 : 2 }
+    var since: UInt16 { revision > 0 ? Revisions.since : about != nil || isBot ? 3 : 2 }
     static func frame(_ items: [Self]) -> PeerFrame { .profiles(items) }
 }
 

@@ -14,6 +14,10 @@ package struct ApplyOutput: Sendable {
     package var hasReceipts = false
     /// Conversations whose members or name changed, and the users to notify.
     package var news: [(conversation: ConversationID, users: [UserID])] = []
+    /// Members whose counts of unread replies may have changed.
+    var threadNews: [(conversation: ConversationID, user: UserID)] = []
+    /// What is out of date at a member's sessions with `features=state`.
+    var outdated: [(conversation: ConversationID, user: UserID, what: Outdated)] = []
     /// Users whose name or avatar changed.
     package var profiles: [Person] = []
     /// Users who have blocked or unblocked somebody. Only their own sessions are told.
@@ -43,6 +47,8 @@ package struct ApplyOutput: Sendable {
         committed.removeAll(keepingCapacity: true)
         hasReceipts = false
         news = []
+        threadNews = []
+        outdated = []
         profiles = []
         blockers = []
         revoked = []

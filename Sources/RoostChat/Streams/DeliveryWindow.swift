@@ -41,6 +41,8 @@ package struct DeliveryWindow: Sendable {
     /// Reads under way at once, each of at most `readLimit` messages.
     package static let maxReads = 4
     package static let readLimit = 64
+    /// It stands for the seq of an outstanding frame that is no event.
+    private static let noEvent: UInt64 = 0
 
     private var conversations: [ConversationID: Progress] = [:]
     private var outstanding: Deque<(conversation: ConversationID, seq: UInt64)> = []
@@ -187,6 +189,15 @@ package struct DeliveryWindow: Sendable {
         checkCaughtUp(into: &actions)
     }
 
+    /// Numbers a frame that is no event. It takes room until it is acknowledged, and moves no cursor. Nil if there is
+    /// no room.
+    package mutating func takeNumber(for conversation: ConversationID) -> UInt64? {
+        guard hasRoom else { return nil }
+        outstanding.append((conversation, Self.noEvent))
+        lastNumber += 1
+        return lastNumber
+    }
+
     // MARK: Acknowledgements
 
     /// Everything up to delivery `n`. False if `n` was never given.
@@ -195,11 +206,15 @@ package struct DeliveryWindow: Sendable {
         var first = lastNumber - UInt64(outstanding.count) + 1
         while first <= n, let item = outstanding.popFirst() {
             first += 1
-            guard var progress = conversations[item.conversation] else { continue }
+            guard item.seq != Self.noEvent, var progress = conversations[item.conversation] else { continue }
             progress.outstanding -= 1
             conversations[item.conversation] = progress
             // Of a run in one conversation, only the last counts.
-            if first <= n, outstanding.first?.conversation == item.conversation { continue }
+            if first <= n, let next = outstanding.first, next.conversation == item.conversation,
+                next.seq != Self.noEvent
+            {
+                continue
+            }
             let seq = progress.outstanding == 0 ? progress.written : item.seq
             actions.append(.advance(conversation: item.conversation, seq: seq))
         }
@@ -287,6 +302,9 @@ package struct DeliveryWindow: Sendable {
     /// The highest known seq, or 0 if the device is up to date.
     package func head(of conversation: ConversationID) -> UInt64 { conversations[conversation]?.head ?? 0 }
 
+    /// The last event that was written or passed over. Nil for a conversation that is new to the session.
+    package func written(of conversation: ConversationID) -> UInt64? { conversations[conversation]?.written }
+
     /// Whether the device has been sent this event, in this session or before.
     package func hasWritten(_ seq: UInt64, of conversation: ConversationID) -> Bool {
         conversations[conversation].map { $0.written >= seq } ?? openingComplete
@@ -302,7 +320,7 @@ package struct DeliveryWindow: Sendable {
     package func checkInvariants() -> [String] {
         var broken: [String] = []
         if outstanding.count > size { broken.append("window holds \(outstanding.count) of \(size)") }
-        var count = -skips.count
+        var count = outstanding.count { $0.seq == Self.noEvent } - skips.count
         for progress in conversations.values {
             count += progress.outstanding
             if progress.reading && progress.queued { broken.append("a conversation is both read and queued") }

@@ -49,6 +49,7 @@ package struct LeaderStreams: Sendable {
         deliver(applied.committed, state, &cursors, into: &output)
         if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
         for news in applied.news { output.tell(news.users, .changed, in: news.conversation) }
+        output.tellOutdated(after: applied, state)
         for person in applied.blockers { output.tell([person.user], of: person) { _, _ in true } }
         pause(now: now, after: output)
     }
@@ -192,13 +193,15 @@ package struct LeaderStreams: Sendable {
         }
     }
 
-    /// What was read on one device changes the counts on the others. Users with a single device are spared the read.
+    /// What was read on one device changes the counts on the others. Without `features=state`, users with a single device
+    /// are spared the read.
     private func tellOwnDevices(of mark: CursorAdvance, _ state: PartitionState, into output: inout StreamOutput) {
+        output.tell([mark.user], that: .counts, in: mark.conversation)
         let connected = output.subscriptions.subscribers(of: mark.user)
         guard let listener = connected.first(where: \.signals) else { return }
         let known = state.cursors(of: mark.conversation, [mark.user]).map(\.device) + connected.map(\.device)
         if known.contains(where: { $0 != .reader && $0 != listener.device }) {
-            output.tell([mark.user], .changed, in: mark.conversation)
+            output.describe(mark.conversation, toStatelessSessionsOf: [mark.user])
         }
     }
 }

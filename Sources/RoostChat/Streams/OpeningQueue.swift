@@ -23,6 +23,8 @@ package struct OpeningQueue: Sendable {
         var origin: NodeID
         /// Nil if the leader has proven its leadership by itself.
         var claim: RaftTestimony?
+        /// The sessions with `features=state` have had the news of the entries up to this one.
+        var toldIndex: UInt64
         /// A reader thread has already been asked for their conversations.
         var hasWaited = false
     }
@@ -45,9 +47,11 @@ package struct OpeningQueue: Sendable {
     package var isIdle: Bool { openings.isEmpty }
 
     package mutating func add(
-        request: UInt64, sessions: [SubscribedSession], from origin: NodeID, claim: RaftTestimony? = nil
+        request: UInt64, sessions: [SubscribedSession], from origin: NodeID, claim: RaftTestimony? = nil,
+        toldThrough index: UInt64 = 0
     ) {
-        openings.append(Opening(request: request, sessions: sessions[...], origin: origin, claim: claim))
+        openings.append(
+            Opening(request: request, sessions: sessions[...], origin: origin, claim: claim, toldIndex: index))
     }
 
     /// Also after a failure, because an unanswered session would close its whole node's stream.
@@ -73,10 +77,11 @@ package struct OpeningQueue: Sendable {
     ) {
         let hasSessions = !opening.sessions.isEmpty
         var unread: [UnreadConversation] = []
+        var news: [SessionNews] = []
         var slots: [UInt32] = []
         var revoked: [UserID] = []
         var tokens: [UserRevocations] = []
-        while output.budget > 0, unread.count < Self.replyUnread, slots.count < Self.replySessions,
+        while output.budget > 0, unread.count + news.count < Self.replyUnread, slots.count < Self.replySessions,
             let session = opening.sessions.popFirst()
         {
             let (user, rowsRead) = (session.user, state.rowsRead)
@@ -86,7 +91,7 @@ package struct OpeningQueue: Sendable {
                 cold[user, default: []].append(
                     Opening(
                         request: opening.request, sessions: [session], origin: opening.origin, claim: opening.claim,
-                        hasWaited: true))
+                        toldIndex: opening.toldIndex, hasWaited: true))
                 continue
             }
             slots.append(session.slot)
@@ -101,6 +106,7 @@ package struct OpeningQueue: Sendable {
                 }
             }
             unread += state.unread(of: session, cursors)
+            if session.untoldMilliseconds != nil { news += state.missedNews(of: session, after: opening.toldIndex) }
             output.budget -= state.conversationCount(of: user)
         }
         guard !slots.isEmpty || !hasSessions else { return }
@@ -108,6 +114,7 @@ package struct OpeningQueue: Sendable {
             opening.claim.map { .claimed($0, position: position, unread: unread) }
             ?? .opened(term: term, position: position, index: state.appliedIndex, unread: unread)
         let reply = OpenReply(id: opening.request, partition: state.partition, slots: slots, outcome: outcome)
+        if !news.isEmpty { output.frames.append((.news(news), opening.origin)) }
         output.frames.append((.opened([reply]), opening.origin))
         if !revoked.isEmpty { output.frames.append((.revoked(RevokedUsers(revoked)), opening.origin)) }
         if !tokens.isEmpty { output.frames.append((.tokensRevoked(tokens), opening.origin)) }

@@ -13,6 +13,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
     package var startAt: Int64
     /// It wants to be told what others are doing.
     package var signals: Bool
+    /// Set if it has `features=state`: for how many milliseconds it may have missed the partition's news.
+    package var untoldMilliseconds: UInt64?
     package init(
         slot: UInt32, session: SessionID, generation: Generation, user: UserID, device: DeviceID, startAt: Int64,
         signals: Bool = false
@@ -36,14 +38,17 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         buffer.writeID(user)
         buffer.writeDevice(device)
         startAt.encode(into: &buffer)
-        buffer.writeFlag(signals)
+        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2))
+        if let untoldMilliseconds { buffer.writeVarint(untoldMilliseconds) }
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         try self.init(
             slot: buffer.read(), session: buffer.read(), generation: buffer.read(), user: buffer.read(),
-            device: buffer.read(), startAt: buffer.read(), signals: buffer.read())
+            device: buffer.read(), startAt: buffer.read())
+        let bits: UInt8 = try buffer.readBits("flag", below: 4)
+        (signals, untoldMilliseconds) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : nil)
     }
 }
 

@@ -60,10 +60,12 @@ package struct StreamOutput {
 
     // MARK: Signals
 
-    func listeners(_ users: [UserID]) -> Listeners {
+    /// - Parameter wantingState: if it is set, only the sessions that have `features=state` count, or only the others.
+    func listeners(_ users: [UserID], wantingState: Bool? = nil) -> Listeners {
         var found = Listeners()
         for user in users {
-            for subscriber in subscriptions.subscribers(of: user) where subscriber.signals {
+            for subscriber in subscriptions.subscribers(of: user)
+            where subscriber.signals && subscriber.wantsState == wantingState ?? subscriber.wantsState {
                 found.slots[subscriber.node, default: []].append(subscriber.slot)
             }
         }
@@ -78,6 +80,16 @@ package struct StreamOutput {
 
     package mutating func tell(_ users: [UserID], _ kind: SessionNews.Kind, in conversation: ConversationID) {
         tell(listeners(users), kind, in: conversation)
+    }
+
+    /// Only sessions with `features=state` are told.
+    mutating func tell(_ users: [UserID], that what: Outdated, in conversation: ConversationID) {
+        tell(listeners(users, wantingState: true), .outdated(what), in: conversation)
+    }
+
+    /// Sessions without `features=state` learn of new counts only from a whole description.
+    package mutating func describe(_ conversation: ConversationID, toStatelessSessionsOf users: [UserID]) {
+        tell(listeners(users, wantingState: false), .changed, in: conversation)
     }
 
     /// Of a new name or avatar.

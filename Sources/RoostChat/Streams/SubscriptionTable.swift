@@ -14,6 +14,7 @@ package struct SubscriptionTable: Sendable {
         package var node: NodeID
         package var slot: UInt32
         package var signals: Bool
+        package var wantsState: Bool
         package var device: DeviceID
         package var startAt: Int64
         fileprivate var digest: UInt64
@@ -105,8 +106,9 @@ package struct SubscriptionTable: Sendable {
         let place = byUser[session.user]?.count ?? 0
         byUser[session.user, default: []].append(
             Subscriber(
-                node: node, slot: session.slot, signals: session.signals, device: session.device,
-                startAt: session.startAt, digest: session.digest))
+                node: node, slot: session.slot, signals: session.signals,
+                wantsState: session.untoldMilliseconds != nil, device: session.device, startAt: session.startAt,
+                digest: session.digest))
         return place
     }
 

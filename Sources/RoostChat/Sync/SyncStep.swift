@@ -51,20 +51,20 @@ package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
             of: user, after: after, from: place?.conversation, among: conversations, limit: Self.conversationsAStep + 1)
         guard let first = changed.first else { return end(nil) }
         guard limit > 0 else { return end(Place(conversation: first, seq: 0)) }
-        let sources = changed.prefix(Self.conversationsAStep).map { conversation in
+        let sources = changed.prefix(Self.conversationsAStep).compactMap { conversation in
             let read = place?.conversation == conversation ? place?.seq ?? 0 : 0
-            return Source(
-                conversation: conversation, ranges: state.readable(user, conversation, after: read),
-                floor: state.retention(of: conversation, for: user).floor,
-                changesEnd: state.changesEnd(for: user, in: conversation))
+            return replica.reader(of: conversation, for: user).map {
+                Source(
+                    reader: $0, ranges: state.readable(user, conversation, after: read),
+                    floor: state.retention(of: conversation, for: user).floor)
+            }
         }
-        let (partition, time) = (replica.partition, replica.time)
         let rest = changed.dropFirst(Self.conversationsAStep).first.map { Place(conversation: $0, seq: 0) }
         return .lookUp(for: user, .messages(in: sources.map(\.conversation))) { store in
             var reply = SyncReply(messages: [], through: through, next: rest)
             var room = ReadLimits.bytes
             for source in sources {
-                guard let stop = try read(source, of: partition, at: time, from: store, &room, into: &reply) else {
+                guard let stop = try read(source, from: store, &room, into: &reply) else {
                     continue
                 }
                 reply.next = Place(conversation: source.conversation, seq: stop)
@@ -85,30 +85,28 @@ package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
     private static let conversationsAStep = 32
 
     private struct Source: Sendable {
-        var conversation: ConversationID
+        var reader: ConversationReader
         var ranges: [SeqRange]
         var floor: UInt64
-        var changesEnd: UInt64
+
+        var conversation: ConversationID { reader.conversation }
     }
 
     /// Returns the last seq read if the reply is full, or nil if the conversation is finished.
     private func read(
-        _ source: Source, of partition: PartitionID, at time: Int64,
-        from store: any ChatStore, _ room: inout Int, into reply: inout SyncReply
+        _ source: Source, from store: any ChatStore, _ room: inout Int, into reply: inout SyncReply
     ) throws(StoreError) -> UInt64? {
         guard !source.ranges.isEmpty else { return nil }
         let first = try store.lastSeq(
-            partition: partition, conversation: source.conversation, sentBefore: after + 1)
+            partition: source.reader.partition, conversation: source.conversation, sentBefore: after + 1)
         for range in source.ranges {
             var low = max(range.after, first)
             let high = range.through ?? low
             while low < high {
                 let left = Int(limit) - reply.messages.count
                 guard left > 0, room > 0 else { return low }
-                let part = try store.messages(
-                    partition: partition, conversation: source.conversation, at: time, after: low,
-                    before: high + 1, descending: false, skip: 0, limit: left, maxBytes: room,
-                    changesEnd: source.changesEnd)
+                let query = source.reader.messages(in: SeqRange(after: low, through: high), limit: left, maxBytes: room)
+                let part = try store.page(query).messages
                 guard let last = part.last else { break }
                 for item in part {
                     guard item.message.sentAt <= reply.through else { return nil }

@@ -19,10 +19,12 @@ package struct ThreadMark: Sendable, Equatable, WireRecord {
 }
 
 /// Moves read marks of threads, all in one partition. A mark never goes back.
-package struct MarkThreadsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct MarkThreadsCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     private static let maxMarks: Int = 1_000
 
     package var marks: [ThreadMark]
+    /// From revision 4 on, a mark also reads the replies that are in the main line too.
+    package var revision: UInt16 = Revisions.since
 
     package init(_ marks: [ThreadMark]) { self.marks = marks }
 
@@ -36,6 +38,7 @@ package struct MarkThreadsCommand: Sendable, Equatable, StoredCommand, WireRecor
     }
 
     package static let tag: CommandTag = CommandTag(200, "markThreads")
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(Revisions.since, CommandTag(242, "markThreads4"))]
     package static var since: UInt16 { 3 }
     package var home: HomePartition { marks.first.map { .of($0.conversation) } ?? .given }
     package var conversations: [ConversationID] { marks.map(\.conversation) }
@@ -46,6 +49,9 @@ package struct MarkThreadsCommand: Sendable, Equatable, StoredCommand, WireRecor
             // A mark beyond the end would hide replies that are yet to come.
             guard mark.root <= mark.seq, mark.seq <= state.lastSeq(of: mark.conversation) ?? 0 else { continue }
             output.note(.read(mark.seq), of: mark.user, root: mark.root, in: mark.conversation, state)
+            guard revision >= Revisions.since, mark.root != ThreadFollow.allThreads else { continue }
+            output.changes.append(
+                .merge(ThreadSighting(.seen(mark.seq), of: mark.user, root: mark.root, in: mark.conversation)))
         }
         return .done
     }
@@ -89,6 +95,6 @@ extension ApplyOutput {
         changes.append(.merge(ThreadFollow(effect, of: user, root: root, in: conversation)))
         guard state.isMember(user, of: conversation) else { return }
         state.journal.note(conversation, for: user)
-        news.append((conversation, [user]))
+        threadNews.append((conversation, user))
     }
 }

@@ -3,7 +3,7 @@ internal import RoostCore
 package import RoostModel
 
 /// Tells the sessions of a thread's followers to describe the conversation again when a reply has come, changed or gone,
-/// because only the server knows their counts.
+/// because only the server knows their counts. Sessions with `features=state` ask for those by themselves.
 package struct ThreadNewsDuty: Duty {
     package enum Answer: Sendable {
         case found(Errand)
@@ -55,8 +55,8 @@ package struct ThreadNewsDuty: Duty {
             .lookUp(.messages(in: next.map(\.conversation)), failed: .found([])) { store in
                 .found(
                     try next.map {
-                        let followers = try store.followers(of: $0.root, in: $0.conversation, partition: partition)
-                        return ($0.conversation, followers.map(\.user))
+                        let users = try store.participants(in: $0.root, of: $0.conversation, partition: partition)
+                        return ($0.conversation, users.filter(\.value.isFollowing).keys.sorted())
                     })
             })
     }

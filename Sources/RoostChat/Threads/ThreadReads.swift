@@ -38,9 +38,9 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard state.members.isCurrent(user) else { return .refuse(.notMember) }
         let reader: ConversationReader = ConversationReader(of: state, for: user, in: replica)
         return .lookUp(for: user, .messages(in: [conversation])) { store -> Found? in
-            let message: Message? = try store.message(seq, for: reader)
+            let message: Message? = try store.message(seq, for: reader, isWhole: false)
             if let root = message?.details?.thread?.root {
-                return try body(store, reader, root, store.message(root, for: reader))
+                return try body(store, reader, root, store.message(root, for: reader, isWhole: false))
             }
             let isAlive: Bool = message != nil && message?.state?.isDeleted != true
             return try isAlive || store.hasReplies(to: seq, for: reader) ? body(store, reader, seq, message) : nil
@@ -67,7 +67,7 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let isDirect: Bool = replica.state.viewing(root.conversation, as: root.user) { $0.isDirect } ?? false
         return root.withRoot(in: replica) { store, reader, seq, message in
             var thread: MemberThread = try store.thread(seq, for: reader, blocked: blocked)
-            thread.root = message
+            thread.root = try message.flatMap { _ in try store.message(seq, for: reader) }
             // These users get their row with the next reply. Until then, lists and counts leave out the replies so far.
             let willFollow: Bool = isDirect || message?.firstFollowers.contains(reader.user) == true
             thread.isFollowing = thread.isFollowing ?? (willFollow && thread.replies == nil)
@@ -106,9 +106,7 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<ThreadPage> {
         let ids: [ConversationID] = replica.state.conversations(of: user, limit: Self.maxConversations).map(
             \.conversation)
-        let readers: [ConversationReader] = ids.compactMap { id in
-            replica.state.viewing(id, as: user) { ConversationReader(of: $0, for: user, in: replica) }
-        }
+        let readers: [ConversationReader] = ids.compactMap { replica.reader(of: $0, for: user) }.filter(\.hasReplies)
         guard !readers.isEmpty else { return .answer(ThreadPage()) }
         return .lookUp(for: user, .messages(in: ids)) { try page(of: readers, in: $0) }
     }
@@ -168,12 +166,30 @@ package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 }
 
+/// Picks those of some conversations that have a thread.
+package struct WithRepliesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversations: [ConversationID]
+
+    package init(among conversations: [ConversationID]) { self.conversations = conversations }
+
+    static var tag: UInt8 { 243 }
+    package static var since: UInt16 { Revisions.since }
+    var needs: StateNeeds { .conversations(conversations, for: nil) }
+    /// It only spares entries that would change nothing.
+    func audience(in state: PartitionState) -> ReadAudience { .leader }
+    package static var fields: some WireFields<Self> { FieldList({ $0.conversations }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationID]> {
+        .answer(conversations.filter { replica.state.viewing($0, as: nil) { $0.lastReplySeq > 0 } ?? false })
+    }
+}
+
 extension ChatStore {
-    /// The message without `replies`. Nil if there is none that the reader can read.
-    fileprivate func message(_ seq: UInt64, for reader: ConversationReader) throws -> Message? {
-        guard reader.history.contains(where: { $0.contains(seq) }) else { return nil }
-        var query: MessageQuery = reader.newest(in: SeqRange(after: seq - 1, through: seq))
-        query.asksExtensions = false
+    /// Nil if there is no such message that the reader can read.
+    /// - Parameter isWhole: false spares the lookups for `replies`.
+    func message(_ seq: UInt64, for reader: ConversationReader, isWhole: Bool = true) throws -> Message? {
+        guard var query = reader.message(seq) else { return nil }
+        query.asksExtensions = isWhole
         return try page(query).messages.first?.message
     }
 }

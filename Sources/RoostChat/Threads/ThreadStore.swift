@@ -50,18 +50,18 @@ package struct ThreadPlace: Sendable, Comparable, WireRecord, BinaryCodable {
 }
 
 package protocol ThreadStore {
-    /// The sum of `unread` over the threads that the reader follows. Nil if the conversation has no replies at all.
-    func unreadReplies(for reader: ConversationReader) throws(StoreError) -> UInt64?
+    /// The sums over the threads that the reader follows. Mentions by the `blocked` do not count.
+    func threadCounts(for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> ThreadCounts
     /// The places of the threads that the reader follows and that have replies, in no order.
     func followedThreads(of reader: ConversationReader, onlyUnread: Bool) throws(StoreError) -> [ThreadPlace]
     /// It has no `root`. Mentions by the `blocked` do not count.
     func thread(_ root: UInt64, for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> MemberThread
     /// Whether the reader can read any reply.
     func hasReplies(to root: UInt64, for reader: ConversationReader) throws(StoreError) -> Bool
-    /// Who follows the thread, sorted by user, and how far each has read it.
-    func followers(
-        of root: UInt64, in conversation: ConversationID, partition: PartitionID
-    ) throws(StoreError) -> [(user: UserID, read: UInt64)]
+    /// The part of each user who follows the thread or has seen some of it.
+    func participants(
+        in root: UInt64, of conversation: ConversationID, partition: PartitionID
+    ) throws(StoreError) -> [UserID: Attention.ThreadPart]
     func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow]
     /// A page of the replies to `root`, or of the main line if that is nil.
     func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage

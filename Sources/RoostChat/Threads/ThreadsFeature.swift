@@ -10,14 +10,14 @@ enum ThreadsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self, ArchivedFollowsRead.self,
+        WithRepliesRead.self,
     ]
-    static let tables: [CheckedTable] = [ThreadReplyRow.table, ThreadFollow.table]
+    static let tables: [CheckedTable] = [ThreadReplyRow.table, ThreadFollow.table, ThreadSighting.table]
     static let extensions: [any MessageExtension.Type] = [ThreadsExtension.self]
 }
 
 private enum ThreadsExtension: MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [ThreadReply.self, ThreadSummary.self] }
-    static var countName: String? { "thread_unread" }
 
     static func needsScreening(_ details: MessageDetails) -> Bool { details.thread != nil }
 
@@ -36,6 +36,7 @@ private enum ThreadsExtension: MessageExtension {
         let former: [UserID] = message.details?.mentions ?? []
         let added: [UserID] = details.mentions.filter { !former.contains($0) }
         details.thread?.mentioned = added
+        details.thread?.isRevised = message.details?.thread?.isRevised ?? false
     }
 
     static func record(
@@ -48,34 +49,40 @@ private enum ThreadsExtension: MessageExtension {
                 output.changes.append(.merge(ThreadFollow(effect, of: user, root: reply.root, in: send.conversation)))
             }
         }
+        func noteSighting(_ sighting: ThreadSighting.Kind) {
+            guard reply.isRevised else { return }
+            output.changes.append(
+                .merge(ThreadSighting(sighting, of: send.sender, root: reply.root, in: send.conversation)))
+        }
+        // A row for each member of a large conversation would make one message far too dear.
+        let mentionsAll: Bool = reply.isRevised && reply.mentioned.contains(.everybody) && !members.isLarge
         switch send.change?.kind {
         case nil:
             output.changes.append(.merge(ThreadReplyRow(row, reply)))
-            state.conversations[position].lastSideSeq = row.seq
-            // In a direct conversation, a reply that only its sender followed would go unnoticed.
-            note(.followUnlessDecided, for: state.conversations[position].isDirect ? Array(members.users) : [])
+            state.conversations[position].lastReplySeq = row.seq
+            let isDirect: Bool = state.conversations[position].isDirect
+            note(.followUnlessDecided, for: isDirect ? Array(members.users) : [])
             let forgets: Bool = state.limits.planted.contains(.unfollowForgotten)
             note(forgets ? .follow(after: 0) : .followUnlessDecided, for: reply.rootFollowers ?? [])
-            note(.follow(after: row.seq - 1), for: reply.mentioned)
+            let isForAll: Bool = mentionsAll || isDirect && reply.isRevised
+            note(.follow(after: row.seq - 1), for: isForAll ? Array(members.users) : reply.mentioned)
             note(.follow(after: row.seq), for: [send.sender])
             note(.read(row.seq), for: [send.sender])
-        case .edit: note(.follow(after: row.target - 1), for: reply.mentioned)
+            noteSighting(.seen(row.seq))
+        case .edit: note(.follow(after: row.target - 1), for: mentionsAll ? Array(members.users) : reply.mentioned)
         case .delete where !state.limits.planted.contains(.deletedReplyCounts):
             output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))
+        case .hide: noteSighting(.hid(at: row.seq))
         default: break
         }
-    }
-
-    static func count(for reader: ConversationReader, in store: any ChatStore) throws -> UInt64? {
-        try store.unreadReplies(for: reader)
     }
 }
 
 extension ThreadReply: WireRecord {
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.root, $0.isAlsoInMain, $0.rootFollowers, $0.mentioned) }) {
+        FieldList({ ($0.root, $0.isAlsoInMain, Widened($0.rootFollowers, $0.isRevised ? true : nil), $0.mentioned) }) {
             var reply: ThreadReply = ThreadReply(root: $0, isAlsoInMain: $1)
-            (reply.rootFollowers, reply.mentioned) = ($2, $3)
+            (reply.rootFollowers, reply.isRevised, reply.mentioned) = ($2.first, $2.second == true, $3)
             return reply
         }
     }

@@ -7,6 +7,8 @@ public struct ThreadReply: Sendable, Equatable {
     package var rootFollowers: [UserID]?
     /// The users whom this reply or edit newly mentions. Unlike the message's mentions, they are kept without its text.
     package var mentioned: [UserID] = []
+    /// Whether it is applied by the rules of peer protocol 4, under which more users follow because of it.
+    package var isRevised: Bool = false
 
     public init(root: UInt64, isAlsoInMain: Bool = false) { (self.root, self.isAlsoInMain) = (root, isAlsoInMain) }
 }
@@ -32,12 +34,15 @@ extension ThreadReply: ExtensionValue {
     package var asSent: Self? { Self(root: root, isAlsoInMain: isAlsoInMain) }
     /// A deleted reply stays in its thread, and its entry must make the same followers when it is replayed.
     package var remnant: Self? { self }
-    package var sideLine: SideLine? { SideLine(id: root, isAlsoInMain: isAlsoInMain) }
 }
 
 extension ThreadSummary: ExtensionValue {
     package static var tag: UInt8 { 8 }
     package var asSent: Self? { nil }
+}
+
+extension Message {
+    package var isInMainLine: Bool { details?.thread?.isAlsoInMain ?? true }
 }
 
 extension MessageDetails {

@@ -45,9 +45,10 @@ extension Device {
     /// Gathered and committed as acknowledgements are.
     func markRead(_ mark: ClientRead) {
         let advance = CursorAdvance(user: request.user, device: .reader, conversation: mark.conversation, seq: mark.seq)
-        node.onCore {
+        if mark.thread != nil || mark.includesThreads { knowsThreads = true }
+        node.onCore { [knowsThreads] in
             if mark.isOfMainLine { $0.acks.note(advance) }
-            for feature in $0.features.all { feature.noteRead(mark, by: advance.user) }
+            for feature in $0.features.all { feature.noteRead(mark, by: advance.user, knowsThreads: knowsThreads) }
         }
     }
 }

@@ -12,9 +12,12 @@ extension Device {
     /// A message from a stream. `tail` is the frame after its delivery number, encoded once for all receivers.
     func deliver(_ message: Message, cursor: UInt64, tail: ByteBuffer) {
         guard socket != nil else { return }
+        let (isOwn, written) = (isPassedOver(message), wantsState ? window.written(of: message.conversation) : nil)
         let decision = window.offer(
-            conversation: message.conversation, seq: message.seq, cursor: cursor, own: isPassedOver(message),
-            into: &windowActions)
+            conversation: message.conversation, seq: message.seq, cursor: cursor, own: isOwn, into: &windowActions)
+        if wantsState, written ?? cursor < message.seq, window.written(of: message.conversation) == message.seq {
+            noteUpdates(after: message, isPassedOver: isOwn, isLate: false)
+        }
         if case .write(let n) = decision { writeMessage(n, message, tail, isLate: false) }
         performWindowActions()
     }
@@ -33,7 +36,7 @@ extension Device {
 
     private func writeMessage(_ n: UInt64, _ message: Message, _ tail: ByteBuffer, isLate: Bool) {
         context.counters.delivered.increment()
-        write(OutgoingFrame(n: n, isChange: message.change != nil, tail: tail))
+        write(OutgoingFrame(message.change == nil ? .message : .changed, n: n, tail: tail))
         if request.streams { followAnswer(message, isLate: isLate) }
     }
 
@@ -53,7 +56,7 @@ extension Device {
     /// Subscribes to those that are new. Their leaders say what is unread, so it misses nothing that was sent before.
     func follow(_ partitions: PartitionSet) {
         let new = node.onCore { $0.streams.join(self, to: partitions) }
-        if request.signals, request.describe != nil { news.expect(new) }
+        if request.signals || wantsState, request.describe != nil { news.expect(new) }
     }
 
     /// The session opens when every partition that it began with has answered.
@@ -77,18 +80,21 @@ extension Device {
             let batch = exchange(&windowActions, with: [])
             for action in batch {
                 switch action {
-                case .advance(let conversation, let seq):
-                    let advance = CursorAdvance(
-                        user: request.user, device: request.device, conversation: conversation, seq: seq)
-                    node.onCore { $0.acks.note(advance) }
+                case .advance(let conversation, let seq): advanceCursor(of: conversation, towards: seq)
                 case .caughtUp:
-                    guard request.speaksRoostV1 else { continue }
-                    write(CaughtUpFrame())
+                    updates.beginCatchingUp()
+                    writeCaughtUpIfDue()
                 case .read(let conversation, let after, let limit):
                     readBacklog(conversation, after: after, limit: limit)
                 }
             }
         }
+    }
+
+    func advanceCursor(of conversation: ConversationID, towards wanted: UInt64) {
+        let seq: UInt64 = updates.advance(conversation, towards: wanted)
+        let advance = CursorAdvance(user: request.user, device: request.device, conversation: conversation, seq: seq)
+        if seq > 0 || wanted == 0 { node.onCore { $0.acks.note(advance) } }
     }
 
     /// Waits for the user's turn: with new devices, anybody can have their whole history sent again and again.
@@ -122,8 +128,12 @@ extension Device {
         chargeBacklog(backlog.messages.reduce(0) { $0 + $1.payloadBytes } / Self.bytesOfADelivery)
         if let lost = backlog.lost { skip(conversation, cursor: after, lost) }
         for message in backlog.messages {
+            let (isOwn, written) = (isPassedOver(message), window.written(of: conversation))
             let decision = window.readMessage(
-                conversation: conversation, seq: message.seq, own: isPassedOver(message), into: &windowActions)
+                conversation: conversation, seq: message.seq, own: isOwn, into: &windowActions)
+            if wantsState, window.written(of: conversation) != written {
+                noteUpdates(after: message, isPassedOver: isOwn, isLate: true)
+            }
             if case .write(let n) = decision {
                 context.counters.redelivered.increment()
                 writeMessage(n, message, MessageFrame.encodeTail(message), isLate: true)
@@ -145,7 +155,10 @@ extension Device {
         let before = window.unacknowledged
         guard window.acknowledge(n, into: &windowActions) else { return false }
         context.counters.acknowledged.increment(by: UInt64(before - window.unacknowledged))
+        updates.acknowledge(n)
         performWindowActions()
+        releaseCursors()
+        resumeUpdates()
         return true
     }
 }

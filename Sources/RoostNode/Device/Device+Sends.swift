@@ -16,7 +16,9 @@ extension Device {
                 if !acknowledge(ack.n) {
                     refuse(.invalidField, "n: \(ack.n) is above the last delivery sent, \(window.lastNumber)", id: nil)
                 }
-            case .send(let send): handle(send)
+            case .send(let send):
+                if send.details?.thread != nil { knowsThreads = true }
+                handle(send)
             case .subscribe(let subscription): user.onCore { $0.subscribe(self, to: subscription) }
             case .token(let token): renew(token)
             case .signal(let signal): handle(signal)

@@ -87,7 +87,7 @@ extension Device {
     }
 
     func tell(_ told: SessionNews) {
-        guard told.isOfAnswer ? request.streams : request.signals, let socket else { return }
+        guard told.isOfAnswer ? request.streams : request.signals || wantsState, let socket else { return }
         let conversation = told.conversation
         switch told.kind {
         case .text(let text, let needsFocus):
@@ -101,11 +101,16 @@ extension Device {
         case .piece(let piece): offer(piece, in: conversation)
         case .lacks(let seq, let offset): resend(own: seq, in: conversation, from: offset)
         case .aboutAnswer(let text): if socket.isWritable { write(text) }
-        case .changed:
-            guard request.describe != nil else { return }
-            news.add(conversation)
-            describeNext()
+        case .changed: describe(conversation)
+        case .outdated(let outdated): if wantsState { note(outdated, in: conversation) }
         }
+    }
+
+    /// Sends the whole conversation, with its members.
+    func describe(_ conversation: ConversationID) {
+        guard request.describe != nil else { return }
+        news.add(conversation)
+        describeNext()
     }
 
     /// The user's first conversations in a partition may have begun before the session subscribed there.
@@ -125,13 +130,14 @@ extension Device {
     private func describeNext() {
         guard socket != nil, let describe = request.describe, let conversation = news.next() else { return }
         describe(conversation) { [weak self] description in
-            self?.onCore { $0.described(description) }
+            self?.onCore { $0.described(conversation, as: description) }
         }
     }
 
-    private func described(_ description: ConversationFrame?) {
+    private func described(_ conversation: ConversationID, as description: ConversationFrame?) {
         news.done()
-        if let description, socket != nil { write(description) }
+        if let description, socket != nil { write(description, of: conversation) }
+        if description == nil, wantsState { schedule(afterMilliseconds: 1_000) { $0.describe(conversation) } }
         describeNext()
     }
 }

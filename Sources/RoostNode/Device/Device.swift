@@ -15,6 +15,10 @@ actor Device: CoreActor {
     nonisolated let generation: Generation
     nonisolated let request: SessionRequest
     nonisolated let startAt: Int64
+    /// It has named `features=state`, and the cluster offers that.
+    nonisolated let wantsState: Bool
+    /// Nanoseconds of the node's clock.
+    nonisolated let openedAt: UInt64
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
     private(set) var socket: (any SessionSocket)?
@@ -49,6 +53,11 @@ actor Device: CoreActor {
     var activityNotedUntil: UInt64 = 0
     var news = ConversationNewsQueue()
     var answers = AnswerProgress()
+    /// The client has shown that it knows threads, by a feature that came with them or by reading in one.
+    var knowsThreads: Bool
+    var updates = OwedUpdates()
+    /// Some updates wait for room in the window.
+    var areUpdatesHeld: Bool = false
 
     // Liveness.
     var writeTimer: (any ScheduledTimer)?
@@ -60,6 +69,10 @@ actor Device: CoreActor {
         (self.user, self.socket, node, context) = (user, socket, admitted.node, user.context)
         (slot, session, request) = (admitted.slot, admitted.session, admitted.request)
         (generation, startAt) = (admitted.grant.generation, admitted.grant.startAt)
+        let spoken: UInt16 = admitted.node.onCore { $0.links.spoken }
+        wantsState = spoken >= Revisions.since && admitted.request.features.contains("state")
+        openedAt = user.context.clock.now()
+        knowsThreads = admitted.request.features.contains { ["calls", "polls", "state"].contains($0) }
         unanswered = admitted.partitions
         window = DeliveryWindow(
             size: context.configuration.limits.window, planted: context.configuration.planted)
@@ -72,19 +85,19 @@ actor Device: CoreActor {
     nonisolated var subscription: SubscribedSession {
         SubscribedSession(
             slot: slot, session: session, generation: generation, user: request.user, device: request.device,
-            startAt: startAt, signals: request.signals || request.streams)
+            startAt: startAt, signals: request.signals || request.streams || wantsState)
     }
 
     func start() {
         if request.speaksRoostV1 {
-            write(
-                WelcomeFrame(
-                    session: session, node: context.id, user: request.user, device: request.device,
-                    heartbeat: context.configuration.timing.heartbeatSeconds,
-                    maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
-                    nodes: node.onCore { $0.ring.clientURLs },
-                    clusterID: node.onCore { $0.ring.record?.clusterID.description },
-                    time: node.onCore { $0.clock.time }))
+            var welcome = WelcomeFrame(
+                session: session, node: context.id, user: request.user, device: request.device,
+                heartbeat: context.configuration.timing.heartbeatSeconds,
+                maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
+                nodes: node.onCore { $0.ring.clientURLs },
+                clusterID: node.onCore { $0.ring.record?.clusterID.description }, time: node.onCore { $0.clock.time })
+            welcome.features = SessionRequest.features(offeredIn: node.onCore { $0.links.spoken })
+            write(welcome)
         }
         scheduleTokenTimer()
     }
@@ -129,6 +142,7 @@ actor Device: CoreActor {
             if !flow.isFull {
                 window.release(into: &windowActions)
                 performWindowActions()
+                resumeUpdates()
             }
         } else {
             window.hold()

@@ -10,6 +10,7 @@ struct FeatureParts {
     let streams: IncomingStreams
     let leaders: LeaderCalls
     let replicas: Replicas
+    let users: Users
 }
 
 /// What a feature adds to a node. It implements only what it needs.
@@ -30,7 +31,8 @@ protocol NodeFeature: NodePart {
     /// The user has written, typed or read on a device that is connected here.
     func noteActivity(of user: UserID, on device: DeviceID)
     /// The user has sent a read mark on such a device.
-    func noteRead(_ mark: ClientRead, by user: UserID)
+    /// - Parameter knowsThreads: whether the device shows replies apart from the other messages.
+    func noteRead(_ mark: ClientRead, by user: UserID, knowsThreads: Bool)
     /// A replica here has applied these rows, and not all of them are routine.
     func applied(_ changes: [StateChange])
     /// Called once for each stage, for a send that `needsScreening`.
@@ -48,7 +50,7 @@ extension NodeFeature {
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool { false }
     func opened(_ device: Device) {}
     func noteActivity(of user: UserID, on device: DeviceID) {}
-    func noteRead(_ mark: ClientRead, by user: UserID) {}
+    func noteRead(_ mark: ClientRead, by user: UserID, knowsThreads: Bool) {}
     func applied(_ changes: [StateChange]) {}
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
         done(.accept(send))

@@ -11,6 +11,7 @@ struct NodeFeatures {
     let answers: AnswerSender
     let lists: ListToucher
     let threads: ThreadKeeper
+    let updates: UpdateFetcher
     let switchboard: Switchboard
     let all: [any NodeFeature]
     let screening: Screening
@@ -20,9 +21,9 @@ struct NodeFeatures {
     init(_ parts: FeatureParts) {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
         (witness, answers, lists) = (AccountWitness(parts), AnswerSender(parts), ListToucher(parts))
-        threads = ThreadKeeper(parts)
+        (threads, updates) = (ThreadKeeper(parts), UpdateFetcher(parts))
         switchboard = Switchboard(parts, notifier: push.urgent)
-        all = [push, webhooks, files, witness, answers, lists, threads, switchboard]
+        all = [push, webhooks, files, witness, answers, lists, threads, updates, switchboard]
         screening = Screening(parts.life, parts.leaders, by: all)
         removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context

@@ -141,7 +141,7 @@ extension NodeService {
         -> Gathered<[ConversationSnapshot]>
     {
         let asked: [PartitionID: [ConversationID]] = byPartition(
-            conversations.filter { $0.reading?.mentions ?? 0 > 0 }.map(\.id))
+            conversations.filter(\.hasMentions).map(\.id))
         guard !asked.isEmpty else { return Gathered(value: conversations) }
         guard case .success(let home) = await readHome(AccountRead(user), .skipsLeaderless) else {
             return Gathered(value: conversations, failure: .unavailable)
@@ -151,7 +151,36 @@ extension NodeService {
             BlockersConversationsRead(ConversationsRead(asked[$0] ?? [], for: user), blocked: blocked)
         }
         let counted: [ConversationSnapshot] = found.value.flatMap(\.answer)
-        return Gathered(
-            value: conversations.map { first in counted.first { $0.id == first.id } ?? first }, failure: found.failure)
+        let merged: [ConversationSnapshot] = conversations.map { first in
+            var again: ConversationSnapshot = counted.first { $0.id == first.id } ?? first
+            // The blocks may be older than the second read, so only the first revision is known to include them.
+            again.reading?.details?.revision = first.reading?.details?.revision ?? 0
+            return again
+        }
+        return Gathered(value: merged, failure: found.failure)
+    }
+
+    /// Renders a conversation for a session. Nil if a part of it is unavailable right now.
+    package func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationFrame? {
+        switch await read(ConversationRead(conversation, for: user)) {
+        case .success(let first?):
+            let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions([first], for: user)
+            guard counted.failure == nil, let found = counted.value.first else { return nil }
+            return ConversationFrame(found, await findPeople(found.members.map(\.user)).value)
+        case .success(nil), .failure(.notMember):
+            // If they are a member again by now, news of that follows.
+            guard case .success(let left) = await left(conversation, by: user) else { return nil }
+            return ConversationFrame(left: conversation, settings: left?.settings, revision: left?.revision)
+        case .failure: return nil
+        }
+    }
+
+    /// What a former member keeps of a conversation. Nil for somebody who never was a member.
+    package func left(
+        _ conversation: ConversationID, by user: UserID
+    ) async -> Result<LeftConversationRead.Left?, Rejection> {
+        let former = FormerMemberRead(user, of: conversation)
+        guard await clusterVersion().spoken < Revisions.since else { return await read(LeftConversationRead(former)) }
+        return await read(former).map { $0.map { LeftConversationRead.Left(settings: $0, revision: 0) } }
     }
 }

@@ -89,8 +89,9 @@ package actor Node: CoreActor {
         scrub = Scrub(life, replicas, writer, repairs, keeper)
         departure = Departure(life, links, replicas, users, entrance, gossip, acks, ring, onLeft: onLeft)
         features = NodeFeatures(
-            FeatureParts(life: life, clock: clock, links: links, streams: streams, leaders: leaders, replicas: replicas)
-        )
+            FeatureParts(
+                life: life, clock: clock, links: links, streams: streams, leaders: leaders, replicas: replicas,
+                users: users))
         life.node = self
     }
 

@@ -52,6 +52,7 @@ extension Partition {
     }
 
     private func publishApplied(from entries: [RaftEntry]) {
+        appliedTimes.note(state.appliedIndex, now: context.clock.now())
         let areRoutine = output.changes.allSatisfy(\.isRoutine)
         rows.add(output.changes, through: state.appliedIndex, areRoutine: areRoutine)
         if !areRoutine {

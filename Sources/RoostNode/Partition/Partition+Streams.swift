@@ -45,7 +45,11 @@ extension Partition {
     }
 
     func answer(_ request: OpenRequest, from origin: NodeID, claim: RaftTestimony? = nil) {
-        answerOpenings { $0.add(request: request.id, sessions: request.sessions, from: origin, claim: claim) }
+        let untold: UInt64? = request.sessions.lazy.compactMap(\.untoldMilliseconds).max()
+        let told: UInt64 = untold.map { appliedTimes.index(milliseconds: $0, before: context.clock.now()) } ?? 0
+        answerOpenings {
+            $0.add(request: request.id, sessions: request.sessions, from: origin, claim: claim, toldThrough: told)
+        }
     }
 
     /// Answers at once, unless a timer is set for those that wait already.
@@ -106,9 +110,9 @@ extension Partition {
         }
     }
 
-    /// These users' sessions describe the conversation to their clients again.
-    func announceChange(of conversation: ConversationID, to users: [UserID]) {
-        stream { _, _, sent in sent.tell(users, .changed, in: conversation) }
+    /// These users' sessions without `features=state` describe the conversation to their clients again.
+    func announceCounts(of conversation: ConversationID, to users: [UserID]) {
+        stream { _, _, sent in sent.describe(conversation, toStatelessSessionsOf: users) }
     }
 
     private func tell(_ users: [UserID], of person: Person) {
@@ -127,7 +131,13 @@ extension Partition {
                 $0.links.send(stream: .deliver([batch]), to: target)
             }
         }
-        for (target, news) in sent.news { node.onCore { $0.links.send(signal: .news([news]), to: target) } }
+        for (target, news) in sent.news {
+            node.onCore {
+                news.isDroppable
+                    ? $0.links.send(signal: .news([news]), to: target)
+                    : $0.links.send(stream: .news([news]), to: target)
+            }
+        }
         for edit in sent.interruptions { interrupt(by: edit) }
         if !sent.deliveries.isEmpty { scheduleCursorCommit() }
         guard let due = inPlace(&streams, { $0.nextStep }), !stepAlarm.rings(by: due) else { return }

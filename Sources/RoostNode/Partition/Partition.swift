@@ -37,6 +37,7 @@ actor Partition: CoreActor {
     var loads = Loads()
     var openReads = OpenReads()
     var freshness = ReplicaFreshness()
+    var appliedTimes = AppliedTimes()
 
     /// Spares most lookups of message ids.
     let filter: MessageFilter
@@ -96,6 +97,7 @@ actor Partition: CoreActor {
         filter = MessageFilter(
             capacity: max(64, 32_768 / shares), budget: context.filterBudget, known: context.storage.store)
         rows = RowBacklog(writtenThrough: restored.state.appliedIndex)
+        appliedTimes.note(restored.state.appliedIndex, now: context.clock.now())
         dutySeed = seed
         streams = LeaderStreams(maxContent: limits.maxContent)
         let configurations =

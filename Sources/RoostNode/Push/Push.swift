@@ -47,7 +47,7 @@ package struct Push: Sendable {
     /// Set if it is about no message of the log. No mark is recorded then.
     package var urgent: UrgentNotice?
     package var target: PushTarget { mark.target }
-    /// The side line whose notification it replaces or removes. Nil stands for the main line.
+    /// The thread whose notification it replaces or removes. Nil stands for the main line.
     package var line: UInt64? { notice.message?.notifiedLine ?? mark.line?.id }
 
     package init(

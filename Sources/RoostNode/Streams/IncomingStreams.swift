@@ -28,6 +28,9 @@ final class IncomingStreams: NodePart {
     private static let openingInterval: UInt64 = 20_000_000
     /// How long a leader may go on serving a session that has ended. Its digest must still be remembered by then.
     private static let endDelay = DigestHistory.memory / 3
+    /// News counts as missed from so many nanoseconds before a session began, because a request takes time to be
+    /// answered. After a gap it is twice as long, because a deposed leader may still have sent its status.
+    private static let newsMargin: UInt64 = 2_000_000_000
     /// About 100 bytes each.
     private static let sessionsAFrame = 500
 
@@ -45,6 +48,8 @@ final class IncomingStreams: NodePart {
     private var subscriptions: OwnSubscriptions
     /// By partition: ticks since a leader was heard of. A node that was paused has counted none.
     private var silences: [Int]
+    /// By partition: when its stream was last known to have no gap.
+    private var wholeAt: [UInt64]
     /// The earliest time for the next request, and whether a timer is set for it.
     private var notBefore: UInt64 = 0
     private var isWaiting = false
@@ -56,6 +61,7 @@ final class IncomingStreams: NodePart {
         receivers = Array(repeating: receiver, count: life.context.partitionCount)
         subscriptions = OwnSubscriptions(partitions: receivers.count)
         silences = Array(repeating: 0, count: receivers.count)
+        wholeAt = Array(repeating: 0, count: receivers.count)
         nextID = CallTable.firstID(epoch: life.facts.epoch)
     }
 
@@ -196,7 +202,8 @@ final class IncomingStreams: NodePart {
     private func sendOpen(
         _ group: OwnSubscriptions.Group, to leader: NodeID, reset: Bool, witnessedAmong addressees: [NodeID]? = nil
     ) {
-        let (partitions, sessions) = group
+        let partitions = group.partitions
+        let sessions = group.sessions.map { withUntoldTime($0, in: partitions, isReopened: reset) }
         // Every session takes the leader a while.
         let patience = 1_000_000_000 + UInt64(sessions.count) * 200_000
         // A stream is opened without subscribers too, which ends those that the leader may still have.
@@ -226,6 +233,17 @@ final class IncomingStreams: NodePart {
                 stream: isWitnessed ? .witnessedOpen(WitnessedOpen(request, witnesses: named)) : .open(request),
                 to: leader)
         }
+    }
+
+    private func withUntoldTime(
+        _ given: SubscribedSession, in partitions: [PartitionID], isReopened: Bool
+    ) -> SubscribedSession {
+        guard let device = users.device(given.slot), device.wantsState else { return given }
+        let wholeAt: UInt64 = isReopened ? partitions.map { self.wholeAt[Int($0.value)] }.min() ?? 0 : 0
+        let untold: UInt64 = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
+        var session: SubscribedSession = given
+        session.untoldMilliseconds = untold / 1_000_000
+        return session
     }
 
     /// Opens again whatever is not open, at the leaders known. Without sessions there is nothing to stream.
@@ -368,6 +386,8 @@ final class IncomingStreams: NodePart {
         let before = receivers[index].leader
         let again = receivers[index].status(
             from: node, term: status.term, position: status.position, matches: subscriptions.matches(status, now: now))
+        let isWhole: Bool = receivers[index].isOpen && receivers[index].leader == node && receivers[index].joining == 0
+        if isWhole, !again { wholeAt[index] = now }
         if again && users.deviceCount > 0 {
             receivers[index].close()
             scheduleReopen()

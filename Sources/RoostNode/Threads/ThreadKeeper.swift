@@ -17,18 +17,20 @@ final class ThreadKeeper: NodeFeature {
     let life: NodeLife
     private let parts: FeatureParts
     private var marks: [UserID: [Place: UInt64]] = [:]
+    /// The plain marks of devices that know no threads. They read the replies too, where there are any.
+    private var plainMarks: [UserID: [Place: UInt64]] = [:]
 
     init(_ parts: FeatureParts) { (life, self.parts) = (parts.life, parts) }
 
     static func of(_ node: isolated Node) -> ThreadKeeper { node.features.threads }
 
     var metrics: [MetricsView.Family] { [] }
-    func stop() { marks = [:] }
+    func stop() { (marks, plainMarks) = ([:], [:]) }
 
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
         let announce: @Sendable (ThreadNewsDuty.Errand) -> Void = callback { keeper, news in
             for (conversation, users) in news {
-                keeper.parts.replicas[of: conversation]?.onCore { $0.announceChange(of: conversation, to: users) }
+                keeper.parts.replicas[of: conversation]?.onCore { $0.announceCounts(of: conversation, to: users) }
             }
         }
         return [Assignment(ThreadNewsDuty()) { news, _ in announce(news) }]
@@ -37,10 +39,11 @@ final class ThreadKeeper: NodeFeature {
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
         guard case .complete = stage, let given = send.details?.thread else { return done(.accept(send)) }
         parts.leaders.ask(ThreadRootRead(conversation: send.conversation, seq: given.root, user: send.sender)) {
-            answer in
+            [isRevised = parts.leaders.spoken >= Revisions.since] answer in
             switch answer {
             case .success(var reply):
                 (reply.isAlsoInMain, reply.mentioned) = (given.isAlsoInMain, send.details?.mentions ?? [])
+                reply.isRevised = isRevised
                 var completed: SendCommand = send
                 // If the send is repeated when the root cannot be found any more, it is compared as its sender wrote it.
                 if reply.root != given.root { completed.originalHash = ContentHash.of(send) }
@@ -52,22 +55,44 @@ final class ThreadKeeper: NodeFeature {
         }
     }
 
-    func noteRead(_ mark: ClientRead, by user: UserID) {
-        guard let root = mark.thread ?? (mark.includesThreads ? ThreadFollow.allThreads : nil) else { return }
-        let place: Place = Place(conversation: mark.conversation, root: root)
-        guard marks[user]?.count ?? 0 < Self.maxMarksOfUser || marks[user]?[place] != nil else { return }
-        marks[user, default: [:]][place] = max(mark.seq, marks[user]?[place] ?? 0)
+    func noteRead(_ mark: ClientRead, by user: UserID, knowsThreads: Bool) {
+        let place = Place(conversation: mark.conversation, root: mark.thread ?? ThreadFollow.allThreads)
+        func note(in marks: inout [UserID: [Place: UInt64]]) {
+            guard marks[user]?.count ?? 0 < Self.maxMarksOfUser || marks[user]?[place] != nil else { return }
+            marks[user, default: [:]][place] = max(mark.seq, marks[user]?[place] ?? 0)
+        }
+        if mark.thread != nil || mark.includesThreads {
+            note(in: &marks)
+        } else if !knowsThreads, parts.leaders.spoken >= WithRepliesRead.since {
+            note(in: &plainMarks)
+        }
     }
 
     func tick(_ tick: UInt64) {
-        guard tick % Self.ticksPerBatch == 0, !marks.isEmpty else { return }
+        guard tick % Self.ticksPerBatch == 0 else { return }
+        // Until all nodes know threads, there are none.
+        for command in take(&marks) where parts.leaders.spoken >= MarkThreadsCommand.since { propose(command) }
+        for command in take(&plainMarks) {
+            let conversations: [ConversationID] = Set(command.conversations).sorted()
+            let answered = callback { (keeper, result: Result<[ConversationID], Rejection>) in
+                let withReplies = Set((try? result.get()) ?? [])
+                keeper.propose(MarkThreadsCommand(command.marks.filter { withReplies.contains($0.conversation) }))
+            }
+            parts.leaders.ask(
+                WithRepliesRead(among: conversations), of: conversations.first.map { context.partition(of: $0) },
+                answered)
+        }
+    }
+
+    private func take(_ marks: inout [UserID: [Place: UInt64]]) -> [MarkThreadsCommand] {
+        guard !marks.isEmpty else { return [] }
         let all: [ThreadMark] = exchange(&marks, with: [:]).flatMap { user, own in
             own.map { ThreadMark(user: user, conversation: $0.conversation, root: $0.root, seq: $1) }
         }
-        // Until all nodes know threads, there are none.
-        guard parts.leaders.spoken >= MarkThreadsCommand.since else { return }
-        for command in MarkThreadsCommand.batches(of: all, partitions: configuration.partitions) {
-            _ = parts.leaders.call(.propose(Command(command))) { _ in }
-        }
+        return MarkThreadsCommand.batches(of: all, partitions: configuration.partitions)
+    }
+
+    private func propose(_ command: MarkThreadsCommand) {
+        if !command.marks.isEmpty { parts.leaders.call(.propose(Command(command))) { _ in } }
     }
 }

@@ -32,7 +32,7 @@ struct ConversationPlan: Sendable {
         var number: UInt64 = 0
         /// The number of the message that it answers.
         var original: UInt64?
-        /// The number of the message at which its side line begins.
+        /// The number of the message at which its thread begins.
         var rootNumber: UInt64?
 
         var isPlaceholder: Bool { end != nil }
@@ -162,7 +162,7 @@ struct ConversationPlan: Sendable {
         for index in messages.indices {
             let place = messages[index]
             if let root = place.root {
-                // A side line never begins within another.
+                // A thread never begins within another.
                 messages[index].rootNumber = earlier[root].map { messages[Int($0.number) - 1].rootNumber ?? $0.number }
                 if earlier[root] == nil {
                     let text = "message \(place.id) goes into the main line: no earlier message has the seq \(root)"

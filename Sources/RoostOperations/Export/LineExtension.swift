@@ -55,7 +55,7 @@ struct ImportedMessage {
     var message: Message
     /// The changes that follow it, such as its reactions. Each has a name that tells it from the others.
     var markings: [(name: String, kind: MessageChange.Kind)] = []
-    /// The file's seq of the message at which its side line begins.
+    /// The file's seq of the message at which its thread begins.
     var root: Int128?
     /// The files that its extension values show.
     var pictures: [Attachment] = []

@@ -17,6 +17,7 @@ extension Message: JSONRecord {
             return
         }
         if number > 0 { json.field("number", number) }
+        json.field("revision", revision)
         json.field("sender_id", sender)
         json.field("origin_device_id", originDevice)
         json.field("type", type)
@@ -35,6 +36,7 @@ extension Message: JSONRecord {
             originDevice: json.required("origin_device_id"), type: json.required("type"),
             content: json.required("content"), sentAt: json.time("sent_at"), details: details.isEmpty ? nil : details,
             state: state == MessageState() ? nil : state)
+        if let revision: UInt64 = try json.optional("revision"), revision > seq { revisedAt = revision }
     }
 
     /// A `changed` frame does not say who wrote the target, or which device changed it.

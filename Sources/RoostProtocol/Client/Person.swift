@@ -9,6 +9,8 @@ package struct Person: Sendable, Equatable {
     package var isDeleted: Bool
     package var about: String?
     package var isBot: Bool = false
+    /// It rises with each change of the other fields.
+    package var revision: UInt64 = 0
     package init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
         self.user = user
         self.username = username
@@ -25,6 +27,7 @@ extension Person: JSONRecord {
         json.field("username", username)
         json.field("name", name)
         json.field("avatar", avatar)
+        json.field("revision", revision)
         if let about { json.field("about", about) }
         if isBot { json.field("bot", true) }
         if isDeleted { json.field("deleted", true) }

@@ -19,6 +19,8 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var clusterID: String?
     /// The cluster's time, in microseconds since 1970. A device's own clock may be wrong.
     public var time: Int64?
+    /// The features of sessions that all nodes offer. Nodes before version 1.3 name none.
+    public var features: [String] = []
     public init(
         session: SessionID, node: NodeID, user: UserID, device: DeviceID, heartbeat: Int, maxFrame: Int, window: Int,
         nodes: [String], clusterID: String? = nil, time: Int64? = nil
@@ -48,6 +50,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         nodes = try json.required("nodes")
         clusterID = try json.optional("cluster_id")
         time = try json.optional("time", "a time", \.microseconds)
+        features = try json.optional("features") ?? []
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -61,6 +64,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         json.field("nodes", nodes)
         json.field("cluster_id", ifPresent: clusterID)
         if let time { json.field("time", microseconds: time) }
+        if !features.isEmpty { json.field("features", features) }
     }
 }
 
@@ -79,7 +83,7 @@ public enum MessageFrame {
     /// What follows the number, for any number of receivers.
     public static func encodeTail(_ message: Message) -> ByteBuffer {
         let names = message.type.utf8.count + message.originDevice.text.utf8.count
-        var tail = JSONText(capacity: 304 + names + message.content.readableBytes)
+        var tail = JSONText(capacity: 328 + names + message.content.readableBytes)
         message.writeFields(to: &tail)
         tail.bytes.writeInteger(UInt8(ascii: "}"))
         return tail.bytes
@@ -89,17 +93,30 @@ public enum MessageFrame {
     static func length(n: UInt64, tail: ByteBuffer) -> Int {
         var (digits, rest): (Int, UInt64) = (1, n / 10)
         while rest > 0 { (digits, rest) = (digits + 1, rest / 10) }
-        // Both operations have names of the same length.
-        return opening(isChange: false).utf8CodeUnitCount + digits + 1 + tail.readableBytes
+        // All operations have names of the same length.
+        return Operation.message.opening.utf8CodeUnitCount + digits + 1 + tail.readableBytes
     }
 
-    private static func opening(isChange: Bool) -> StaticString {
-        isChange ? "{\"op\":\"changed\",\"n\":" : "{\"op\":\"message\",\"n\":"
+    /// The frames that have a delivery number.
+    package enum Operation: Sendable {
+        case message, changed, updated
+
+        fileprivate var opening: StaticString {
+            switch self {
+            case .message: #"{"op":"message","n":"#
+            case .changed: #"{"op":"changed","n":"#
+            case .updated: #"{"op":"updated","n":"#
+            }
+        }
     }
 
     /// A whole frame for one session.
     public static func write(n: UInt64, isChange: Bool = false, tail: ByteBuffer, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString(opening(isChange: isChange))
+        write(isChange ? .changed : .message, n: n, tail: tail, into: &buffer)
+    }
+
+    static func write(_ operation: Operation, n: UInt64, tail: ByteBuffer, into buffer: inout ByteBuffer) {
+        buffer.writeStaticString(operation.opening)
         buffer.writeJSON(number: n)
         buffer.writeInteger(UInt8(ascii: ","))
         buffer.writeImmutableBuffer(tail)

@@ -1,4 +1,4 @@
-package import NIOCore
+internal import NIOCore
 public import RoostModel
 
 /// What a client is doing right now. It is never stored or answered, and is dropped first under load.
@@ -123,6 +123,8 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
     public var about: String? { person.about }
     public var isBot: Bool { person.isBot }
     public var isDeleted: Bool { person.isDeleted }
+    /// Of two profiles of a user, the one with the higher revision is newer.
+    public var revision: UInt64 { person.revision }
 
     package var op: String { "user" }
 
@@ -133,37 +135,8 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
             avatar: fields["avatar"]?.string, isDeleted: fields.optional("deleted") ?? false)
         person.about = fields["about"]?.string
         person.isBot = try fields.optional("bot") ?? false
+        person.revision = try fields.optional("revision") ?? 0
     }
 
     package func writeFields(to json: inout JSONText) { json.field("user", person) }
-}
-
-/// A conversation has changed.
-package struct ConversationFrame: TextFrame, Sendable {
-    var conversation: ConversationID
-    /// The same JSON as over HTTP; nil if the user has left.
-    var description: ByteBuffer?
-    /// What a user who has left has set for it.
-    var settings: MemberSettings?
-    package init(_ conversation: ConversationID, _ description: ByteBuffer?, settings: MemberSettings? = nil) {
-        self.conversation = conversation
-        self.description = description
-        self.settings = settings
-    }
-
-    package var op: String { "conversation" }
-
-    init(_ json: JSONObject) throws(FrameError) {
-        conversation = try json.required("conversation", "an object with an id") { try? $0.object?.optional("id") }
-        if try json.optional("left") != true { description = try json.optional("conversation") }
-    }
-
-    package func writeFields(to json: inout JSONText) {
-        if let description { return json.field("conversation", description) }
-        json.object("conversation") {
-            $0.field("id", conversation)
-            settings?.writeFields(to: &$0)
-        }
-        json.field("left", true)
-    }
 }

@@ -5,15 +5,15 @@ package import NIOCore
 package struct OutgoingFrame: Sendable {
     private let bytes: ByteBuffer
     /// Nil if `bytes` is the whole frame.
-    private let delivery: (n: UInt64, isChange: Bool)?
+    private let delivery: (n: UInt64, operation: MessageFrame.Operation)?
     /// The length of the frame's text.
     package let count: Int
 
     package init(_ text: ByteBuffer) { (bytes, delivery, count) = (text, nil, text.readableBytes) }
 
-    /// - Parameter tail: from `MessageFrame.encodeTail`.
-    package init(n: UInt64, isChange: Bool, tail: ByteBuffer) {
-        (bytes, delivery, count) = (tail, (n, isChange), MessageFrame.length(n: n, tail: tail))
+    /// - Parameter tail: from `MessageFrame.encodeTail`, or that of a `MessageUpdate`.
+    package init(_ operation: MessageFrame.Operation, n: UInt64, tail: ByteBuffer) {
+        (bytes, delivery, count) = (tail, (n, operation), MessageFrame.length(n: n, tail: tail))
     }
 
     package var text: ByteBuffer {
@@ -36,7 +36,7 @@ package struct OutgoingFrame: Sendable {
 
     private func writeText(into buffer: inout ByteBuffer) {
         if let delivery {
-            MessageFrame.write(n: delivery.n, isChange: delivery.isChange, tail: bytes, into: &buffer)
+            MessageFrame.write(delivery.operation, n: delivery.n, tail: bytes, into: &buffer)
         } else {
             buffer.writeImmutableBuffer(bytes)
         }

@@ -75,8 +75,3 @@ extension NodeService {
         return false
     }
 }
-
-extension [UserID: Person] {
-    /// An account that was not found has an empty name.
-    func known(_ user: UserID) -> Person { self[user] ?? Person(user: user, username: "") }
-}

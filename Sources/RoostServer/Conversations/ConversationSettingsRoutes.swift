@@ -62,10 +62,13 @@ struct ConversationSettingsRoutes: FeaturePart {
         switch await node.read(ConversationRead(id, for: user)) {
         case .success(let conversation?): return try await asMember(conversation)
         case .success(nil), .failure(.notMember):
-            guard let settings = try await node.ask(FormerMemberRead(user, of: id)) else {
+            guard let left = try await node.left(id, by: user).mapError(Problem.init).get() else {
                 throw Problem(.noConversation(id))
             }
-            return .object { $0.settings(settings, in: id, hasLeft: true) }
+            return .object {
+                $0.settings(left.settings, in: id, hasLeft: true)
+                $0.field("revision", left.revision)
+            }
         case .failure(let rejection): throw Problem(rejection)
         }
     }

@@ -114,8 +114,8 @@ extension MemberThread {
                 $0.field("conversation_id", conversation)
                 $0.field("seq", seq)
                 $0.field("unavailable", true)
+                $0.field("replies", ifPresent: replies)
             }
-            $0.field("replies", ifPresent: replies)
         }
         json.field("following", isFollowing ?? false)
         json.field("read_seq", readSeq)

@@ -4,8 +4,14 @@ internal import RoostCore
 package import RoostModel
 
 extension TableStore {
-    package func lastMessage(_ query: MessageQuery) throws(StoreError) -> Message? {
-        try read(query) { try $0.lastMessage(query) } ?? nil
+    package func lastMessage(_ query: MessageQuery, isConcerning: Bool) throws(StoreError) -> Message? {
+        try read(query) { try $0.lastMessage(query, isConcerning: isConcerning) } ?? nil
+    }
+
+    package func lastConcerningTime(_ query: MessageQuery) throws(StoreError) -> Int64? {
+        var bare: MessageQuery = query
+        bare.asksExtensions = false
+        return try read(bare) { try $0.lastConcerning(bare)?.sentAt } ?? nil
     }
 
     package func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws(StoreError) -> UInt64 {
@@ -44,11 +50,11 @@ extension TableStore {
 extension MessageReader {
     /// Only its log entry says whether a deleted message had expired. After this many expired ones, all deleted messages
     /// are passed over without reading them.
-    private static let maxExpiredReads: Int = 8
+    private static let maxExpiredReads: Int = 64
 
-    fileprivate func lastMessage(_ whole: MessageQuery) throws -> Message? {
+    fileprivate func lastMessage(_ whole: MessageQuery, isConcerning: Bool) throws -> Message? {
         var (query, expired): (MessageQuery, Int) = (whole, 0)
-        while let message = try page(query).messages.first?.message {
+        while let message = try isConcerning ? lastConcerning(query) : page(query).messages.first?.message {
             guard message.expiresAt ?? .max <= query.time else { return message }
             (query.before, expired) = (message.seq, expired + 1)
             guard expired >= Self.maxExpiredReads else { continue }

@@ -15,7 +15,7 @@ extension SQLiteStore {
     }
 
     package func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError) {
-        var conversations = query.places.map { ConversationKey(partition: query.partition, id: $0.conversation) }[...]
+        var conversations = query.readers.map { ConversationKey(partition: query.partition, id: $0.conversation) }[...]
         try searchIndex.updating.withLock { _ throws(StoreError) in
             _ = try index(maxBytes: maxBytes) { db in
                 while let conversation = conversations.popFirst() {

@@ -10,11 +10,10 @@ extension SQLiteStore {
     private static let pageBytes = 256 << 10
 
     private struct Found {
-        var conversation: ConversationID
+        var reader: ConversationReader
         var key: Int64
         var seq: UInt64
         var sentAt: Int64
-        var changesEnd: UInt64
     }
 
     package func search(_ query: SearchQuery) throws(StoreError) -> SearchPage {
@@ -23,7 +22,8 @@ extension SQLiteStore {
         guard !words.isEmpty, query.limit > 0 else { return SearchPage() }
         return try readSnapshot { db in
             var (found, page) = ([Found](), SearchPage())
-            for (conversation, ranges) in query.places {
+            for reader in query.readers {
+                let (conversation, ranges) = (reader.conversation, reader.history)
                 guard let key = try keys.key(ConversationKey(partition: query.partition, id: conversation), db) else {
                     continue
                 }
@@ -34,10 +34,7 @@ extension SQLiteStore {
                 }
                 for seq in seqs {
                     let sentAt = try search.row(seq).sentAt
-                    found.append(
-                        Found(
-                            conversation: conversation, key: key, seq: seq, sentAt: sentAt,
-                            changesEnd: ranges.last?.through ?? .max))
+                    found.append(Found(reader: reader, key: key, seq: seq, sentAt: sentAt))
                 }
                 // There may be more.
                 if seqs.count == query.limit, let last = found.last {
@@ -46,13 +43,10 @@ extension SQLiteStore {
             }
             var bytes = 0
             for item in found.sorted(by: { $0.sentAt > $1.sentAt }) where item.sentAt >= page.reached ?? 0 {
-                let message = try MessageReader(db, query.partition, item.conversation, item.key).page(
-                    MessageQuery(
-                        partition: query.partition, conversation: item.conversation, wanted: .messages(for: query.user),
-                        at: query.time, after: item.seq - 1, before: item.seq + 1, limit: 1, maxBytes: .max,
-                        changesEnd: item.changesEnd)
-                ).messages.first?.message
-                guard let message else { continue }
+                let reader = try MessageReader(db, query.partition, item.reader.conversation, item.key)
+                guard let single = item.reader.message(item.seq),
+                    let message = try reader.page(single).messages.first?.message
+                else { continue }
                 // The index knows no order of words, and may not know yet that the message was changed.
                 if pattern.matches(SearchPattern.texts(message.content, message.details)) {
                     page.messages.append(message)

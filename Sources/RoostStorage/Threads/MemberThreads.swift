@@ -5,7 +5,8 @@ import RoostModel
 
 /// The threads of one conversation, as one member sees them.
 struct MemberThreads {
-    /// Counts and lists cover so many of the threads that the member follows here, those with the newest roots.
+    /// If the member follows no more threads than this, all of them count. Otherwise only the conversation's newest
+    /// replies do (`ReplyRows.maxCounted`), and a list has the newest so many of their threads.
     private static let maxFollowed: Int = 1_000
 
     private let reader: ConversationReader
@@ -26,46 +27,93 @@ struct MemberThreads {
             .map { try ThreadFollow(columns: $0, in: reader.conversation) }
     }
 
-    func followed() throws -> [(root: UInt64, read: UInt64)] {
-        let table: CheckedTable = ThreadFollow.table
-        let sql: String = table.select("conversation = ? AND user = ? AND is_following ORDER BY root DESC LIMIT ?")
-        let rows: RowCursor = try replies.db.rows(sql, replies.key, reader.user, Self.maxFollowed)
-        return try StateReader(replies.db, replies.partition).all(table, rows) { try ($0.bits(2), $0.bits(4)) }
+    // MARK: Which threads
+
+    private func followsMany() throws -> Bool {
+        let sql: String = """
+            SELECT 1 FROM thread_follows WHERE conversation = ? AND user = ? AND is_following LIMIT 1 OFFSET ?
+            """
+        return try replies.db.firstInteger(sql, replies.key, reader.user, Self.maxFollowed) != nil
+    }
+
+    /// The roots of the threads that the member follows.
+    func followed() throws -> [UInt64] {
+        let few: String = "SELECT root FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following"
+        let many: String = """
+            SELECT r.root FROM \(Self.newestReplies) GROUP BY r.root ORDER BY max(r.seq) DESC LIMIT \(Self.maxFollowed)
+            """
+        let rows: RowCursor = try replies.db.rows(followsMany() ? many : few, replies.key, reader.user)
+        var roots: [UInt64] = []
+        while let row = try rows.next() { roots.append(try row.bits(0)) }
+        return roots
     }
 
     func lastReply(to root: UInt64) throws -> ReplyRows.Reply? {
         var last: ReplyRows.Reply?
-        try visit(root, after: 0) {
+        // To `ReplyRows`, a query without ranges means all replies, but a member without any can read none.
+        guard !reader.history.isEmpty else { return nil }
+        try replies.visit(root, query) {
             last = $0
             return false
         }
         return last
     }
 
-    /// A reply that was read in the main line is not unread in its thread either.
-    func visitUnread(_ root: UInt64, read: UInt64, _ body: (ReplyRows.Reply) throws -> Bool) throws {
-        try visit(root, after: max(read, floor)) { try $0.isAside || $0.seq > reader.read ? body($0) : true }
+    // MARK: Counting
+
+    /// Joins the conversation's newest replies `r` with the rows `f` by which the user ?2 follows them.
+    private static let newestReplies: String = """
+        (SELECT * FROM thread_replies WHERE conversation = ?1 ORDER BY seq DESC LIMIT \(ReplyRows.maxCounted)) r
+        CROSS JOIN thread_follows f ON f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
+        """
+    /// The same join, for all replies in the threads that the user follows.
+    private static let followedReplies: String = """
+        thread_follows f CROSS JOIN thread_replies r INDEXED BY thread_replies_by_root
+        ON f.conversation = ?1 AND f.user = ?2 AND f.is_following AND r.conversation = ?1 AND r.root = f.root
+        """
+
+    private static func selectUnread(from join: String, and condition: String = "1") -> String {
+        """
+        SELECT r.root, r.seq, r.sender, r.is_aside, f.read,
+        EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1 AND user IN (?2, ?6) AND seq = r.seq)
+        FROM \(join) WHERE r.seq > max(f.read, ?3) AND r.seq <= ?4 AND r.gone_at > ?5 AND \(condition)
+        ORDER BY r.seq DESC LIMIT \(ReplyRows.maxCounted)
+        """
     }
 
-    /// To `ReplyRows`, a query without ranges means all replies, but a member without any can read none.
-    private func visit(_ root: UInt64, after: UInt64, _ body: (ReplyRows.Reply) throws -> Bool) throws {
-        if !reader.history.isEmpty { try replies.visit(root, after: after, query, body) }
+    private static let selectUnreadOfFew: String = selectUnread(from: followedReplies, and: "?7 = 0")
+    private static let selectUnreadOfMany: String = selectUnread(from: newestReplies, and: "?7 = 0")
+    private static let selectUnreadOfOne: String = selectUnread(from: followedReplies, and: "f.root = ?7")
+
+    /// Counts with one query, by root. Threads with nothing unread are left out.
+    /// - Parameter root: nil stands for all threads that the member follows.
+    func counts(of root: UInt64? = nil, blocked: [UserID]) throws -> [UInt64: ThreadCounts] {
+        let sql: String =
+            try root != nil ? Self.selectUnreadOfOne : followsMany() ? Self.selectUnreadOfMany : Self.selectUnreadOfFew
+        let rows: RowCursor = try replies.db.rows(
+            sql, replies.key, reader.user, floor, reader.received.through ?? 0, reader.time, UserID.everybody, root ?? 0
+        )
+        var (counts, member): ([UInt64: ThreadCounts], Attention.Member) = ([:], .init(reader, blocked: blocked))
+        while let row = try rows.next() {
+            var reply = try Attention.Subject(seq: row.bits(1), sender: UserID(row.uuid(2)))
+            (reply.isInMainLine, reply.mentionsMember) = try (row.integer(3) == 0, row.integer(5) != 0)
+            member.thread = Attention.ThreadPart(isFollowing: true, read: max(floor, try row.bits(4)))
+            let attention = Attention(to: reply, of: member)
+            guard attention != .nothing else { continue }
+            let root: UInt64 = try row.bits(0)
+            counts[root, default: ThreadCounts()].unread.add(attention)
+            if reply.isInMainLine { counts[root]?.alsoInMain += 1 }
+        }
+        return counts
     }
 
     func thread(_ root: UInt64, blocked: [UserID]) throws -> MemberThread {
-        var thread: MemberThread = MemberThread(conversation: reader.conversation, seq: root)
+        var thread = MemberThread(conversation: reader.conversation, seq: root)
         if !reader.history.isEmpty { thread.replies = try replies.summary(of: root, query) }
         guard let follow = try Self.follow(root, reader, replies) else { return thread }
         (thread.isFollowing, thread.readSeq) = (follow.isFollowing, max(follow.read, floor))
-        guard follow.isFollowing else { return thread }
-        let sql: String = "SELECT 1 FROM mentions WHERE conversation = ? AND user IN (?, ?) AND seq = ?"
-        try visitUnread(root, read: follow.read) { reply in
-            thread.unread += 1
-            let isMention: Bool =
-                try replies.db.firstInteger(sql, replies.key, reader.user, UserID.everybody, reply.seq) != nil
-            if isMention, !blocked.contains(reply.sender) { thread.mentions += 1 }
-            return true
-        }
+        let unread: UnreadCount = try counts(of: root, blocked: blocked)[root]?.unread ?? UnreadCount()
+        (thread.unread, thread.mentions) = (unread.messages, unread.mentions)
         return thread
     }
 }

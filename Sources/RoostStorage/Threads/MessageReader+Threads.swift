@@ -58,6 +58,26 @@ extension MessageReader {
         return page
     }
 
+    /// The newest message in the query's range that is in the main line, or in a thread that its reader follows. Only
+    /// the newest replies are looked at (`ReplyRows.maxCounted`).
+    func lastConcerning(_ query: MessageQuery) throws -> Message? {
+        let main: Message? = try mainLine(query, ReplyRows(db: db, partition: partition, key: key)).messages.first?
+            .message
+        let sql: String = """
+            SELECT seq FROM (
+                SELECT seq, root FROM thread_replies WHERE conversation = ?1 AND seq > ?3 AND seq < ?4
+                ORDER BY seq DESC LIMIT ?5) r
+            WHERE EXISTS (SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND root = r.root AND is_following)
+            """
+        let seqs: RowCursor = try db.rows(
+            sql, key, query.wanted.reader, main?.seq ?? query.after, query.before, ReplyRows.maxCounted)
+        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        while page.messages.isEmpty, let seq = try seqs.next()?.bits(0) {
+            try read(query, seq, seq, &bytes, into: &page)
+        }
+        return page.messages.first?.message ?? main
+    }
+
     private func read(_ query: MessageQuery, seqs: RowCursor, _ bytes: inout Int, into page: inout MessagePage) throws {
         while page.isWhole, let seq = try seqs.next()?.bits(0) { try read(query, seq, seq, &bytes, into: &page) }
     }

@@ -17,6 +17,7 @@ struct ReplyRows: StoredExtension {
     static let losses: [String: String] = [
         table.name: "a reply's place in the list and the count of a thread",
         ThreadFollow.table.name: "a member's read mark and their choice to follow a thread",
+        ThreadSighting.table.name: "the note of which replies a member has seen in a thread",
     ]
     /// A count of a thread's replies stops here.
     static let maxCounted: Int = 10_000
@@ -24,6 +25,12 @@ struct ReplyRows: StoredExtension {
     let db: Database
     let partition: PartitionID
     let key: Int64
+
+    /// The seq of the last reply, or 0 if there is none.
+    func lastSeq() throws -> UInt64 {
+        let sql: String = "SELECT seq FROM thread_replies WHERE conversation = ? ORDER BY seq DESC LIMIT 1"
+        return UInt64(clamping: try db.firstInteger(sql, key) ?? 0)
+    }
 
     // MARK: One thread
 
@@ -34,8 +41,7 @@ struct ReplyRows: StoredExtension {
             WHERE conversation = ? AND root = ? AND seq > ? AND seq <= ? AND gone_at > ? ORDER BY seq DESC LIMIT ?
             """
         let first: UInt64 = max(after, query.readable.first?.after ?? 0)
-        let last: UInt64 = min(query.changesEnd, query.readable.last?.through ?? .max, UInt64(Int64.max))
-        let rows: RowCursor = try db.rows(sql, key, root, first, last, query.time, Self.maxCounted)
+        let rows: RowCursor = try db.rows(sql, key, root, first, Self.end(of: query), query.time, Self.maxCounted)
         while let row = try rows.next() {
             let seq: UInt64 = try row.bits(0)
             guard query.readable.isEmpty || query.readable.contains(where: { $0.contains(seq) }),
@@ -45,6 +51,12 @@ struct ReplyRows: StoredExtension {
                 seq: seq, sender: UserID(row.uuid(1)), sentAt: row.integer(2), isAside: row.integer(3) != 0)
             guard try body(reply) else { return }
         }
+    }
+
+    /// The tables may be ahead of the state that the query was made from. A root's replies and its revision must both stop
+    /// here, or two different copies would have the same revision.
+    private static func end(of query: MessageQuery) -> UInt64 {
+        min(query.changesEnd, query.readable.last?.through ?? .max, UInt64(Int64.max))
     }
 
     func summary(of root: UInt64, _ query: MessageQuery) throws -> ThreadSummary? {
@@ -63,10 +75,32 @@ struct ReplyRows: StoredExtension {
     }
 
     func add(to message: inout Message, _ query: MessageQuery) throws {
-        guard message.details?.thread == nil, let summary = try summary(of: message.seq, query) else { return }
+        guard message.details?.thread == nil else { return }
+        let summary: ThreadSummary? = try summary(of: message.seq, query)
+        if query.maxRevision > 0 { message.revisedAt = try lastChange(ofThread: message.seq, query) }
+        guard let summary else { return }
         var details: MessageDetails = message.details ?? MessageDetails()
         details.replies = summary
         message.details = details
+    }
+
+    /// The seq of the last event that has added a reply to the thread, or has deleted one for the query's reader.
+    private func lastChange(ofThread root: UInt64, _ query: MessageQuery) throws -> UInt64 {
+        let newest: String = """
+            SELECT max(iif(gone_at > 0, seq, coalesce((
+                SELECT seq FROM message_changes
+                WHERE conversation = ?1 AND target = r.seq AND kind = \(ChangeKind.delete.rawValue)), seq)))
+            FROM (
+                SELECT seq, gone_at FROM thread_replies INDEXED BY thread_replies_by_root
+                WHERE conversation = ?1 AND root = ?2 AND seq <= ?3 ORDER BY seq DESC LIMIT ?4) r
+            HAVING count(*) > 0
+            """
+        guard let shared = try db.firstInteger(newest, key, root, Self.end(of: query), Self.maxCounted) else {
+            return 0
+        }
+        guard let user = query.wanted.reader, !query.hidden.isEmpty else { return UInt64(clamping: shared) }
+        let own: String = "SELECT hid_at FROM thread_sightings WHERE conversation = ? AND user = ? AND root = ?"
+        return UInt64(clamping: max(shared, try db.firstInteger(own, key, user, root) ?? 0))
     }
 
     // MARK: The main line
@@ -83,32 +117,50 @@ struct ReplyRows: StoredExtension {
         return UInt64(clamping: try row.integer(0))
     }
 
-    /// A user's own reply does not move their mark in the main line, so it must be left out even if it is shown there.
-    func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool {
-        let sql: String = "SELECT 1 FROM thread_replies WHERE conversation = ? AND seq = ? AND (is_aside OR sender = ?)"
-        return try db.firstInteger(sql, key, seq, user) == nil
-    }
+    func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool { try uncounted(in: seq...seq, for: user) == 0 }
 
+    /// Besides the replies that are aside, these are the user's own, and those that they have seen in their thread.
     func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
         let sql: String = """
-            SELECT count(*) FROM thread_replies INDEXED BY thread_replies_in_main
-            WHERE conversation = ? AND sender = ? AND seq BETWEEN ? AND ? AND NOT is_aside
+            SELECT r.seq, r.sender, \(Self.seen(by: "?2", in: "r.root"))
+            FROM thread_replies r INDEXED BY thread_replies_in_main
+            WHERE r.conversation = ?1 AND r.seq BETWEEN ?3 AND ?4 AND NOT r.is_aside ORDER BY r.seq DESC LIMIT ?5
             """
-        let own: Int64 = try db.firstInteger(sql, key, user, range.lowerBound, range.upperBound) ?? 0
-        return try asides(in: range) + UInt64(clamping: own)
+        var (count, member): (UInt64, Attention.Member) = (try asides(in: range), Attention.Member(user))
+        let rows: RowCursor = try db.rows(sql, key, user, range.lowerBound, range.upperBound, Self.maxCounted)
+        while let row = try rows.next() {
+            member.thread.seen = try row.bits(2)
+            let reply = try Attention.Subject(seq: row.bits(0), sender: UserID(row.uuid(1)))
+            if Attention(to: reply, of: member) == .nothing { count += 1 }
+        }
+        return count
+    }
+
+    /// An SQL expression for `Attention.ThreadPart.seen` in the conversation ?1. The mark for all threads counts only in
+    /// those that the user follows.
+    static func seen(by user: String, in root: String) -> String {
+        """
+        max(coalesce((SELECT seen FROM thread_sightings WHERE conversation = ?1 AND user = \(user) AND root = \(root)), 0),
+        coalesce((
+            SELECT every.read FROM thread_follows every, thread_follows one
+            WHERE every.conversation = ?1 AND every.user = \(user) AND every.root = \(ThreadFollow.allThreads)
+            AND one.conversation = ?1 AND one.user = \(user) AND one.root = \(root) AND one.is_following), 0))
+        """
     }
 
     /// A thread's followers are forgotten once its root and all its replies are gone.
     func forget(_ range: ClosedRange<UInt64>) throws {
-        try db.run(
-            """
-            DELETE FROM thread_follows WHERE conversation = ?1 AND root IN (
-                SELECT root FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3
-                UNION SELECT root FROM thread_follows WHERE conversation = ?1 AND root BETWEEN ?2 AND ?3)
-            AND NOT EXISTS (
-                SELECT 1 FROM thread_replies r WHERE r.conversation = ?1 AND r.root = thread_follows.root
-                AND r.seq NOT BETWEEN ?2 AND ?3)
-            """, key, range.lowerBound, range.upperBound)
+        for table in [ThreadFollow.table.name, ThreadSighting.table.name] {
+            try db.run(
+                """
+                DELETE FROM \(table) WHERE conversation = ?1 AND root IN (
+                    SELECT root FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3
+                    UNION SELECT root FROM \(table) WHERE conversation = ?1 AND root BETWEEN ?2 AND ?3)
+                AND NOT EXISTS (
+                    SELECT 1 FROM thread_replies r WHERE r.conversation = ?1 AND r.root = \(table).root
+                    AND r.seq NOT BETWEEN ?2 AND ?3)
+                """, key, range.lowerBound, range.upperBound)
+        }
         try db.run(
             "DELETE FROM thread_replies WHERE conversation = ? AND seq BETWEEN ? AND ?", key, range.lowerBound,
             range.upperBound)

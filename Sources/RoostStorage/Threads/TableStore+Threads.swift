@@ -4,31 +4,22 @@ package import RoostCore
 package import RoostModel
 
 extension TableStore {
-    package func unreadReplies(for reader: ConversationReader) throws(StoreError) -> UInt64? {
+    package func threadCounts(for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> ThreadCounts {
         try withReplies(for: reader) { threads in
-            try threads.followed().reduce(0) { sum, thread in
-                var count: UInt64 = sum
-                try threads.visitUnread(thread.root, read: thread.read) { _ in
-                    count += 1
-                    return true
-                }
-                return count
+            try threads.counts(blocked: blocked).values.reduce(into: ThreadCounts()) { sum, thread in
+                sum.unread.messages += thread.unread.messages
+                sum.unread.mentions += thread.unread.mentions
+                sum.alsoInMain += thread.alsoInMain
             }
-        }
+        } ?? ThreadCounts()
     }
 
     package func followedThreads(of reader: ConversationReader, onlyUnread: Bool) throws(StoreError) -> [ThreadPlace] {
         try withReplies(for: reader) { threads in
-            try threads.followed().compactMap { root, read in
-                var isWanted: Bool = !onlyUnread
-                if onlyUnread {
-                    try threads.visitUnread(root, read: read) { _ in
-                        isWanted = true
-                        return false
-                    }
+            try (onlyUnread ? Array(threads.counts(blocked: []).keys) : threads.followed()).compactMap { root in
+                try threads.lastReply(to: root).map {
+                    ThreadPlace(lastAt: $0.sentAt, conversation: reader.conversation, root: root)
                 }
-                guard isWanted, let last = try threads.lastReply(to: root) else { return nil }
-                return ThreadPlace(lastAt: last.sentAt, conversation: reader.conversation, root: root)
             }
         } ?? []
     }
@@ -45,21 +36,28 @@ extension TableStore {
         } ?? MemberThread(conversation: reader.conversation, seq: root)
     }
 
-    package func followers(
-        of root: UInt64, in conversation: ConversationID, partition: PartitionID
-    ) throws(StoreError) -> [(user: UserID, read: UInt64)] {
+    package func participants(
+        in root: UInt64, of conversation: ConversationID, partition: PartitionID
+    ) throws(StoreError) -> [UserID: Attention.ThreadPart] {
         let sql: String = """
-            SELECT user, max(read, coalesce(
-                (SELECT read FROM thread_follows WHERE conversation = ?1 AND user = f.user AND root = ?3), 0))
-            FROM thread_follows f INDEXED BY thread_follows_by_root
-            WHERE conversation = ?1 AND root = ?2 AND is_following ORDER BY user
+            SELECT p.user, coalesce(f.is_following, 0), coalesce(f.read, 0), \(ReplyRows.seen(by: "p.user", in: "?2"))
+            FROM (
+                SELECT user FROM thread_follows INDEXED BY thread_follows_by_root
+                WHERE conversation = ?1 AND root = ?2 AND is_following
+                UNION SELECT user FROM thread_sightings INDEXED BY thread_sightings_by_root
+                WHERE conversation = ?1 AND root = ?2) p
+            LEFT JOIN thread_follows f ON f.conversation = ?1 AND f.user = p.user AND f.root = ?2
             """
         return try withRows(of: conversation, partition) { replies in
-            let rows: RowCursor = try replies.db.rows(sql, replies.key, root, ThreadFollow.allThreads)
-            var found: [(user: UserID, read: UInt64)] = []
-            while let row = try rows.next() { found.append(try (UserID(row.uuid(0)), row.bits(1))) }
+            let rows: RowCursor = try replies.db.rows(sql, replies.key, root)
+            var found: [UserID: Attention.ThreadPart] = [:]
+            while let row = try rows.next() {
+                let seen: UInt64 = try row.bits(3)
+                found[UserID(try row.uuid(0))] = try Attention.ThreadPart(
+                    isFollowing: row.integer(1) != 0, read: max(row.bits(2), seen), seen: seen)
+            }
             return found
-        } ?? []
+        } ?? [:]
     }
 
     package func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow] {
@@ -88,19 +86,19 @@ extension TableStore {
         return try withRows(of: query.conversation, query.partition) { replies in
             let reader: MessageReader = try MessageReader(replies.db, query.partition, query.conversation, replies.key)
             if let root { return try reader.page(query, ofThread: root) }
-            guard try replies.exist() else { return try reader.page(query) }
+            guard try replies.lastSeq() > 0 else { return try reader.page(query) }
             guard let selection = query.selection else { return try reader.mainLine(query, replies) }
             return try reader.page(query, of: selection) { try reader.mainLine($0, replies) }
         } ?? MessagePage()
     }
 
-    /// Nil if the conversation has no replies.
+    /// Nil if the tables lack the conversation.
     private func withReplies<Value>(
         for reader: ConversationReader, _ body: (MemberThreads) throws -> Value
     ) throws(StoreError) -> Value? {
         try withRows(of: reader.conversation, reader.partition) {
-            try $0.exist() ? body(MemberThreads(reader, $0)) : nil
-        } ?? nil
+            try body(MemberThreads(reader, $0))
+        }
     }
 
     private func withRows<Value>(
@@ -111,11 +109,5 @@ extension TableStore {
                 try body(ReplyRows(db: reader.db, partition: partition, key: $0))
             }
         }
-    }
-}
-
-extension ReplyRows {
-    fileprivate func exist() throws -> Bool {
-        try db.firstInteger("SELECT 1 FROM thread_replies WHERE conversation = ? LIMIT 1", key) != nil
     }
 }

@@ -17,11 +17,16 @@ struct CallMessageRows: StoredExtension {
     func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool { try uncounted(in: seq...seq, for: user) == 0 }
 
     func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
-        let sql: String = """
-            SELECT count(*) FROM call_messages
-            WHERE conversation = ? AND seq BETWEEN ? AND ? AND (caller = ? OR NOT is_missed)
-            """
-        return UInt64(clamping: try db.firstInteger(sql, key, range.lowerBound, range.upperBound, user) ?? 0)
+        let sql: String =
+            "SELECT seq, caller, is_missed FROM call_messages WHERE conversation = ? AND seq BETWEEN ? AND ?"
+        let rows: RowCursor = try db.rows(sql, key, range.lowerBound, range.upperBound)
+        var count: UInt64 = 0
+        while let row = try rows.next() {
+            var call = try Attention.Subject(seq: row.bits(0), sender: UserID(row.uuid(1)))
+            call.isVoid = try row.integer(2) == 0
+            if Attention(to: call, of: Attention.Member(user)) == .nothing { count += 1 }
+        }
+        return count
     }
 
     func forget(_ range: ClosedRange<UInt64>) throws {

@@ -51,10 +51,11 @@ extension SQLiteStore {
             guard let key = try keys.key(conversation, db) else { continue }
             let search = SeqSearch(db, partition, key)
             // Read through the tables, which know what was accepted and what has become of it since.
-            let query = MessageQuery(
+            var query = MessageQuery(
                 partition: partition, conversation: id, wanted: .everything, at: time,
                 after: try search.last { $0.index <= after }, before: try search.last { $0.index <= page.through } + 1,
                 limit: .max, maxBytes: .max)
+            query.maxRevision = .max
             let found = try MessageReader(db, partition, id, key).page(query)
             if try found.isBehind || Self.followsForgotten(query, key, first: first.index, base: base.index, db) {
                 page.events.append(LogEvent(index: first.index, time: first.stamp, kind: .removed(id)))

@@ -55,7 +55,7 @@ import Testing
         #expect(change(.init(avatar: "a.png")) == .done)
         #expect(change(.init(meta: .some(nil))) == .done)
         machine.restart()
-        #expect(machine.state.account(user(1))?.profile == UserProfile(name: "Ada", avatar: "a.png"))
+        #expect(machine.state.account(user(1))?.profile == UserProfile(name: "Ada", avatar: "a.png").at(revision: 2))
         #expect(change(.init(name: String(repeating: "a", count: 1_025))) == .rejected(.invalid))
         #expect(change(.init(meta: String(repeating: "a", count: 4_097))) == .rejected(.invalid))
         #expect(machine.state.account(user(1))?.profile.name == "Ada")
@@ -72,9 +72,11 @@ import Testing
         #expect(change(.profile(.init(name: "Ada"))) == .done)
         #expect(change(.profile(.init(about: String(repeating: "a", count: 1_025)))) == .rejected(.invalid))
         machine.restart()
-        #expect(machine.state.account(user(1))?.profile == UserProfile(name: "Ada", about: "天気", isBot: true))
+        #expect(
+            machine.state.account(user(1))?.profile
+                == UserProfile(name: "Ada", about: "天気", isBot: true).at(revision: 2))
         #expect(change(.deleted(.keepMessages)) == .done)
-        #expect(machine.state.account(user(1))?.profile == UserProfile())
+        #expect(machine.state.account(user(1))?.profile == UserProfile().at(revision: 3))
     }
 
     @Test func aboutAndBotWaitForTheUpgrade() {
@@ -117,7 +119,9 @@ import Testing
         machine.restart()
         let left = machine.state.account(user(1))
         #expect(left?.username == account(1).username && left?.passwordHash == "" && left?.disabled == true)
-        #expect(left?.profile == UserProfile() && left?.blocked == [] && left?.reachability == .nobody)
+        #expect(
+            left?.profile == UserProfile().at(revision: left?.profile.revision ?? 0) && left?.blocked == []
+                && left?.reachability == .nobody)
         #expect(machine.state.cleanups == [user(1): .removeMessages])
         machine.apply(Command(ChangeAccountCommand(user(1), .cleanedUp)))
         #expect(machine.state.cleanups.isEmpty)
@@ -243,5 +247,13 @@ import Testing
         #expect(machine.apply(key("a")) == .done)
         #expect(machine.apply(key("c")) == .rejected(.limitExceeded))
         #expect(machine.state.signingKeys.map(\.id) == ["a", "b"])
+    }
+}
+
+extension UserProfile {
+    fileprivate func at(revision: UInt64) -> UserProfile {
+        var profile: UserProfile = self
+        profile.revision = revision
+        return profile
     }
 }

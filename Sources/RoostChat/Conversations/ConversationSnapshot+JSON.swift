@@ -1,0 +1,72 @@
+package import RoostModel
+package import RoostProtocol
+
+extension JSONText {
+    /// - Parameter people: nil leaves the members out.
+    package mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]?) {
+        let details: ReadingDetails? = conversation.reading?.details
+        object {
+            $0.field("id", conversation.id)
+            $0.field("revision", details?.revision ?? 0)
+            $0.field("type", conversation.type.name)
+            $0.field("name", conversation.name)
+            $0.field("avatar", conversation.avatar)
+            $0.field("description", conversation.description)
+            $0.field("ttl", conversation.ttl > 0 ? conversation.ttl : nil)
+            let rules: ConversationRules = conversation.access?.rules ?? ConversationRules()
+            $0.field("visibility", rules.visibility.name)
+            $0.field("history", rules.history.name)
+            $0.field("slow_seconds", rules.slowSeconds)
+            $0.field("silenced_until", microseconds: conversation.access?.silencedUntil)
+            $0.field("created_at", time: conversation.createdAt)
+            $0.field("last_seq", conversation.lastSeq)
+            $0.field("member_count", Int(conversation.memberCount))
+            if let people {
+                $0.array("members", conversation.members) { json, member in
+                    json.member(member, people, missed: details?.absences.first { $0.user == member.user }?.missed)
+                }
+            }
+            conversation.settings.writeFields(to: &$0)
+            // The rest is left out while a full disk keeps the tables out of date.
+            guard let reading = conversation.reading else { return }
+            let threads: ThreadCounts = details?.threads ?? ThreadCounts()
+            $0.field("read_seq", reading.readSeq)
+            $0.field("unread", reading.unread)
+            $0.field("mentions", reading.mentions)
+            $0.field("thread_unread", threads.unread.messages)
+            $0.field("thread_mentions", threads.unread.mentions)
+            $0.field("total_unread", reading.unread + threads.onlyInThreads)
+            $0.field("last_message", reading.lastMessage)
+            if let details { $0.field("active_at", microseconds: details.activeAt) }
+        }
+    }
+
+    package mutating func member(_ member: MemberSnapshot, _ people: [UserID: Person], missed: [MissedSeqs]? = nil) {
+        object {
+            people.known(member.user).writeFields(to: &$0)
+            $0.field("role", member.role.name)
+            $0.field("delivered_seq", member.delivered)
+            $0.field("read_seq", member.read)
+            if let missed { $0.field("missed", missed) }
+        }
+    }
+}
+
+extension ConversationFrame {
+    /// - Parameter people: nil leaves the members out.
+    package init(_ conversation: ConversationSnapshot, _ people: [UserID: Person]?) {
+        var json = JSONText()
+        json.conversation(conversation, people)
+        self.init(conversation.id, json.bytes, lastSeq: conversation.lastSeq)
+    }
+}
+
+extension [UserID: Person] {
+    /// An account that was not found has an empty name.
+    package func known(_ user: UserID) -> Person { self[user] ?? Person(user: user, username: "") }
+}
+
+extension ConversationSnapshot {
+    /// Whether a block could change its counts.
+    package var hasMentions: Bool { reading?.mentions ?? 0 > 0 || reading?.details?.threads.unread.mentions ?? 0 > 0 }
+}

@@ -1,0 +1,99 @@
+internal import DequeModule
+internal import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// A session finds out by itself what the events that it gets have changed. The leader tells it of all other changes.
+extension StreamOutput {
+    mutating func tellOutdated(after applied: ApplyOutput, _ state: PartitionState) {
+        for (conversation, user) in applied.threadNews {
+            describe(conversation, toStatelessSessionsOf: [user])
+            tell([user], that: .counts, in: conversation)
+        }
+        for (conversation, user, what) in applied.outdated { tell([user], that: what, in: conversation) }
+        for place in applied.committed.indices where applied.committed[place].message.change != nil {
+            tellWithheld(applied.committed[place].message, state)
+        }
+        for place in applied.changes.indices {
+            guard case .stripped(let id, let range) = applied.changes[place], let position = state.position(of: id)
+            else { continue }
+            let conversation: ConversationState = state.conversations[position]
+            guard let end = range.through, end == conversation.retention.floor, !conversation.members.isLarge else {
+                continue
+            }
+            let mayChangeAll: Bool = end >= conversation.lastSeq || conversation.lastReplySeq > range.after
+            let users: [UserID] = conversation.members.receivers.filter {
+                mayChangeAll || conversation.readMark(of: $0) < end
+            }
+            tell(users, that: .counts, in: id)
+        }
+    }
+
+    /// No event reaches a user who has blocked the other member, or who has left, not even a deletion of their own.
+    private mutating func tellWithheld(_ event: Message, _ state: PartitionState) {
+        guard let change = event.change, let position = state.position(of: event.conversation) else { return }
+        let conversation: ConversationState = state.conversations[position]
+        let users: [UserID] =
+            change.kind == .hide ? [event.sender] : conversation.isDirect ? Array(conversation.members.users) : []
+        for user in users where !state.isDelivered(event.seq, of: conversation.id, to: user) {
+            guard change.kind == .hide || conversation.canRead(user, change.target) else { continue }
+            let root: UInt64 = event.details?.thread?.root ?? 0
+            tell([user], that: .message(seq: change.target, root: root), in: conversation.id)
+        }
+    }
+}
+
+extension PartitionState {
+    /// What a session must be told when it subscribes, because it may have missed news.
+    /// - Parameter index: it has had the news of all entries up to this one.
+    func missedNews(of session: SubscribedSession, after index: UInt64) -> [SessionNews] {
+        var news: [SessionNews] = []
+        let user: UserID = session.user
+        forEachConversation(of: user) { conversation in
+            if conversation.hasWithheldChanges(from: user, on: session.device) {
+                news.append(SessionNews(.outdated(.messages), in: conversation.id, for: [session.slot]))
+            }
+            let isListed: Bool = conversation.isListed(for: user, isPinned: nil)
+            if journal.lastChange(of: conversation.id, for: user, isMember: isListed) > index {
+                news.append(SessionNews(.outdated(.counts), in: conversation.id, for: [session.slot]))
+            }
+        }
+        return news
+    }
+}
+
+extension ConversationState {
+    /// Whether messages that the device may have stored have changed without an event for it.
+    fileprivate func hasWithheldChanges(from user: UserID, on device: DeviceID) -> Bool {
+        let settings: MemberSettings = members.settings(of: user)
+        guard isDirect else { return !settings.hidden.isEmpty && !members.isCurrent(user) }
+        if let end = settings.hiddenAbove { return end > 0 && lastSeq > end }
+        // A block that has ended leaves a gap between two memberships.
+        let ranges: [SeqRange] = members.ranges(of: user)
+        return ranges.count > 1 && cursors.seq(user: user, device: device) ?? 0 <= ranges.last?.after ?? 0
+    }
+}
+
+/// Remembers how far a replica had applied its log at recent times. Times are nanoseconds of the node's clock.
+package struct AppliedTimes: Sendable {
+    private static let grain: UInt64 = 250_000_000
+    /// That covers at least a minute.
+    private static let capacity: Int = 256
+
+    /// The last batch of each quarter of a second in which there was one.
+    private var batches: Deque<(time: UInt64, index: UInt64)> = []
+
+    package init() {}
+
+    package mutating func note(_ index: UInt64, now: UInt64) {
+        if let last = batches.last, last.time / Self.grain == now / Self.grain { batches.removeLast() }
+        batches.append((now, index))
+        if batches.count > Self.capacity { batches.removeFirst() }
+    }
+
+    /// An index that was applied so many milliseconds ago. It is 0 if that is too long ago to know.
+    package func index(milliseconds: UInt64, before now: UInt64) -> UInt64 {
+        guard milliseconds <= now / 1_000_000 else { return 0 }
+        return batches.last { $0.time <= now - milliseconds * 1_000_000 }?.index ?? 0
+    }
+}

@@ -1,0 +1,180 @@
+internal import NIOCore
+internal import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+/// These tell which of many readers of one conversation need lookups of their own.
+package protocol RevisionStore {
+    /// Those who have reacted to the message or voted in it.
+    func choosers(for seq: UInt64, among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
+    /// Those whose counts depend on more than their read mark, because they are mentioned or take part in a thread.
+    func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
+}
+
+/// An `UpdateRequest` with what the state says about its user.
+struct UpdateLookup: Sendable {
+    let request: UpdateRequest
+    let reading: ReadingLookup
+    /// The reading, if the conversation's summary tells it.
+    let known: ReadingState?
+    let isMember: Bool
+
+    var reader: ConversationReader { reading.reader }
+
+    init(_ request: UpdateRequest, of state: ConversationState, in replica: ReplicaView) {
+        var snapshot: ConversationSnapshot = state.snapshot([])
+        (snapshot.settings, snapshot.access) = (
+            state.members.settings(of: request.user), state.viewersAccess(request.user)
+        )
+        (self.request, isMember) = (request, state.members.isCurrent(request.user))
+        reading = ReadingLookup(snapshot, of: state, for: request.user, in: replica)
+        known = reading.reading(in: state)
+    }
+}
+
+/// Answers an `UpdatesRead`, and looks up only once what several users are shown alike.
+struct UpdatesBuilder {
+    /// Readers who have not chosen anything for a message, and for whom these are equal, are shown it alike.
+    private struct Viewpoint: Hashable {
+        var seq: UInt64
+        var changesEnd: UInt64
+    }
+
+    private let lookups: [UpdateLookup]
+    private let store: any ChatStore
+    private var updates = Updates()
+    private var bytes: Int = 0
+    private var places: [Viewpoint: UInt32?] = [:]
+    private var choosers: [UInt64: Set<UserID>] = [:]
+    private var participants: [UInt64: [UserID: Attention.ThreadPart]] = [:]
+    /// The readings of members without counts of their own, by their read marks.
+    private var readings: [UInt64: ReadingState] = [:]
+    private var usersWithOwnCounts: Set<UserID>?
+
+    /// Nil unless all that is asked for are counts, and the summary has them.
+    static func withoutTables(_ lookups: [UpdateLookup]) -> Updates? {
+        var updates = Updates()
+        for lookup in lookups {
+            guard lookup.request.messages.isEmpty, lookup.request.needsConversation, lookup.isMember,
+                let reading = lookup.known
+            else { return nil }
+            // A summary has the same small message for everybody.
+            if let last = reading.lastMessage { updates.copies = [.shown(last)] }
+            var item = Updates.Item()
+            item.describe(lookup, reading, lastMessage: reading.lastMessage.map { _ in 0 })
+            updates.items.append(item)
+        }
+        return updates
+    }
+
+    static func build(_ lookups: [UpdateLookup], from store: any ChatStore) throws -> Updates {
+        var builder = UpdatesBuilder(lookups: lookups, store: store)
+        for lookup in lookups where builder.bytes < ReadLimits.bytes / 2 {
+            builder.updates.items.append(try builder.item(for: lookup))
+        }
+        return builder.updates
+    }
+
+    private init(lookups: [UpdateLookup], store: any ChatStore) { (self.lookups, self.store) = (lookups, store) }
+
+    private mutating func item(for lookup: UpdateLookup) throws -> Updates.Item {
+        var item = Updates.Item()
+        for seq in lookup.request.messages.prefix(UpdatesRead.maxMessages) {
+            if let place = try copy(of: seq, for: lookup) { item.copies.append(place) }
+        }
+        item.hasLeft = !lookup.isMember && lookup.request.needsConversation
+        let touches: [UpdateRequest.Touch] = try lookup.request.touches.filter { try concerns($0, lookup.reader) }
+        guard lookup.isMember, lookup.request.needsConversation || !touches.isEmpty else { return item }
+        let reading: ReadingState = try reading(for: lookup)
+        let last: UInt64 = reading.lastMessage?.seq ?? 0
+        // A message that was read already matters only if it is the last one, or was until now.
+        let hasChanged: Bool = touches.contains { $0.root > 0 || $0.seq > reading.readSeq || $0.seq >= last }
+        guard hasChanged || lookup.request.needsConversation else { return item }
+        item.describe(lookup, reading, lastMessage: last > 0 ? try copy(of: last, for: lookup) : nil)
+        bytes += 128 + (item.conversation?.textBytes ?? 0)
+        return item
+    }
+
+    private mutating func concerns(_ touch: UpdateRequest.Touch, _ reader: ConversationReader) throws -> Bool {
+        guard !touch.isInMainLine, !reader.isDirect else { return true }
+        let thread: [UserID: Attention.ThreadPart] =
+            try participants[touch.root]
+            ?? store.participants(in: touch.root, of: reader.conversation, partition: reader.partition)
+        participants[touch.root] = thread
+        var member = Attention.Member(reader)
+        member.thread = thread[reader.user] ?? member.thread
+        return member.isConcerned(byMessageInMainLine: touch.isInMainLine)
+    }
+
+    // MARK: Messages
+
+    /// The place of the user's copy in the answer. Nil if they cannot read the message.
+    private mutating func copy(of seq: UInt64, for lookup: UpdateLookup) throws -> UInt32? {
+        let reader: ConversationReader = lookup.reader
+        guard !reader.hidden.contains(seq) else {
+            let revision: UInt64 = min(lookup.reading.conversation.lastSeq, reader.maxRevision)
+            return add(.hidden(reader.conversation, seq: seq, revision: revision), bytes: 32)
+        }
+        // A reader of the last range can read all of a root's replies.
+        let isOrdinary: Bool =
+            try lookups.count > 1 && lookup.isMember && reader.hidden.last ?? 0 < seq
+            && reader.history.last?.contains(seq) == true && !hasChosen(reader.user, for: seq)
+        let viewpoint = Viewpoint(seq: seq, changesEnd: reader.changesEnd)
+        if isOrdinary, let place = places[viewpoint] { return place }
+        let place: UInt32? = try store.message(seq, for: reader).map { add(.shown($0), bytes: 256 + $0.payloadBytes) }
+        if isOrdinary { places[viewpoint] = place }
+        return place
+    }
+
+    private mutating func hasChosen(_ user: UserID, for seq: UInt64) throws -> Bool {
+        let users: Set<UserID> = try choosers[seq] ?? store.choosers(for: seq, among: lookups.map(\.reader))
+        choosers[seq] = users
+        return users.contains(user)
+    }
+
+    private mutating func add(_ copy: MessageUpdate, bytes size: Int) -> UInt32 {
+        bytes += size
+        updates.copies.append(copy)
+        return UInt32(updates.copies.count - 1)
+    }
+
+    // MARK: Counts
+
+    private mutating func reading(for lookup: UpdateLookup) throws -> ReadingState {
+        if let known = lookup.known { return known }
+        let reader: ConversationReader = lookup.reader
+        let isOrdinary: Bool =
+            try lookups.count > 1 && !reader.isDirect && reader.hidden.isEmpty && !hasOwnCounts(reader.user)
+        // It is the same for those who can read its last message.
+        func fits(_ reading: ReadingState) -> Bool {
+            isOrdinary && reader.history.last?.contains(reading.lastMessage?.seq ?? 0) == true
+        }
+        if var shared = readings[reader.read], fits(shared) {
+            shared.details?.revision = lookup.reading.details?.revision ?? 0
+            return shared
+        }
+        let reading: ReadingState = try lookup.reading.reading(from: store, blocked: []).reading
+        if fits(reading) { readings[reader.read] = reading }
+        return reading
+    }
+
+    private mutating func hasOwnCounts(_ user: UserID) throws -> Bool {
+        let users: Set<UserID> = try usersWithOwnCounts ?? store.usersWithOwnCounts(among: lookups.map(\.reader))
+        usersWithOwnCounts = users
+        return users.contains(user)
+    }
+}
+
+extension Updates.Item {
+    fileprivate mutating func describe(_ lookup: UpdateLookup, _ reading: ReadingState, lastMessage place: UInt32?) {
+        (conversation, lastMessage) = (lookup.reading.conversation, place)
+        conversation?.reading = reading
+        conversation?.reading?.lastMessage = nil
+    }
+}
+
+extension ConversationSnapshot {
+    fileprivate var textBytes: Int {
+        [name, avatar, description].reduce(8 * settings.hidden.count) { $0 + ($1?.utf8.count ?? 0) }
+    }
+}

@@ -1,0 +1,117 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+/// What one session lacks of a conversation.
+package struct UpdateRequest: Sendable, Equatable, WireRecord {
+    /// A message that has come, changed or gone in a way that may change the counts or the last message.
+    package struct Touch: Sendable, Hashable, WireRecord {
+        package var seq: UInt64
+        /// The root of its thread, or 0.
+        package var root: UInt64
+        package var isInMainLine: Bool
+
+        package static var fields: some WireFields<Self> {
+            FieldList({ ($0.seq, $0.root, $0.isInMainLine) }, Self.init)
+        }
+    }
+
+    package var user: UserID
+    /// The seqs of the messages whose new copies it needs.
+    package var messages: [UInt64] = []
+    /// It needs the conversation if one of these concerns the user.
+    package var touches: [Touch] = []
+    /// Whether it needs the conversation in any case.
+    package var needsConversation: Bool = false
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.messages, $0.touches, $0.needsConversation) }, Self.init)
+    }
+}
+
+/// The answer to an `UpdatesRead`.
+package struct Updates: Sendable, Equatable, WireRecord {
+    package struct Item: Sendable, Equatable, WireRecord {
+        /// Places in `copies`. A message that the user cannot read has none.
+        package var copies: [UInt32] = []
+        /// It has no members, and no last message.
+        var conversation: ConversationSnapshot?
+        /// The place of its last message in `copies`.
+        var lastMessage: UInt32?
+        /// The conversation is needed, but the user is no member any more.
+        package var hasLeft: Bool = false
+
+        package var hasMentions: Bool { conversation?.hasMentions ?? false }
+
+        package static var fields: some WireFields<Self> {
+            FieldList({ ($0.copies, $0.conversation, $0.lastMessage, $0.hasLeft) }, Self.init)
+        }
+    }
+
+    /// Users who are shown a message alike share its copy.
+    package var copies: [MessageUpdate] = []
+    /// They answer the first of the requests, in their order. The others did not fit, and must be asked again.
+    package var items: [Item] = []
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.copies, $0.items) }, Self.init) }
+
+    /// The item's conversation with its last message.
+    package func conversation(of item: Item) -> ConversationSnapshot? {
+        var conversation: ConversationSnapshot? = item.conversation
+        if let place = item.lastMessage, case .shown(let message)? = copies.dropFirst(Int(place)).first {
+            conversation?.reading?.lastMessage = message
+        }
+        return conversation
+    }
+}
+
+/// Reads what many sessions of one node lack of a conversation. Most members are shown the same, so it costs little more
+/// than a read for one.
+package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package static let maxRequests: Int = 512
+    /// The most messages of one request.
+    package static let maxMessages: Int = 16
+
+    package var conversation: ConversationID
+    package var requests: [UpdateRequest]
+
+    package init(of conversation: ConversationID, _ requests: [UpdateRequest]) {
+        (self.conversation, self.requests) = (conversation, requests)
+    }
+
+    static var tag: UInt8 { 240 }
+    static var since: UInt16 { Revisions.since }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: requests.first?.user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.requests) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Updates> {
+        guard let position = replica.state.position(of: conversation) else {
+            return .answer(Updates(items: requests.map { _ in Updates.Item() }))
+        }
+        let state: ConversationState = replica.state.conversations[position]
+        let lookups: [UpdateLookup] = requests.prefix(Self.maxRequests).map { UpdateLookup($0, of: state, in: replica) }
+        if let known = UpdatesBuilder.withoutTables(lookups) { return .answer(known) }
+        return .lookUp(for: requests.first?.user, .messages(in: [conversation])) {
+            try UpdatesBuilder.build(lookups, from: $0)
+        } then: { updates, replica in
+            replica.isGone ? .refuse(.unavailable) : .answer(updates)
+        }
+    }
+}
+
+extension MessageUpdate: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .shown(let message): buffer.write(true, message)
+        case .hidden(let conversation, let seq, let revision): buffer.write(false, conversation, seq, revision)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self =
+            try buffer.readFlag("shown")
+            ? .shown(buffer.read()) : .hidden(buffer.read(), seq: buffer.read(), revision: buffer.read())
+    }
+}

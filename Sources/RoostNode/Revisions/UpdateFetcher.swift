@@ -1,0 +1,106 @@
+internal import OrderedCollections
+import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// Fetches the copies that this node's sessions with `features=state` are owed. The sessions of a conversation share
+/// one read, and what changes meanwhile is gathered for the next.
+final class UpdateFetcher: NodeFeature {
+    /// The pause after a round, in milliseconds. It grows by a millisecond for every two sessions, up to the maximum.
+    private static let pause: ClosedRange<Int> = 40...500
+    private static let retryMilliseconds: Int = 250
+
+    let life: NodeLife
+    private let leaders: LeaderCalls
+    private let users: Users
+    /// The slots of the sessions that wait. A conversation has an entry while it is read or rests.
+    private var waiting: [ConversationID: OrderedSet<UInt32>] = [:]
+    private var isStopped: Bool = false
+
+    init(_ parts: FeatureParts) { (life, leaders, users) = (parts.life, parts.leaders, parts.users) }
+
+    static func of(_ node: isolated Node) -> UpdateFetcher { node.features.updates }
+
+    var metrics: [MetricsView.Family] { [] }
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
+    func stop() { (waiting, isStopped) = ([:], true) }
+
+    func add(_ slot: UInt32, to conversation: ConversationID) {
+        guard !isStopped else { return }
+        // The other receivers of the same event come in this turn.
+        if waiting[conversation] == nil { schedule(after: 0) { $0.beginRound(conversation) } }
+        waiting[conversation, default: []].append(slot)
+    }
+
+    private func beginRound(_ conversation: ConversationID) {
+        guard let slots = waiting[conversation], !slots.isEmpty else { return waiting[conversation] = nil }
+        waiting[conversation] = []
+        fetch(conversation, for: Array(slots)[...], of: slots.count)
+    }
+
+    /// Serves these sessions one read after the other, and then rests.
+    /// - Parameter total: how many sessions the round has.
+    private func fetch(_ conversation: ConversationID, for slots: ArraySlice<UInt32>, of total: Int) {
+        guard !slots.isEmpty, !isStopped else {
+            let pause: Int = min(Self.pause.lowerBound + total / 2, Self.pause.upperBound)
+            return schedule(afterMilliseconds: pause) { $0.beginRound(conversation) }
+        }
+        let asked: [(device: Device, request: UpdateRequest)] = slots.prefix(UpdatesRead.maxRequests).compactMap {
+            slot in
+            users.device(slot).flatMap { device in
+                device.onCore { $0.updateRequest(for: conversation) }.map { (device, $0) }
+            }
+        }
+        let rest: ArraySlice<UInt32> = slots.dropFirst(UpdatesRead.maxRequests)
+        guard !asked.isEmpty else { return fetch(conversation, for: rest, of: total) }
+        let devices: [Device] = asked.map(\.device)
+        let done = callback { (fetcher, found: (updates: Updates, blockers: Set<UserID>)?) in
+            guard let found else {
+                for device in devices { device.onCore { $0.updatesFailed(conversation) } }
+                return fetcher.schedule(afterMilliseconds: Self.retryMilliseconds) {
+                    $0.fetch(conversation, for: rest, of: total)
+                }
+            }
+            Self.hand(found.updates, of: conversation, to: devices, blockers: found.blockers)
+            fetcher.fetch(conversation, for: rest, of: total)
+        }
+        let answered = callback { (fetcher, result: Result<Updates, Rejection>) in
+            guard case .success(let updates) = result else { return done(nil) }
+            let mentioned: [UserID] = zip(devices, updates.items).compactMap { device, item in
+                item.hasMentions ? device.user.id : nil
+            }
+            fetcher.findBlockers(among: mentioned) { done((updates, $0)) }
+        }
+        leaders.ask(UpdatesRead(of: conversation, asked.map(\.request)), answered)
+    }
+
+    /// A block is in the user's account, which the conversation's partition cannot see. Those whose partition does not
+    /// answer count as blockers.
+    private func findBlockers(among mentioned: [UserID], _ done: @escaping @Sendable (Set<UserID>) -> Void) {
+        let reads: [(PartitionID, BlockersRead)] = Dictionary(grouping: mentioned) { context.partition(of: $0) }
+            .sorted { $0.key < $1.key }.map { ($0.key, BlockersRead(among: $0.value)) }
+        leaders.callEach(reads.map { ($0, .read($1.request)) }, .skipsLeaderless, deadline: now + 500_000_000) {
+            outcomes in
+            done(Set(zip(reads, outcomes).flatMap { (try? $0.1.result($1.answer).get()) ?? $0.1.users }))
+        }
+    }
+
+    private static func hand(
+        _ updates: Updates, of conversation: ConversationID, to devices: [Device], blockers: Set<UserID>
+    ) {
+        // Each copy is encoded once for all its receivers.
+        let copies: [Device.EncodedUpdate] = updates.copies.map { ($0.seq, $0.tail) }
+        for (device, item) in zip(devices, updates.items) {
+            let needsDescription: Bool = item.hasLeft || blockers.contains(device.user.id)
+            let frame: ConversationFrame? =
+                needsDescription ? nil : updates.conversation(of: item).map { ConversationFrame($0, nil) }
+            let own: [Device.EncodedUpdate] = item.copies.compactMap { copies.dropFirst(Int($0)).first }
+            device.onCore {
+                if needsDescription { $0.describe(conversation) }
+                $0.write(own, frame, of: conversation)
+            }
+        }
+        for device in devices.dropFirst(updates.items.count) { device.onCore { $0.updatesFailed(conversation) } }
+    }
+}

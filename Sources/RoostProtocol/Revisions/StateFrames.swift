@@ -1,0 +1,74 @@
+package import NIOCore
+package import RoostModel
+
+/// Tells a session with `features=state` that changes of a conversation's messages were withheld from it.
+package struct ReloadFrame: TextFrame, Sendable, Equatable {
+    package var conversation: ConversationID
+    package init(_ conversation: ConversationID) { self.conversation = conversation }
+
+    package var op: String { "reload" }
+    package func writeFields(to json: inout JSONText) { json.field("conversation_id", conversation) }
+}
+
+/// A message as one user is shown it now. It is the content of an `updated` frame.
+package enum MessageUpdate: Sendable, Equatable {
+    case shown(Message)
+    /// The user has deleted the message for themselves.
+    case hidden(ConversationID, seq: UInt64, revision: UInt64)
+
+    package var seq: UInt64 {
+        switch self {
+        case .shown(let message): message.seq
+        case .hidden(_, let seq, _): seq
+        }
+    }
+
+    /// What follows the frame's number, for any number of receivers.
+    package var tail: ByteBuffer {
+        var tail = JSONText()
+        tail.bytes.writeStaticString(#""message":"#)
+        tail.object { json in
+            switch self {
+            case .shown(let message): message.writeFields(to: &json)
+            case .hidden(let conversation, let seq, let revision):
+                json.field("conversation_id", conversation)
+                json.field("seq", seq)
+                json.field("revision", revision)
+                json.field("hidden", true)
+            }
+        }
+        tail.bytes.writeStaticString("}")
+        return tail.bytes
+    }
+
+    fileprivate init(_ json: JSONObject) throws(FrameError) {
+        guard try json.optional("hidden") == true else {
+            self = .shown(try Message(json))
+            return
+        }
+        self = try .hidden(
+            json.required("conversation_id"), seq: json.required("seq"), revision: json.required("revision"))
+    }
+}
+
+/// The frames that only sessions with `features=state` get, as a client reads them. `ServerFrame` calls them unknown,
+/// because a new case there would break apps that switch over it.
+package enum StateFrame: Sendable, Equatable {
+    case updated(n: UInt64, MessageUpdate)
+    case reload(ConversationID)
+
+    /// Nil for any other frame.
+    package init?(parsing text: ByteBuffer) throws(FrameError) {
+        guard let frame = try JSONObject.read(text, Self.read) else { return nil }
+        self = frame
+    }
+
+    private static func read(_ json: JSONObject) throws(FrameError) -> Self? {
+        switch try json.required("op") as String {
+        case "updated":
+            try .updated(n: json.required("n"), MessageUpdate(json.required("message", "an object", \.object)))
+        case "reload": .reload(try json.required("conversation_id"))
+        default: nil
+        }
+    }
+}
