@@ -8,12 +8,16 @@ package struct SimulatedFeatures: Sendable {
         [
             AccessWatch.self, AdmissionWatch.self, AnswerWatch.self, FootprintWatch.self, HookWatch.self,
             ListWatch.self, RestoreWatch.self, OldCopyWatch.self, ThreadWatch.self, PollWatch.self, VoiceCallWatch.self,
+            RevisionWatch.self,
         ]
     }
 
     /// The tables that are not part of a partition's state in memory, and so are compared on the replicas' disks.
     static var comparedTables: [CheckedTable] {
-        [ThreadReplyRow.table, ThreadFollow.table, PollChange.table, CallMessageRow.table, ReplacedChange.table]
+        [
+            ThreadReplyRow.table, ThreadFollow.table, ThreadSighting.table, PollChange.table, CallMessageRow.table,
+            ReplacedChange.table,
+        ]
     }
 
     package let webhooks: SimulationWebhooks

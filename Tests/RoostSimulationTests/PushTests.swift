@@ -152,7 +152,7 @@ extension CommandResult {
         try push.reply(to: 1)
         try push.reply(to: 2)
         #expect(push.next() == ["phone 5", "phone 6 in 1"])
-        #expect(try push.badge() == 3)
+        #expect(try push.badge() == 5)
         push.mark(1, 4)
         #expect(push.next() == [])
         push.mark(1, 6)
@@ -163,6 +163,40 @@ extension CommandResult {
         #expect(push.next() == ["phone 9 in 1"])
         try push.change(.delete, of: 9)
         #expect(push.next().first == "phone withdrawn 9 in 1")
+    }
+
+    @Test func aReplyInADirectChatIsPushedAndInTheBadge() throws {
+        let push = try PushWorld(seed: 1)
+        try push.write(directly: true)
+        let desk = try push.world.device("bob", "desk")
+        desk.session?.markRead(ConversationID(direct: try push.world.user("ada"), push.bob), 1)
+        _ = push.next()
+        var details = MessageDetails()
+        details.thread = ThreadReply(root: 1)
+        try push.write(details, directly: true)
+        desk.reconnects = false
+        desk.disconnect()
+        #expect(push.world.run(120_000) { push.taken.contains("phone 2 in 1") })
+        #expect(try push.badge() == 1)
+    }
+
+    @Test func aReplyToEverybodyIsPushedToThoseWhoDoNotFollow() throws {
+        let push = try PushWorld(seed: 1)
+        try push.write()
+        #expect(push.next() == ["phone 1"])
+        try push.reply(to: 1, mentioning: [.everybody])
+        #expect(push.next() == ["phone 2 in 1"])
+    }
+
+    @Test(arguments: [false, true]) func aPlainReadTakesAReplyBackUnlessTheAppKnowsThreads(knowsThreads: Bool) throws {
+        let push = try PushWorld(seed: 1)
+        try push.write()
+        try push.reply(to: 1, mentioning: [push.bob])
+        #expect(push.next() == ["phone 1", "phone 2 in 1"])
+        let desk = try push.world.device("bob", "desk") { $0.features = knowsThreads ? ["polls"] : [] }
+        desk.session?.markRead(push.group, 2)
+        #expect(push.next().contains("phone read 2 in 1") == !knowsThreads)
+        #expect(try push.badge() == (knowsThreads ? 1 : 0))
     }
 
     @Test func readingTheMainLineLeavesAThreadToBePushed() throws {

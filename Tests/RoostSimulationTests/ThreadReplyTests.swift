@@ -87,7 +87,9 @@ import Testing
         let devices: [SimulationDevice] = try ["ada", "bob", "cyd", "dan"].map { name in
             try world.device(name, "phone") { device in
                 device.wantsSignals = true
-                device.describe = { id, done in executor.schedule(after: 1_000) { done(ConversationFrame(id, nil)) } }
+                device.describe = { id, done in
+                    executor.schedule(after: 1_000) { done(ConversationFrame(left: id, settings: nil, revision: nil)) }
+                }
             }
         }
         /// Who gets a `conversation` frame within a second.

@@ -143,11 +143,13 @@ package struct SimulationChecker {
     private static func areSame(_ one: Message, _ other: Message) -> Bool {
         var one: Message = one.asSent
         let other: Message = other.asSent
-        guard one.details?.sideLine == other.details?.sideLine else { return false }
+        guard one.details?.thread?.asSent == other.details?.thread?.asSent else { return false }
         if one.state != nil || other.state != nil || one.change != nil {
             (one.type, one.content, one.details) = (other.type, other.content, other.details)
             (one.state, one.change) = (other.state, other.change)
         }
+        // The log has no revisions. `RevisionWatch` judges them.
+        one.revisedAt = other.revisedAt
         return one == other
     }
 

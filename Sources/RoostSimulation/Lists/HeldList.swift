@@ -55,7 +55,9 @@ struct HeldList: Sendable {
         if first.value.list.isWhole { rows = [:] }
         for shown in pages.map(\.value) {
             for id in shown.list.removed { rows[id] = nil }
-            for conversation in shown.list.conversations {
+            for var conversation in shown.list.conversations {
+                // A revision may also rise when nothing has changed, as with a new leader.
+                conversation.reading?.details?.revision = 0
                 let people: [Person?] = conversation.members.map { shown.people[$0.user] }
                 rows[conversation.id] = Row(conversation: conversation, people: people)
             }

@@ -22,6 +22,7 @@ struct ThreadModel {
     var following: LastWrites<Key, Bool> = LastWrites()
     /// Those who have asked to follow, which moves their mark to wherever the conversation has got.
     var askedToFollow: Set<Key> = []
+    var askedToUnfollow: Set<Key> = []
     /// The threads in which a member's reply was refused as `unknown_message`.
     var refused: Set<Key> = []
     private(set) var askedMarks: [Key: UInt64] = [:]
@@ -63,20 +64,29 @@ struct ThreadModel {
             if !following.values(of: key, initially: isDirect || isNamed, since: time).contains(isFollowing) {
                 found.append("thread \(root.seq) is \(isFollowing ? "" : "not ")followed")
             }
-            if isFollowing, let flaw = flaw(ofMark: thread.readSeq, key, in: view, since: time) { found.append(flaw) }
+            if isFollowing, let flaw = flaw(ofMark: thread.readSeq, key, in: view, since: time, isDirect: isDirect) {
+                found.append(flaw)
+            }
         }
         return found
     }
 
-    private func flaw(ofMark mark: UInt64, _ key: Key, in view: ThreadView, since time: UInt64) -> String? {
+    private func flaw(ofMark mark: UInt64, _ key: Key, in view: ThreadView, since time: UInt64, isDirect: Bool)
+        -> String?
+    {
         if let known = knownMarks[key]?.last(where: { $0.since < time }), mark < known.seq {
             return "the mark of thread \(key.root) is \(mark), and was \(known.seq)"
         }
         let replies: [Message] = view.replies(to: key.root)
         let own: UInt64 = replies.first { $0.sender == key.user }?.seq ?? 0
         if mark < own { return "the mark of thread \(key.root) is \(mark), below the user's reply \(own)" }
-        // Whoever begins to follow because of a mention has read all replies before it.
-        let mention: UInt64 = replies.first { sent[$0.id]?.mentions.contains(key.user) == true }?.seq ?? 1
+        // Whoever begins to follow because of a mention, or of any direct reply, has read all replies before it.
+        let followsAgain: Bool = isDirect && askedToUnfollow.contains(key)
+        let mention: UInt64 =
+            replies.first {
+                followsAgain || sent[$0.id]?.mentions.contains { $0 == key.user || $0 == .everybody } == true
+            }?
+            .seq ?? 1
         guard !askedToFollow.contains(key), let read = replies.first(where: { $0.seq <= mark }),
             read.seq > max(own, mention - 1, askedMark(key))
         else { return nil }

@@ -36,17 +36,27 @@ struct ThreadView: Sendable, Equatable {
     // MARK: Agreement
 
     /// Where the other answers contradict the unfiltered history, or each other.
-    var contradictions: [String] { contradictionsOfMainLine + contradictionsOfList + contradictionsOfThreads }
+    /// - Parameter askedMark: the highest mark that the user has set in the thread of a root.
+    func contradictions(askedMark: (UInt64) -> UInt64) -> [String] {
+        contradictionsOfMainLine(askedMark) + contradictionsOfList + contradictionsOfThreads
+    }
 
-    private var contradictionsOfMainLine: [String] {
+    private func contradictionsOfMainLine(_ askedMark: (UInt64) -> UInt64) -> [String] {
         let main: [Message] = history.filter { $0.details?.thread?.isAlsoInMain ?? true }
-        let unread: [Message] = main.filter { $0.seq > reading.readSeq && !$0.isDeleted && $0.sender != user }
+        // A reply is also read in its thread: certainly by a later one of the user, and perhaps by a mark on its way.
+        let unread: [Message] = main.filter { message in
+            let own: Message? = message.details?.thread.flatMap { replies(to: $0.root).first { $0.sender == user } }
+            return message.seq > max(reading.readSeq, own?.seq ?? 0) && !message.isDeleted && message.sender != user
+        }
+        let unmarked: [Message] = unread.filter { $0.seq > $0.details?.thread.map { askedMark($0.root) } ?? 0 }
+        let (least, most): ((UInt64, UInt64), (UInt64, UInt64)) = (counts(of: unmarked), counts(of: unread))
+        let isRight: Bool = (least.0...most.0).contains(reading.unread) && (least.1...most.1).contains(reading.mentions)
         var found: [String] = []
         if mainLine.filter({ $0.seq >= start }) != main {
             found.append("the main line has \(mainLine.map(\.seq)), not \(main.map(\.seq))")
         }
-        if reading.readSeq + 1 >= start, (reading.unread, reading.mentions) != counts(of: unread) {
-            found.append("the main line has \((reading.unread, reading.mentions)) unread, not \(counts(of: unread))")
+        if reading.readSeq + 1 >= start, !isRight {
+            found.append("the main line has \((reading.unread, reading.mentions)) unread, not \(least) to \(most)")
         }
         for message in history where message.details?.replies != summary(of: message.seq) {
             found.append(
@@ -56,10 +66,11 @@ struct ThreadView: Sendable, Equatable {
     }
 
     private var contradictionsOfList: [String] {
-        let total: UInt64 = reading.details?.counts.first { $0.name == "thread_unread" }?.value ?? 0
+        let total: UnreadCount = reading.details?.threads.unread ?? UnreadCount()
         var found: [String] = []
-        if total != listed.reduce(0, { $0 + $1.unread }) {
-            found.append("thread_unread is \(total), but the list has \(listed.map(\.unread))")
+        if (total.messages, total.mentions) != listed.reduce((0, 0), { ($0.0 + $1.unread, $0.1 + $1.mentions) }) {
+            found.append(
+                "the threads have \(total) unread, but the list has \(listed.map { ($0.unread, $0.mentions) })")
         }
         let times: [Int64] = listed.compactMap { $0.isFollowing == true ? $0.replies?.lastAt : nil }
         if times.count < listed.count || zip(times, times.dropFirst()).contains(where: { $0 <= $1 }) {

@@ -55,6 +55,9 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         list = pick(workload.regulars).map { HeldList(of: $0) }
         for device in workload.devices {
             device.onAnswered.append { [weak self] in self?.answered($1, $2, at: $0) }
+            // The plain marks of a session without a feature that came with threads would read them too.
+            device.features.append("calls")
+            device.disconnect()
         }
     }
 
@@ -107,7 +110,9 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         let reply: ThreadReply? = target.map { _ in ThreadReply(root: root.seq, isAlsoInMain: isAlsoInMain) }
         model.sent[id] = ThreadModel.Sent(reply: reply, mentions: details.mentions)
         guard reply != nil else { return }
-        for user in [device.user] + details.mentions.filter({ $0 != device.user }) {
+        let isForAll: Bool = details.mentions.contains(.everybody) || !workload.groups.contains(root.conversation)
+        let others: [UserID] = isForAll ? workload.regulars : details.mentions
+        for user in [device.user] + others.filter({ $0 != device.user }) {
             model.following.begin(id, writing: true, to: key(user, root), at: now)
         }
     }
@@ -176,7 +181,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
             conversation: root.conversation, root: root.seq, user: user, isFollowing: author == nil && random(0...2) > 0
         )
         model.following.begin(id, writing: command.isFollowing, to: key, at: now)
-        if command.isFollowing { model.askedToFollow.insert(key) }
+        if command.isFollowing { model.askedToFollow.insert(key) } else { model.askedToUnfollow.insert(key) }
         ask {
             await $0.propose(Command(command))
         } then: { watch, result, _ in
@@ -209,7 +214,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     private func judge(_ view: ThreadView, since time: UInt64) {
         let (user, id): (UserID, ConversationID) = (view.user, view.conversation)
         cluster.note("\(user) looks at \(view.threads.count) threads of \(id)")
-        var flaws: [String] = view.contradictions
+        var flaws: [String] = view.contradictions { model.askedMark(Key(user: user, conversation: id, root: $0)) }
         if workload.regulars.contains(user) {
             flaws += model.flaws(
                 in: view, since: time, isDirect: !workload.groups.contains(id),

@@ -49,7 +49,7 @@ extension Message {
     var asSent: Message {
         guard var details else { return self }
         details.extensions = details.extensions.asSent
-        details.replyTo = details.replyTo ?? details.sideLine?.id
+        details.replyTo = details.replyTo ?? details.thread?.root
         var message: Message = self
         message.details = details.isEmpty ? nil : details
         return message

@@ -1,4 +1,4 @@
-import NIOCore
+package import NIOCore
 package import RoostChat
 package import RoostModel
 package import RoostNode
@@ -93,6 +93,8 @@ package final class SimulationDevice: @unchecked Sendable {
     /// Of any other kind.
     var onSignal: ((ServerSignal) -> Void)?
     var onUnknownFrame: ((ByteBuffer) -> Void)?
+    /// Gets the text of every frame of its next sessions.
+    package var onText: ((ByteBuffer) -> Void)?
     package var onCaughtUp: ((SimulationDevice) -> Void)?
     /// Each checker that sends through this device adds one.
     var onAnswered: [(SimulationDevice, MessageID, Outcome) -> Void] = []
@@ -158,7 +160,9 @@ package final class SimulationDevice: @unchecked Sendable {
         var request = SessionRequest(
             user: user, device: device, start: start, speaksRoostV1: true, clientAcks: true, signals: wantsSignals,
             changes: true, streams: wantsStreams, tokenExpires: tokenExpires, token: token, checkToken: check)
-        (request.features, request.describe) = (features, describe)
+        (request.features, request.describe) = (
+            features, describe ?? (features.contains("state") ? describer(target) : nil)
+        )
         cluster.ask(target) { [request] node in
             await node.openSession(request)
         } then: { [self] result in
@@ -170,6 +174,13 @@ package final class SimulationDevice: @unchecked Sendable {
                 return
             }
             attach(pending, at: target, life.gate, askedAt: askedAt)
+        }
+    }
+
+    /// Describes conversations as the server does.
+    private func describer(_ node: NodeID) -> ConversationDescriber {
+        { [cluster, user] conversation, done in
+            cluster.ask(node, { await $0.describe(conversation, for: user) }, then: done)
         }
     }
 
@@ -206,7 +217,7 @@ package final class SimulationDevice: @unchecked Sendable {
             guard let self, let session, self.session === session else { return }
             self.take(frame)
         }
-        session.onUnknownFrame = onUnknownFrame
+        (session.onUnknownFrame, session.onText) = (onUnknownFrame, onText)
         session.onClose = { [weak self, weak session] code in
             guard let self, let session, self.session === session else { return }
             self.session = nil

@@ -46,6 +46,8 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
     package var onFrame: ((ServerFrame) -> Void)?
     /// Gets the text of frames that `ServerFrame` does not read.
     var onUnknownFrame: ((ByteBuffer) -> Void)?
+    /// Gets the text of every frame.
+    var onText: ((ByteBuffer) -> Void)?
     package var onClose: ((UInt16) -> Void)?
     package private(set) var isWritable = true
     /// Bytes written while it was not writable.
@@ -86,8 +88,11 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
                 breaches.append(Breach(.invariant, "a frame cannot be parsed: \(error.detail)"))
                 continue
             }
+            onText?(buffer)
             take(frame)
-            if case .unknown = frame { onUnknownFrame?(buffer) }
+            guard case .unknown = frame else { continue }
+            if case .updated(let n, _)? = try? StateFrame(parsing: buffer) { count(n) }
+            onUnknownFrame?(buffer)
         }
     }
 
@@ -98,7 +103,6 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
         case .message(let n, let message):
             judge(n, message)
             messages.append(message)
-            if acknowledges { acknowledge(n) }
         case .accepted(let answer):
             accepted.append(answer)
             unanswered[answer.id] = nil
@@ -128,19 +132,25 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
         onFrame?(frame)
     }
 
-    private func judge(_ n: UInt64, _ message: Message) {
-        func demand(_ holds: Bool, _ promise: Promise, _ text: @autoclosure () -> String) {
-            if !holds { breaches.append(Breach(promise, text())) }
-        }
+    private func demand(_ holds: Bool, _ promise: Promise, _ text: @autoclosure () -> String) {
+        if !holds { breaches.append(Breach(promise, text())) }
+    }
+
+    private func count(_ n: UInt64) {
         demand(n == lastNumber + 1, .sessionOrder, "delivery \(n) after \(lastNumber)")
         lastNumber = n
+        let outstanding = lastNumber - acknowledged
+        demand(outstanding <= UInt64(window), .boundedMemory, "\(outstanding) outstanding of \(window)")
+        if acknowledges { acknowledge(n) }
+    }
+
+    private func judge(_ n: UInt64, _ message: Message) {
+        count(n)
         let before = lastSeqs[message.conversation] ?? 0
         demand(message.seq > before, .sessionOrder, "\(message.conversation): seq \(message.seq) after \(before)")
         lastSeqs[message.conversation] = message.seq
         let isOwn = message.originDevice == welcome?.device && message.sender == welcome?.user
         demand(!isOwn, .sessionOrder, "\(message.conversation): sent its own \(message.seq)")
-        let outstanding = lastNumber - acknowledged
-        demand(outstanding <= UInt64(window), .boundedMemory, "\(outstanding) outstanding of \(window)")
     }
 
     package func close(code: UInt16, reason: String) {

@@ -156,19 +156,21 @@ extension Workload {
     }
 
     /// Unread messages are other people's messages in the main line above the read mark. Reading moves the mark, and so
-    /// does sending, except to a side line. Deleted ones do not count.
+    /// does sending, except to a thread. Deleted ones do not count.
     private func breach(
         of group: ConversationSnapshot, to device: SimulationDevice, _ log: [Node.LedMessage]
     ) -> Breach? {
         guard let reading = group.reading else { return nil }
-        let own = log.last { $0.message?.sender == device.user && $0.message?.details?.sideLine == nil }?.seq ?? 0
+        let own = log.last { $0.message?.sender == device.user && $0.message?.details?.thread == nil }?.seq ?? 0
         let mark = max(own, changes.askedMark(of: device.user, in: group.id))
         // What was removed, or came while they were out, counts as read.
         let isWhole = log.first?.message != nil && log.allSatisfy { $0.readers.contains(device.user) }
         let unread = log.compactMap(\.message).filter {
             !$0.isDeleted && $0.isInMainLine && $0.sender != device.user && $0.seq > reading.readSeq
         }
-        if reading.readSeq >= mark, !isWhole || reading.readSeq == mark, reading.unread == UInt64(unread.count) {
+        // `ThreadWatch` judges the replies among them, which may have been read in their threads.
+        let counts: ClosedRange<Int> = unread.count { $0.details?.thread == nil }...unread.count
+        if reading.readSeq >= mark, !isWhole || reading.readSeq == mark, counts.contains(Int(reading.unread)) {
             return nil
         }
         let told = "\(reading.unread) unread above \(reading.readSeq)"

@@ -1,0 +1,138 @@
+package import NIOCore
+package import RoostModel
+package import RoostProtocol
+
+/// What a client holds that only keeps the copy with the higher revision, and adds one for a plain message.
+package struct HeldCopies: Sendable {
+    /// The part of a conversation that lists show.
+    package struct Row: Sendable, Equatable {
+        package var hasLeft: Bool = false
+        package var unread: UInt64 = 0
+        package var mentions: UInt64 = 0
+        package var threadUnread: UInt64 = 0
+        package var threadMentions: UInt64 = 0
+        package var totalUnread: UInt64 = 0
+        /// The seq of the last message, or 0.
+        package var last: UInt64 = 0
+    }
+
+    private struct Conversation: Sendable {
+        var row: Row?
+        var revision: UInt64 = 0
+        var lastSeq: UInt64 = 0
+        var copies: [UInt64: MessageUpdate] = [:]
+        /// The senders of the plain messages that have arrived, by seq.
+        var plain: [UInt64: UserID] = [:]
+    }
+
+    private let user: UserID
+    private var conversations: [ConversationID: Conversation] = [:]
+
+    package init(of user: UserID) { self.user = user }
+
+    package func row(of id: ConversationID) -> Row? {
+        guard let conversation = conversations[id], var row = conversation.row else { return nil }
+        for (seq, sender) in conversation.plain.sorted(by: { $0.key < $1.key })
+        where seq > conversation.lastSeq && !row.hasLeft {
+            row.last = seq
+            if sender == user {
+                (row.totalUnread, row.unread, row.mentions) = (row.totalUnread - row.unread, 0, 0)
+            } else {
+                (row.totalUnread, row.unread) = (row.totalUnread + 1, row.unread + 1)
+            }
+        }
+        return row
+    }
+
+    package func copy(of seq: UInt64, in id: ConversationID) -> MessageUpdate? { conversations[id]?.copies[seq] }
+
+    // MARK: What arrives
+
+    /// Takes any frame of a session.
+    package mutating func take(_ text: ByteBuffer) {
+        switch (try? StateFrame(parsing: text), try? ServerFrame(parsing: text)) {
+        case (.updated(_, let copy)?, _): keep(copy)
+        case (.reload(let id)?, _): conversations[id]?.copies = [:]
+        case (_, .message(_, let message)?) where message.change == nil:
+            keep(.shown(message))
+            if !message.isDeleted { add(message.seq, message.details, by: message.sender, to: message.conversation) }
+        case (_, .conversation?): try? takeConversation(text)
+        default: break
+        }
+    }
+
+    /// A message has arrived, or the device's own was accepted.
+    mutating func add(_ seq: UInt64, _ details: MessageDetails?, by sender: UserID, to id: ConversationID) {
+        if details?.thread == nil, details?.call == nil {
+            conversations[id, default: Conversation()].plain[seq] = sender
+        }
+    }
+
+    /// Takes a message of a page of history.
+    mutating func keep(loaded message: Message) {
+        if case .updated(_, let copy)? = try? StateFrame(
+            parsing: OutgoingFrame(.updated, n: 1, tail: MessageUpdate.shown(message).tail).text)
+        {
+            keep(copy)
+        }
+    }
+
+    private mutating func keep(_ copy: MessageUpdate) {
+        guard copy.revision >= self.copy(of: copy.seq, in: copy.conversation)?.revision ?? 0 else { return }
+        conversations[copy.conversation, default: Conversation()].copies[copy.seq] = copy
+    }
+
+    private mutating func takeConversation(_ text: ByteBuffer) throws(FrameError) {
+        let (body, hasLeft): (ByteBuffer, Bool) = try JSONObject.read(text) { json throws(FrameError) in
+            try (json.required("conversation"), json.optional("left") ?? false)
+        }
+        try JSONObject.read(body) { json throws(FrameError) in
+            func number(_ name: StaticString) throws(FrameError) -> UInt64 { try json.optional(name) ?? 0 }
+            let id: ConversationID = try json.required("id")
+            var conversation: Conversation = conversations[id] ?? Conversation()
+            guard try number("revision") >= conversation.revision else { return }
+            var last: UInt64 = 0
+            if let message: ByteBuffer = try json.optional("last_message") {
+                last = try JSONObject.read(message) { json throws(FrameError) in try json.required("seq") }
+            }
+            (conversation.revision, conversation.lastSeq) = try (number("revision"), number("last_seq"))
+            conversation.row = try Row(
+                hasLeft: hasLeft, unread: number("unread"), mentions: number("mentions"),
+                threadUnread: number("thread_unread"), threadMentions: number("thread_mentions"),
+                totalUnread: number("total_unread"), last: last)
+            conversations[id] = conversation
+        }
+    }
+
+    // MARK: Judging
+
+    /// Where it differs from a client that has just loaded everything. Messages that only one of them holds do not count.
+    package func differences(from fresh: HeldCopies) -> [String] {
+        fresh.conversations.sorted { $0.key < $1.key }.flatMap { id, loaded in
+            // A former member is told of no changes.
+            let compared: [UInt64: MessageUpdate] = loaded.row?.hasLeft == true ? [:] : loaded.copies
+            let wrong: [String] = compared.sorted { $0.key < $1.key }.compactMap { seq, right in
+                guard let held = copy(of: seq, in: id), held != right else { return nil }
+                return "\(id): holds \(held), not \(right)"
+            }
+            guard row(of: id) != loaded.row else { return wrong }
+            return wrong + ["\(id): shows \(row(of: id) as Any), not \(loaded.row as Any)"]
+        }
+    }
+}
+
+extension MessageUpdate {
+    fileprivate var conversation: ConversationID {
+        switch self {
+        case .shown(let message): message.conversation
+        case .hidden(let conversation, _, _): conversation
+        }
+    }
+
+    fileprivate var revision: UInt64 {
+        switch self {
+        case .shown(let message): message.revision
+        case .hidden(_, _, let revision): revision
+        }
+    }
+}

@@ -1,0 +1,98 @@
+import NIOCore
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+import RoostSimulation
+import RoostTesting
+import Testing
+
+/// What sessions with `features=state` are told.
+@Suite(.simulated) struct RevisionTests {
+    /// A device that keeps the copies which it is sent.
+    private final class Client {
+        var held: HeldCopies
+        var reloads: Int = 0
+        var device: SimulationDevice?
+
+        init(_ name: String, _ world: World, isDeaf: Bool = false) throws {
+            held = HeldCopies(of: try world.user(name))
+            device = try world.device(name, isDeaf ? "deaf" : "phone") { device in
+                device.features = ["state"]
+                device.onText = { [weak self] text in
+                    let frame: StateFrame? = try? StateFrame(parsing: text)
+                    if case .reload? = frame { self?.reloads += 1 }
+                    if frame == nil || !isDeaf { self?.held.take(text) }
+                }
+            }
+        }
+
+        func message(_ seq: UInt64, in id: ConversationID) -> Message? {
+            if case .shown(let message)? = held.copy(of: seq, in: id) { message } else { nil }
+        }
+    }
+
+    private let world: World
+    private let group: ConversationID
+
+    init() throws {
+        world = try World(seed: 1, partitions: 1)
+        group = try world.conversation(.group, "ada", "bob")
+    }
+
+    @Test func aDeletionBringsTheNewCopyAndTheNewCounts() throws {
+        let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
+        for text in ["one", "two"] { ada.send(to: group, text) }
+        world.run(1_000)
+        ada.change(group, 2, .delete)
+        world.run(1_000)
+        #expect(bob.message(2, in: group).map { ($0.revision, $0.state?.isDeleted) == (3, true) } == true)
+        #expect(bob.held.row(of: group).map { [$0.unread, $0.totalUnread] } == [1, 1])
+    }
+
+    @Test func aPlainMessageBringsNothingElse() throws {
+        let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
+        world.run(1_000)
+        let before: Int = bob.device?.session?.frames.count ?? 0
+        ada.send(to: group, "one")
+        world.run(2_000)
+        #expect(bob.device?.session?.frames.count == before + 1)
+    }
+
+    @Test func aCopyThatWasNotAcknowledgedComesAgain() throws {
+        let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
+        ada.send(to: group, "one")
+        world.run(6_000)
+        bob.device?.session?.acknowledges = false
+        ada.change(group, 1, .pin(true))
+        world.run(6_000)
+        bob.held = HeldCopies(of: try world.user("bob"))
+        bob.device?.disconnect()
+        world.run(2_000)
+        #expect(bob.message(1, in: group)?.revision == 2)
+    }
+
+    @Test func leavingAndReturningEachBringAReload() throws {
+        let bob = try Client("bob", world)
+        try world.write(in: group, by: "ada")
+        try world.change(group, by: "ada", .remove, "bob")
+        world.run(1_000)
+        #expect(bob.reloads == 1 && bob.held.row(of: group)?.hasLeft == true)
+        try world.change(group, by: "ada", .add, "bob")
+        world.run(1_000)
+        #expect(bob.reloads == 2 && bob.held.row(of: group)?.hasLeft == false)
+    }
+
+    @Test func aClientThatLosesUpdatesIsNoticed() throws {
+        let (ada, bob, deaf) = try (
+            world.device("ada", "desk"), Client("bob", world), Client("bob", world, isDeaf: true)
+        )
+        ada.send(to: group, "one")
+        world.run(1_000)
+        #expect(deaf.held.differences(from: bob.held) == [])
+        ada.change(group, 1, .delete)
+        world.run(1_000)
+        #expect(deaf.held.differences(from: bob.held).count == 1)
+    }
+}
