@@ -89,6 +89,8 @@ export class Roost implements Live<RoostState> {
   readonly pending: number
   readonly storageError: RoostError | null
   readonly call: Call | null
+  /** It was made with `threads: true`, so chats leave out the replies. */
+  readonly hasThreads: boolean
   /** The addresses of the nodes that are known, the current one first. */
   readonly nodes: string[]
   readonly subscribe: (listener: (state: RoostState) => void) => () => void
@@ -346,18 +348,21 @@ export interface ConversationsState {
   loaded: boolean
   /** There are older ones: `loadMore`. */
   hasMore: boolean
-  /** Unread messages of all that are neither muted nor archived: for a badge. */
+  /** Unread messages in the main lines of those that are loaded, and neither muted nor archived. */
   unread: number
+  /** As `unread`, but with the replies in the threads that one follows: for a badge. */
+  totalUnread: number
   /** Unread replies in the threads that one follows, in all conversations that are loaded. */
   threadUnread: number
 }
 
-export class Conversations implements Live<ConversationsState> {
+declare class Conversations implements Live<ConversationsState> {
   private constructor()
   readonly items: Conversation[]
   readonly loaded: boolean
   readonly hasMore: boolean
   readonly unread: number
+  readonly totalUnread: number
   readonly threadUnread: number
   readonly subscribe: (listener: (state: ConversationsState) => void) => () => void
   readonly getSnapshot: () => ConversationsState
@@ -419,6 +424,10 @@ export interface Conversation extends Rules {
   readonly mentions: number
   /** Unread replies in the threads that one follows. Nodes count them, so it changes only with a connection. */
   readonly threadUnread: number
+  /** How many of those mention the user or everybody. */
+  readonly threadMentions: number
+  /** All that is unread in the main line and in those threads. A reply that is in both counts once. */
+  readonly totalUnread: number
   /** Who is typing right now, without oneself. */
   readonly typing: User[]
   readonly muted: boolean
@@ -644,7 +653,7 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
 export type { MessageList }
 
 /** An open conversation. */
-export class Chat extends MessageList<ChatState> {
+declare class Chat extends MessageList<ChatState> {
   private constructor()
 
   /**
@@ -708,7 +717,7 @@ export interface ThreadState extends MessageListState {
 }
 
 /** An open thread. Its `messages` are the replies, without the root. `send`, `stream` and `markRead` act in it. */
-export class Thread extends MessageList<ThreadState> {
+declare class Thread extends MessageList<ThreadState> {
   private constructor()
   /** The `seq` of its root. */
   readonly seq: number
@@ -730,7 +739,7 @@ export interface ThreadsState {
   incomplete: boolean
 }
 
-export class Threads implements Live<ThreadsState> {
+declare class Threads implements Live<ThreadsState> {
   private constructor()
   readonly items: FollowedThread[]
   readonly hasMore: boolean
@@ -1148,3 +1157,6 @@ export interface Store {
 export function memoryStore(): Store
 /** In the browser; `name` keeps several accounts apart. */
 export function indexedDBStore(name?: string): Store
+
+// The client makes these, so the module exports only their types.
+export type { Chat, Conversations, Thread, Threads }

@@ -118,15 +118,21 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Clients/JavaScript/client/conversation-changes.js"
+#embed "../../Clients/JavaScript/client/conversation-copies.js"
         };
-        return (struct web_file){"Clients/JavaScript/client/conversation-changes.js", bytes, sizeof bytes};
+        return (struct web_file){"Clients/JavaScript/client/conversation-copies.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/conversations.js"
         };
         return (struct web_file){"Clients/JavaScript/client/conversations.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/copies.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/copies.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -172,15 +178,15 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Clients/JavaScript/client/files.js"
+#embed "../../Clients/JavaScript/client/fallback.js"
         };
-        return (struct web_file){"Clients/JavaScript/client/files.js", bytes, sizeof bytes};
+        return (struct web_file){"Clients/JavaScript/client/fallback.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Clients/JavaScript/client/gaps.js"
+#embed "../../Clients/JavaScript/client/files.js"
         };
-        return (struct web_file){"Clients/JavaScript/client/gaps.js", bytes, sizeof bytes};
+        return (struct web_file){"Clients/JavaScript/client/files.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -280,12 +286,6 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Clients/JavaScript/client/message-changes.js"
-        };
-        return (struct web_file){"Clients/JavaScript/client/message-changes.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/message-list.js"
         };
         return (struct web_file){"Clients/JavaScript/client/message-list.js", bytes, sizeof bytes};
@@ -319,6 +319,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/outbox.js"
         };
         return (struct web_file){"Clients/JavaScript/client/outbox.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/own-changes.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/own-changes.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -358,6 +364,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/reading.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/reading.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/receipts.js"
         };
         return (struct web_file){"Clients/JavaScript/client/receipts.js", bytes, sizeof bytes};
@@ -391,12 +403,6 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/repeater.js"
         };
         return (struct web_file){"Clients/JavaScript/client/repeater.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Clients/JavaScript/client/replies.js"
-        };
-        return (struct web_file){"Clients/JavaScript/client/replies.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -499,12 +505,6 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/typing.js"
         };
         return (struct web_file){"Clients/JavaScript/client/typing.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Clients/JavaScript/client/unread.js"
-        };
-        return (struct web_file){"Clients/JavaScript/client/unread.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -15,7 +15,7 @@ let title = 'Roost'
 /** Tells of new messages as quietly as the place allows: by title and badge, a sound, or a notification. */
 export function callAttention(chat) {
   let knownThreadUnread
-  roost.conversations().subscribe(({ unread, threadUnread }) => {
+  roost.conversations().subscribe(({ totalUnread: unread, threadUnread }) => {
     closeOutdated()
     if (threadUnread !== knownThreadUnread && notifications.isOn()) {
       import('./notify.js').then(({ closeReadThreads }) => closeReadThreads()).catch(() => {})

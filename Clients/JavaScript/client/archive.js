@@ -1,5 +1,4 @@
-import { corrected, erased, retold, withChange } from './message-changes.js'
-import { isInMain } from './replies.js'
+import { erased, isInMain, newer } from './copies.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
 
@@ -46,10 +45,11 @@ export class Archive {
     if (seq >= (this.#trimAt.get(conversation) ?? 0)) await this.#trim(conversation, seq)
   }
 
-  /** @param {import('./wire').Change} change @param {string} me */
-  async change(change, me) {
-    const message = await this.buffer.get('messages', keyOf(change.conversation_id, change.target))
-    if (message) this.#put(withChange(message, change, me))
+  /** @param {string} conversation @param {number} seq @param {(held: MessageRecord) => MessageRecord} change */
+  async update(conversation, seq, change) {
+    const held = await this.buffer.get('messages', keyOf(conversation, seq))
+    const message = held && change(held)
+    if (message !== held) this.#put(message)
   }
 
   /** @param {string} conversation @param {number} from @param {number} to both included */
@@ -59,10 +59,12 @@ export class Archive {
     }
   }
 
-  /** @param {string} conversation begins anew with whatever comes next */
+  /** @param {string} conversation begins anew with whatever comes next @returns whether it had any messages */
   async forget(conversation) {
+    const hadMessages = (await this.#start(conversation)) !== Infinity
     await this.remove(conversation, 0, Number.MAX_SAFE_INTEGER)
     this.#from.set(conversation, Infinity)
+    return hadMessages
   }
 
   /**
@@ -83,15 +85,6 @@ export class Archive {
     this.#overtaken.delete(conversation)
     this.#from.set(conversation, page[0].seq)
     for (const message of page) await this.#putAgain(message)
-  }
-
-  /** @param {string} conversation @param {MessageRecord[]} page from history: it corrects what is stored already */
-  async correct(conversation, page) {
-    const told = new Map(page.map(message => [message.seq, message]))
-    for (const held of await storedMessages(this.buffer, conversation)) {
-      const message = corrected(held, told.get(held.seq) ?? held)
-      if (message !== held) this.#put(message)
-    }
   }
 
   /**
@@ -119,8 +112,8 @@ export class Archive {
 
   /** @param {MessageRecord} told may be stored already */
   async #putAgain(told) {
-    const held = told.deleted ? await this.buffer.get('messages', keyOf(told.conversation_id, told.seq)) : null
-    this.#put(retold(held, told))
+    const held = await this.buffer.get('messages', keyOf(told.conversation_id, told.seq))
+    this.#put(held ? newer(held, told) : told)
   }
 
   /** @param {string} conversation @param {number} newest */

@@ -3,9 +3,9 @@ import { RoostError, unsupported } from './errors.js'
 import { Invites } from './invites.js'
 import { Members } from './members.js'
 import { countsAfter, MessageList } from './message-list.js'
+import { reading } from './reading.js'
 import { pinChanges, repliesWithoutRoot, selected } from './search.js'
 import { forgetMarks, markThread } from './thread-marks.js'
-import { reading } from './unread.js'
 
 /** @extends {MessageList<import('../client').ChatState>} */
 export class Chat extends MessageList {
@@ -31,8 +31,8 @@ export class Chat extends MessageList {
 
   /** @override @returns {[number, number]} */
   unreadSeqs() {
-    const { last_seq = 0, read_seq = Infinity } = reading(this.#core.state.conversations.get(this.id) ?? {})
-    return [read_seq, last_seq]
+    const known = this.#core.state.conversations.get(this.id)
+    return known?.read_seq === undefined ? [Infinity, 0] : [reading(known).readSeq, known.last_seq]
   }
 
   /** @override */

@@ -17,11 +17,13 @@ export class Conversations extends Live {
     const { state, views } = this.#core
     const items = [...state.conversations.keys()].flatMap(id => views.conversation(id) ?? [])
       .filter(({ blocked, lastMessage }) => !blocked || lastMessage)
+    const audible = items.filter(({ muted, archived }) => !muted && !archived)
     return {
       items: items.sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.activeAt - a.activeAt),
-      loaded: items.length > 0 || state.cursor !== undefined,
+      loaded: state.hasList || state.cursor !== undefined,
       hasMore: state.cursor !== null,
-      unread: items.reduce((sum, { muted, archived, unread }) => sum + (muted || archived ? 0 : unread), 0),
+      unread: audible.reduce((sum, { unread }) => sum + unread, 0),
+      totalUnread: audible.reduce((sum, { totalUnread }) => sum + totalUnread, 0),
       threadUnread: items.reduce((sum, { threadUnread }) => sum + threadUnread, 0),
     }
   }
@@ -30,6 +32,7 @@ export class Conversations extends Live {
   get loaded() { return this.getSnapshot().loaded }
   get hasMore() { return this.getSnapshot().hasMore }
   get unread() { return this.getSnapshot().unread }
+  get totalUnread() { return this.getSnapshot().totalUnread }
   get threadUnread() { return this.getSnapshot().threadUnread }
 
   /** @param {string} id */
@@ -68,10 +71,7 @@ export class Conversations extends Live {
   /** @param {string} id */
   async clear(id) {
     const seq = this.#core.state.conversations.get(id)?.last_seq ?? 0
-    await this.#core.catalog.ask(async () => {
-      const { cleared_to = seq, left } = await this.#core.http.put(`/conversations/${id}/me`, { cleared_to: seq })
-      return { id, cleared_to, left }
-    })
+    await this.#core.catalog.change(`${id}/me`, { cleared_to: seq })
   }
 
   /**
@@ -79,16 +79,16 @@ export class Conversations extends Live {
    * @param {string} id @param {Partial<import('./wire').ConversationRecord>} change
    */
   async #set(id, change) {
-    const core = this.#core
-    const before = core.state.conversations.get(id)
-    if (!before) return
-    const undo = Object.fromEntries(Object.keys(change).map(key => [key, /** @type {any} */ (before)[key] ?? null]))
-    core.learn([{ op: 'settings', conversation_id: id, settings: change }])
+    const { catalog, owner, state } = this.#core
+    if (!state.conversations.has(id)) return
+    const choice = { id, ...change }
+    state.choices.add(choice)
+    owner.changed(id)
     try {
-      await core.http.put(`/conversations/${id}/me`, change)
-    } catch (error) {
-      core.learn([{ op: 'settings', conversation_id: id, settings: undo }])
-      throw error
+      await catalog.change(`${id}/me`, change)
+    } finally {
+      state.choices.delete(choice)
+      owner.changed(id)
     }
   }
 }

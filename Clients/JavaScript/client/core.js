@@ -6,7 +6,6 @@ import { inBackground } from './environment.js'
 import { RoostError } from './errors.js'
 import { Expiry } from './expiry.js'
 import { Files } from './files.js'
-import { Gaps } from './gaps.js'
 import { Http } from './http.js'
 import { Leader } from './leader.js'
 import { Listing } from './listing.js'
@@ -81,7 +80,6 @@ export class Core {
     this.listing = new Listing(this)
     this.blocks = new Blocks(this)
     this.expiry = new Expiry(this)
-    this.gaps = new Gaps(this)
     this.operations = new Operations(this)
     this.files = new Files(this)
     this.tabs = new Tabs(options.store.name, environment)
@@ -186,8 +184,8 @@ export class Core {
   apply(frames) {
     for (const frame of frames) {
       this.#prepare(frame)
-      const conversation = this.catalog.follow(frame, () => this.state.receive(frame))
-      if (conversation) for (const part of [this.expiry, this.gaps]) part.watch(conversation)
+      const conversation = this.state.receive(frame)
+      if (conversation) this.expiry.watch(conversation)
       for (const hear of this.listeners) hear(frame)
       if (frame.op === 'welcome') this.maxFrame = frame.max_frame ?? Infinity
       if (frame.op === 'clock') this.expiry.plan()
@@ -195,6 +193,7 @@ export class Core {
       if (frame.op === 'restored') this.owner.restored()
       if (frame.op === 'typing') this.#forgetTyping(frame.conversation_id)
       if (frame.op === 'answered') this.operations.answered(frame)
+      if (frame.answer && this.tabs.isLeader) this.catalog.accepted(frame)
       this.owner.changed(conversation)
     }
   }
@@ -210,7 +209,7 @@ export class Core {
         for (const part of [this.account, this.people, this.files]) part.forget()
         return frame.isForGood && this.operations.forgetAll()
       case 'welcome': return this.nodes.learn(frame.nodes ?? [])
-      case 'me': case 'user': return this.people.announce(frame.user)
+      case 'me': case 'user': return this.people.learn(frame.user)
       case 'conversation':
         if (!frame.isStored) for (const member of frame.conversation.members ?? []) this.people.learn(member)
         return

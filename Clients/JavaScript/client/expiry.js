@@ -1,5 +1,3 @@
-import { stillCounted } from './unread.js'
-
 /** Timers stand still while a device sleeps, so none runs for longer than this. */
 const LOOK_EVERY = 10_000
 
@@ -50,11 +48,9 @@ export class Expiry {
   #inspect() {
     const { conversations, timelines } = this.#core.state
     for (const id of this.#changed) {
-      const record = conversations.get(id)
-      const copies = [record?.last_message, record?.outlasting].filter(each => !each?.deleted)
-      const held = record ? [...copies, ...stillCounted(record)] : []
-      const times = held.map(each => each?.expires_at ?? Infinity)
-      this.note(id, Math.min(timelines.get(id)?.expiresAt ?? Infinity, record?.silenced_until ?? Infinity, ...times))
+      const { last_message: last, silenced_until, muted_until } = conversations.get(id) ?? {}
+      const times = [timelines.get(id)?.expiresAt, silenced_until, muted_until, last?.deleted ? null : last?.expires_at]
+      this.note(id, Math.min(...times.map(time => time ?? Infinity)))
     }
     this.#changed.clear()
   }

@@ -20,10 +20,11 @@ export class Growing {
 
   /** @param {import('./wire').Frame} frame any */
   receive(frame) {
-    const { op, kind = op, conversation_id: id, seq, target = seq, offset } = frame.answer ? frame.operation : frame
+    const { op, conversation_id: id, seq, offset } = frame.answer ? frame.operation : frame
     if (op === 'cleared' || op === 'restored') this.#texts.clear()
-    const key = `${id}/${target}`
-    if (kind === 'edit' || kind === 'delete' || frame.edited_at || frame.deleted) this.#keep(key, null)
+    const copy = op === 'updated' ? frame.message : frame
+    const key = op === 'updated' ? `${copy.conversation_id}/${copy.seq}` : `${id}/${seq}`
+    if (op === 'edit' || op === 'delete' || copy.edited_at || copy.deleted || copy.hidden) this.#keep(key, null)
     const known = op === 'append' ? this.#texts.get(key) : null
     if (known === null) return
     const [before, piece] = [known?.text ?? '', frame.text].map(text => new TextEncoder().encode(text))

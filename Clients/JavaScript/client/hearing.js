@@ -1,4 +1,4 @@
-import { withChange } from './message-changes.js'
+import { fetchMessages } from './fallback.js'
 
 /**
  * @typedef {import('./wire').Frame} Frame
@@ -18,7 +18,7 @@ export class Hearing {
   /**
    * Of each conversation: from which `seq` on this store has seen it (0 if an earlier run has begun it), up to where
    * listeners have had its messages, and which of these are still being streamed.
-   * @type {Map<string, { first: number, heard: number, awaited: MessageRecord[] }>}
+   * @type {Map<string, { first?: number, heard: number, awaited: number[] }>}
    */
   #known = new Map()
 
@@ -33,47 +33,55 @@ export class Hearing {
    * @param {Frame} frame
    */
   async pass({ op, n: _n, ...frame }) {
-    if (op !== 'message' && frame.kind !== 'edit' && frame.kind !== 'delete') return
-    const { conversation_id: id, seq, target = seq } = frame
-    const known = this.#known.get(id) ?? await this.#read(id, seq)
+    if (!['message', 'updated', 'reload'].includes(op) && !(frame.kind === 'edit' && frame.done)) return
+    const { conversation_id: id, seq = 0, target } = frame
+    const known = this.#known.get(id) ?? await this.#read(id)
     this.#known.set(id, known)
-    let message = known.awaited.find(each => each.seq === target)
-    if (op === 'message') {
-      message = message || seq > known.heard ? /** @type {any} */ (frame) : undefined
-    } else {
-      if (!message && frame.done && target < known.first && seq > known.heard) message = await this.#load(id, target)
-      message &&= withChange(message, /** @type {any} */ (frame), '')
+    const [isNew, before] = [seq > known.heard, known.awaited]
+    if (seq) known.first ??= seq
+    // An answer that began before this store did is awaited from its end on.
+    const isAwaited = isNew && (op === 'message' || target < (known.first ?? 0))
+    if (isAwaited) known.awaited = [...new Set([...before, target ?? seq])]
+    for (const copy of await this.#copies(op, frame, known.awaited)) {
+      if (!known.awaited.includes(copy.seq)) continue
+      if (await this.#hand(copy, op === 'message')) known.awaited = known.awaited.filter(each => each !== copy.seq)
     }
-    const { state, views, owner } = this.#core
-    const [record] = state.upToDate(message ? [message] : [])
-    const conversation = views.conversation(id)
-    if (record && conversation && !record.streaming && record.sender_id !== state.me && views.isThere(record)) {
-      if (op === 'message' || !record.deleted) await owner.arrived(views.message(record), conversation)
-    }
-    const others = known.awaited.filter(each => each.seq !== target)
-    const awaited = record?.streaming ? [...others, record].slice(-MAX_AWAITED) : others
-    if (awaited[0] || known.awaited[0]) this.#buffer.put('heard', `${id}/awaited`, awaited[0] ? awaited : null)
-    Object.assign(known, { awaited, heard: Math.max(known.heard, seq) })
-    this.#buffer.put('heard', id, known.heard)
-  }
-
-  /** @param {string} id @param {number} seq */
-  async #read(id, seq) {
-    const heard = await this.#buffer.get('heard', id) ?? 0
-    /** @type {MessageRecord[]} */
-    const awaited = await this.#buffer.get('heard', `${id}/awaited`) ?? []
-    return { first: heard ? 0 : seq, heard, awaited }
+    const awaited = (known.awaited = known.awaited.slice(-MAX_AWAITED))
+    if (awaited[0] || before[0]) this.#buffer.put('heard', `${id}/awaited`, awaited[0] ? awaited : null)
+    if (isNew) this.#buffer.put('heard', id, (known.heard = seq))
   }
 
   /**
-   * One that began before this store did.
-   * @param {string} id @param {number} seq
+   * @param {string} op @param {Record<string, any>} frame @param {number[]} awaited
+   * @returns {Promise<MessageRecord[]>} the copies that the frame brings, or has outdated
    */
-  async #load(id, seq) {
-    while (this.#core.isWanted) {
-      const found = await this.#core.catalog.messages(id, { seqs: seq }).catch(error => (error.retryable ? null : []))
-      if (found) return found.at(0)
-      await this.#core.environment.pause(500)
-    }
+  async #copies(op, frame, awaited) {
+    if (op !== 'reload') return op === 'changed' ? [] : [op === 'message' ? frame : frame.message]
+    const found = await fetchMessages(this.#core, frame.conversation_id, awaited).catch(() => [])
+    // An answer without its end is withheld from the user.
+    return found.filter(({ edited_at, deleted }) => edited_at || deleted)
+  }
+
+  /**
+   * Returns whether the message has ended.
+   * @param {MessageRecord} copy @param {boolean} isDelivered it came as a message, which listeners get even if deleted
+   */
+  async #hand(copy, isDelivered) {
+    const { state, views, owner } = this.#core
+    const [record] = state.upToDate([copy])
+    const conversation = views.conversation(copy.conversation_id)
+    if (record?.streaming) return false
+    const isDue = record && views.isThere(record) && (isDelivered || !record.deleted) && record.sender_id !== state.me
+    if (isDue && conversation) await owner.arrived(views.message(record), conversation)
+    return true
+  }
+
+  /** @param {string} id */
+  async #read(id) {
+    const heard = await this.#buffer.get('heard', id) ?? 0
+    /** @type {(number | MessageRecord)[]} earlier versions stored whole messages */
+    const stored = await this.#buffer.get('heard', `${id}/awaited`) ?? []
+    const awaited = stored.map(each => (typeof each === 'number' ? each : each.seq))
+    return { first: heard ? 0 : undefined, heard, awaited }
   }
 }

@@ -1,6 +1,4 @@
 import { repliesFrom, storedMessages } from './archive.js'
-import { isCutOff, readsAll } from './conversation-changes.js'
-import { rootChange, withReply } from './replies.js'
 import { isEvent } from './timeline.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
@@ -64,10 +62,6 @@ export class History {
     timeline.prepend(whole.filter(timeline.takes), (whole[0]?.seq ?? Infinity) > (root ?? 1))
     const storedRoot = stored.find(({ seq }) => seq === root)
     if (storedRoot && !quoted.has(storedRoot.seq)) quoted.set(storedRoot.seq, storedRoot)
-    // Clients of version 1.1 stored replies without counting them.
-    for (const change of stored.flatMap(each => (!root && !each.deleted && rootChange(each)) || [])) {
-      timeline.update(change.target, held => withReply(held, change))
-    }
   }
 
   /** @param {number} count */
@@ -124,18 +118,16 @@ export class History {
   async findMissing() {
     if (this.#isFinding) return false
     const { state } = this.#core
-    const missing = () => this.#timeline.missing(state.now, isCutOff(state, this.id)).slice(0, PAGE)
+    const missing = () => this.#timeline.missing(state.now, state.hasRevisions).slice(0, PAGE)
     if (!this.#owed && !this.#isStale() && missing().length === 0) return false
     this.#isFinding = true
     try {
       if (this.#owed) await this.#fill(this.#owed)
-      let asked
-      do {
-        asked = state.recent.heard
+      for (let asked = '', seqs = missing(); this.#isStale() || (seqs[0] && seqs.join() !== asked); seqs = missing()) {
         if (this.#isStale()) await this.#reload()
+        asked = missing().join()
         await this.#find(missing())
-        // The deletion of a reply may have overtaken the answer about its root.
-      } while (this.#isStale() || (state.recent.heard > asked && missing().length > 0))
+      }
       return true
     } catch {
       return false // with the next change, then
@@ -192,17 +184,13 @@ export class History {
   }
 
   /**
-   * Stores a page that is about to be asked for, unless the user may read more or less by then, or it is a thread's.
+   * Stores a page that is about to be asked for, unless a `reload` comes first, or it is a thread's.
    * @param {number | null} before @returns {(page: MessageRecord[]) => void}
    */
   #keeper(before) {
     const { state, tabs } = this.#core
     const conversation = !this.#timeline.root && state.conversations.get(this.id)
-    const isStale = () => state.stale.has(this.id) || this.#timeline.isStale
-    const wasStale = isStale()
-    // The past may have been given and taken back meanwhile. What became stale is loaded and stored again.
-    return page => conversation && (wasStale || !isStale()) &&
-      tabs.ask('keepPage', this.id, before, page, readsAll(conversation), this.#isMainLine)
+    return page => conversation && tabs.ask('keepPage', this.id, before, page, conversation.epoch, this.#isMainLine)
   }
 
   /** @param {Record<string, number | string | null>} range @returns {Promise<MessageRecord[]>} */

@@ -11,7 +11,7 @@ export class Inbox {
   #progress = new Map()
   /**
    * Deliveries of this session that can't be acknowledged yet.
-   * @type {{ n: number, conversation: string, seq: number }[]}
+   * @type {{ n: number, conversation: string, seq: number, update?: object }[]}
    */
   #open = []
   #acknowledgeable = 0
@@ -43,6 +43,17 @@ export class Inbox {
     else progress.stored = Math.min(progress.stored, seq - 1)
     this.#open.push({ n, conversation, seq })
     return isNew
+  }
+
+  /** @param {{ n: number, conversation_id: string }} update an `updated` frame, which no `seq` covers */
+  receiveUpdate(update) {
+    this.#open.push({ n: update.n, conversation: update.conversation_id, seq: Infinity, update })
+  }
+
+  /** @param {object} update is safe. One of an earlier session counts for nothing */
+  storedUpdate(update) {
+    const open = this.#open.find(each => each.update === update)
+    if (open) open.seq = 0
   }
 
   /**

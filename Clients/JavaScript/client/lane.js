@@ -24,9 +24,9 @@ export class Lane {
     this.#waiting = []
   }
 
-  /** @param {Item} item */
-  async push(item) {
-    this.#waiting.push(item)
+  /** @param {...Item} items */
+  async push(...items) {
+    this.#waiting.push(...items)
     if (this.#begun.length > 0) return
     try {
       while (this.#waiting.length > 0) await this.work(this.#begun = this.#waiting.splice(0, 256))

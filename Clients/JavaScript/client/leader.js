@@ -1,11 +1,14 @@
 import { Bookmark } from './bookmark.js'
 import { Connection } from './connection.js'
 import { Dispatcher } from './dispatcher.js'
+import { fetchUpdates, outdatedBy } from './fallback.js'
+import { newId } from './ids.js'
 import { Lane } from './lane.js'
 import { Watcher } from './presence.js'
 import { Records } from './records.js'
 import { refresh } from './refresh.js'
 import { Session } from './session.js'
+import { offersState } from './state.js'
 import { timing } from './timing.js'
 
 /**
@@ -14,7 +17,8 @@ import { timing } from './timing.js'
  */
 
 /** Frames of the conversations' logs. */
-const isCounted = (/** @type {Frame} */ { op }) => ['message', 'changed', 'skipped'].includes(op)
+const isCounted = (/** @type {Frame} */ { op }) => ['message', 'changed', 'skipped', 'updated', 'reload'].includes(op)
+const isReload = (/** @type {Frame} */ { op }) => op === 'reload'
 const isRefusal = (/** @type {Frame} */ { op, error }) => op === 'answered' && Boolean(error)
 
 /**
@@ -53,6 +57,8 @@ export class Leader {
   #watcher
   #isRetired = false
   #wasOnline = false
+  /** The session brings `updated` and `reload`. */
+  #isTold = false
   /** @type {Frame | null} for tabs that open later */
   #status = null
 
@@ -144,11 +150,12 @@ export class Leader {
   /**
    * A page of history is stored behind all that was shown before it, which it may join or which may empty the store.
    * @param {string} id @param {number | null} before @param {import('./wire').MessageRecord[]} page
-   * @param {boolean} readsAll as it was when the page was asked for @param {boolean} [isMainLine] it lacks the replies
+   * @param {string | undefined} epoch the conversation's, when the page was asked for
+   * @param {boolean} [isMainLine] it lacks the replies
    */
-  async keepPage(id, before, page, readsAll, isMainLine) {
+  async keepPage(id, before, page, epoch, isMainLine) {
     await this.#emptied
-    this.#log.push({ op: 'page', conversation_id: id, before, page, readsAll, isMainLine })
+    this.#log.push({ op: 'page', conversation_id: id, before, page, epoch, isMainLine })
   }
 
   /** For a chat that is opened in this tab: the messages that are shown, and may not be in the store yet. */
@@ -187,6 +194,7 @@ export class Leader {
     if (op === 'call' || op === 'call.signal') return this.#core.tell([frame])
     const offset = time * 1_000 - this.#core.environment.date()
     if (op === 'welcome' && time) this.#core.learn([{ op: 'clock', offset }])
+    if (op === 'welcome') this.#isTold = offersState(frame)
     this.#core.blocks.hear(frame)
     if (!isCounted(frame)) this.#news.push(frame)
     // The bookmark needs these in their place among the messages.
@@ -220,15 +228,18 @@ export class Leader {
     for (const error of errors) this.#news.push(error)
   }
 
-  /** @param {Frame[]} frames */
-  async #show(frames) {
+  /** @param {Frame[]} arrived */
+  async #show(arrived) {
     await this.#emptied
     const { buffer } = this.#records
-    const counted = frames.filter(isCounted)
-    for (const { conversation_id } of counted) await this.#core.catalog.know(conversation_id)
+    for (const { conversation_id, seq } of arrived) if (seq) await this.#core.catalog.know(conversation_id)
+    const updates = this.#isTold ? [] : await fetchUpdates(this.#core, arrived)
     if (!buffer.isCurrent()) return
+    const frames = [...updates.filter(isReload), ...arrived, ...updates.filter(frame => !isReload(frame))]
+      .map(frame => (isReload(frame) ? { ...frame, epoch: newId() } : frame))
+    const counted = frames.filter(isCounted)
     this.#core.apply(counted)
-    for (const frame of frames) this.#log.push(frame)
+    this.#log.push(...frames)
     this.#watcher.heard(counted)
   }
 
@@ -241,8 +252,10 @@ export class Leader {
     }
     await records.keep(frames, this.#bookmark.since)
     if (!records.buffer.isCurrent()) return
-    for (const { conversation_id: conversation, seq } of frames) {
+    for (const frame of frames) {
+      const { op, conversation_id: conversation, seq } = frame
       if (seq) this.#connection.feed({ type: 'stored', conversation, seq })
+      if (op === 'updated') this.#connection.feed({ type: 'storedUpdate', frame })
     }
     this.#core.tabs.publish(frames.filter(isCounted))
   }
@@ -254,6 +267,7 @@ export class Leader {
     const { buffer } = this.#records
     if (!buffer.isCurrent()) return
     const frames = (this.#shownNews = heard.map(frame => this.#answer(frame)))
+    if (!this.#isTold) this.#arrivals.push(...frames.flatMap(frame => outdatedBy(this.#core, frame)))
     this.#core.apply(frames)
     // The other tabs have to hear of a refusal before they hear what the dispatcher makes of it.
     if (frames.some(isRefusal)) tabs.publish(frames.filter(isRefusal))

@@ -1,5 +1,6 @@
+import { wasErasedEarly } from './copies.js'
 import { RoostError, unlessRetryable } from './errors.js'
-import { MAX_COUNTED, stillCounted } from './unread.js'
+import { sayRead } from './reading.js'
 
 /**
  * @typedef {object} Page
@@ -13,7 +14,6 @@ import { MAX_COUNTED, stillCounted } from './unread.js'
  * @typedef {object} Listed
  * @property {Page} first
  * @property {string | null} cursor where the pages that were loaded end
- * @property {Set<string>} unseen the known conversations that were on none of the pages
  * @property {string[]} removed the known conversations that have left the list, or may have
  * @property {boolean} isWhole the pages were those of the whole list, and not of its changes
  */
@@ -22,8 +22,6 @@ const PAGE = 50
 /** After each welcome: so many pages of the list at most, and so many conversations that a whole list lacks. */
 const MAX_PAGES = 20
 const MAX_UNLISTED = 100
-/** If more conversations than this are unsure, the whole list costs less than asking about each. */
-const MAX_UNSURE = 20
 
 /** Loads the list of conversations: only its changes if a node can tell them, and otherwise page by page. */
 export class Listing {
@@ -39,20 +37,18 @@ export class Listing {
    * @param {() => boolean} isCurrent whether the session that it was begun for still lasts
    */
   async refresh(isCurrent) {
-    const { catalog, gaps, people, state } = this.#core
-    const unsure = [...state.unsure]
-    const since = state.cursor === undefined || unsure.length > MAX_UNSURE ? undefined : state.since
-    const { first, cursor, unseen, removed, isWhole } = await this.#loadPages(since)
+    const { catalog, people, state } = this.#core
+    const since = state.cursor === undefined ? undefined : state.since
+    const { first, cursor, removed, isWhole } = await this.#loadPages(since)
       .catch(error => (since && error.status === 400 ? this.#loadPages() : Promise.reject(error)))
     for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
-    for (const id of unsure.filter(id => unseen.has(id)).slice(0, MAX_UNSURE)) {
-      if (state.unsure.has(id)) await catalog.fetch(id).catch(unlessRetryable)
-    }
     const listed = [...state.conversations.values()].filter(({ left }) => !left)
     people.doubtAllBut(new Set(listed.flatMap(({ members }) => members.map(({ user_id }) => user_id))))
-    for (const { id } of listed) {
-      gaps.watch(id)
-      await this.#loadDisappearing(id)
+    for (const { id, last_message, own_read, read_seq = 0, thread_unread } of listed) {
+      // The user's own message moves the main line's mark, but reads no reply.
+      const mayLackReplies = thread_unread && !state.hasThreads
+      if (own_read && (own_read.seq > read_seq || mayLackReplies)) sayRead(this.#core, id, own_read.seq)
+      if (wasErasedEarly(last_message, state.now)) await catalog.fetch(id).catch(unlessRetryable)
     }
     // A state that was stored before its list would hide these changes after a crash.
     await catalog.stored
@@ -62,14 +58,14 @@ export class Listing {
   }
 
   /**
-   * A direct conversation leaves the list with its last message during a block, and only `last_seq` shows that gap. Of
-   * one that the user has left, nodes tell only the settings, and those of version 1.0 refuse even that.
+   * A direct conversation leaves the list with its last message during a block. Of one that the user has left, nodes
+   * tell only the settings, and those of version 1.0 refuse even that.
    * @param {string} id
    */
-  #loadUnlisted(id) {
+  async #loadUnlisted(id) {
     const { catalog, http, state } = this.#core
     const isDirect = state.conversations.get(id)?.type === 'direct'
-    return catalog.ask(() => http.get(`/conversations/${id}${isDirect ? '' : '/me'}`))
+    catalog.learn([await http.get(`/conversations/${id}${isDirect ? '' : '/me'}`)])
   }
 
   /** The next page of the list. */
@@ -97,7 +93,7 @@ export class Listing {
       page = await this.#loadPage(page.next_cursor, known === undefined, isWhole ? undefined : since)
     }
     const removed = isWhole ? [...unseen].sort((a, b) => hasLeft(a) - hasLeft(b)).slice(0, MAX_UNLISTED) : [...gone]
-    return { first, cursor: page.next_cursor, unseen, removed, isWhole }
+    return { first, cursor: page.next_cursor, removed, isWhole }
   }
 
   /**
@@ -105,11 +101,9 @@ export class Listing {
    * @param {string} [since]
    */
   async #loadPage(cursor, isFurther, since) {
-    const page = await this.#core.catalog.watching(async learn => {
-      const page = await this.#page(cursor, since)
-      learn(page.conversations, isFurther && !page.incomplete ? [{ op: 'listed', cursor: page.next_cursor }] : [])
-      return page
-    })
+    const page = await this.#page(cursor, since)
+    const listed = isFurther && !page.incomplete ? [{ op: 'listed', cursor: page.next_cursor }] : []
+    this.#core.catalog.learn(page.conversations, listed)
     // What came is shown, but the page has to be asked for again.
     if (page.incomplete) throw new RoostError('unavailable', 'the list is incomplete', { retryable: true })
     return page
@@ -134,24 +128,6 @@ export class Listing {
       next = more.next_cursor
     }
     return page
-  }
-
-  /**
-   * To take unread messages out of the counts without a connection, one has to know when they disappear.
-   * @param {string} id
-   */
-  async #loadDisappearing(id) {
-    const known = this.#core.state.conversations.get(id)
-    if (!known?.ttl && !known?.last_message?.expires_at) return
-    const wanted = Math.min(known.unread ?? 0, MAX_COUNTED)
-    if (stillCounted(known).length >= wanted) return
-    let after = known.read_seq ?? 0
-    const main = known.thread_unread === undefined ? null : 'true'
-    for (let loaded = 0; loaded < MAX_COUNTED; loaded += PAGE) {
-      const page = await this.#core.catalog.messages(id, { after, size: PAGE, main }).catch(unlessRetryable)
-      if (!page || page.length < PAGE) return
-      after = page[PAGE - 1].seq
-    }
   }
 }
 

@@ -16,8 +16,9 @@ export class Members {
   /** The first 100, or all once they were asked for, as long as there are as many. */
   get shown() {
     const conversation = this.#core.state.conversations.get(this.#id)
-    const isCurrent = this.#everybody.length === conversation?.member_count
-    return this.#core.views.members(isCurrent ? this.#everybody : conversation?.members ?? [])
+    const { members = [], member_count } = conversation ?? {}
+    const isCurrent = this.#everybody.length === member_count && members.length < member_count
+    return this.#core.views.members(isCurrent ? this.#everybody : members)
   }
 
   async load() {

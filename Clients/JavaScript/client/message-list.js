@@ -3,7 +3,7 @@ import { RoostError } from './errors.js'
 import { History } from './history.js'
 import { Live } from './live.js'
 import { Members } from './members.js'
-import { qualified } from './message-changes.js'
+import { qualified } from './own-changes.js'
 import { votesOf } from './polls.js'
 import { receiptsOf } from './receipts.js'
 import { mentioning } from './search.js'
@@ -151,7 +151,7 @@ export class MessageList extends Live {
 
   /** @param {Message} message */
   discard(message) {
-    if (this.#core.state.pending.has(message.id)) this.#perform('delete', { place: placeOf(message) }, message)
+    if (this.#core.state.pending.has(message.id)) this.#perform('delete', {}, message)
   }
 
   /** @param {Message} message @param {Json | import('../client').Edit} content @param {{ mentions?: string[] }} more */
@@ -162,9 +162,9 @@ export class MessageList extends Live {
   /** @param {Message} message @param {{ for?: 'all' | 'me' }} options */
   async delete(message, { for: whom = 'all' } = {}) {
     const { seq } = this.#core.operations.target(this.id, message)
-    if (whom === 'all' || !seq) return void (await this.#perform('delete', { place: placeOf(message) }, message))
+    if (whom === 'all' || !seq) return void (await this.#perform('delete', {}, message))
     await this.#core.http.delete(`/conversations/${this.id}/messages/${seq}?for=me`)
-    this.#core.learn([{ op: 'skipped', conversation_id: this.id, from: seq, to: seq, ...placeOf(message) }])
+    this.#core.learn([{ op: 'skipped', conversation_id: this.id, from: seq, to: seq }])
   }
 
   /** @param {Message} message @param {string} spelling @param {boolean} [on] */
@@ -247,9 +247,3 @@ export class MessageList extends Live {
  */
 export const countsAfter = ({ seq, mine, deleted, thread, alsoInMain }, readSeq, root) =>
   !mine && !deleted && (seq ?? 0) > readSeq && (!thread || alsoInMain || thread === root)
-
-/**
- * Tells the deletion of a reply which root to count again.
- * @param {Message} message
- */
-const placeOf = ({ thread, alsoInMain }) => (thread ? { thread, also_in_main: alsoInMain } : undefined)

@@ -1,7 +1,5 @@
-import { reactionsOf } from './message-changes.js'
 import { pollOf } from './polls.js'
 import { previewOf } from './previews.js'
-import { isMentioned } from './unread.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -41,7 +39,7 @@ export function messageOf(record, sender, { me, blocked }, more) {
     attachments: record.attachments?.map(attachment) ?? [],
     mentions: record.mentions ?? [],
     mentioned: more.mentioned ?? [],
-    mentionsMe: isMentioned(record, me) && !blocked.has(sender.id),
+    mentionsMe: [me, 'all'].some(name => record.mentions?.includes(name)) && !blocked.has(sender.id),
     editedAt: record.done ? null : milliseconds(record.edited_at),
     streaming: record.streaming ?? false,
     interrupted: record.interrupted ?? false,
@@ -54,6 +52,10 @@ export function messageOf(record, sender, { me, blocked }, more) {
     meta: record.meta ?? null,
   }
 }
+
+/** @param {MessageRecord} message @returns {import('../client').Reaction[]} */
+const reactionsOf = ({ reactions = {}, my_reactions: mine = [] }) =>
+  Object.entries(reactions).flatMap(([emoji, count]) => (count ? { emoji, count, mine: mine.includes(emoji) } : []))
 
 /** @param {import('./wire').AttachmentRecord} record @returns {import('../client').Attachment} */
 const attachment = ({ file_id: id, preview, ...rest }) =>

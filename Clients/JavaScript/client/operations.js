@@ -1,6 +1,6 @@
 import { RoostError, UNSUPPORTED } from './errors.js'
 import { newId } from './ids.js'
-import { asMessage } from './message-changes.js'
+import { asMessage } from './own-changes.js'
 import { sendable } from './sendable.js'
 
 /**

@@ -1,4 +1,3 @@
-import { mayEndSlowMode } from './conversation-changes.js'
 import { MAX_FRAME, sendable, tooLarge } from './sendable.js'
 import { Suspects } from './suspects.js'
 
@@ -229,3 +228,10 @@ export class Outbox {
     return false
   }
 }
+
+/**
+ * Whether a message that waits for slow mode is worth another try after this change: owner and admins are exempt.
+ * @param {Record<string, any>} frame
+ */
+export const mayEndSlowMode = ({ changed, roles }) =>
+  changed?.includes('slow_seconds') || Object.keys(roles ?? {}).length > 0

@@ -2,7 +2,7 @@
  * @typedef {import('../client').User} User
  * @typedef {{
  *   user_id: string, username?: string, name?: string | null, avatar?: string | null, about?: string | null,
- *   bot?: boolean, deleted?: boolean
+ *   bot?: boolean, deleted?: boolean, revision?: number
  * }} Told
  */
 
@@ -12,8 +12,8 @@ export class People {
   #users = new Map()
   /** @type {Set<string>} */
   #missing = new Set()
-  /** @type {Set<string>} those who were told of by themselves, not as a part of something else */
-  #announced = new Set()
+  /** @type {Map<string, number>} */
+  #revisions = new Map()
   /** @type {Set<string>} those who are looked up again when they are next shown */
   #doubted = new Set()
   /** @type {Set<string>} those whose lookup has failed */
@@ -58,28 +58,13 @@ export class People {
   }
 
   /**
-   * A name as it is now.
-   * @param {Told} told @returns {User}
-   */
-  announce(told) {
-    this.#announced.add(told.user_id)
-    return this.#set(told)
-  }
-
-  /**
-   * A name in an answer, which an announcement may have overtaken. If the two differ, a node is asked again.
+   * Takes a copy, unless a newer one is known.
    * @param {Told} told @returns {User}
    */
   learn(told) {
-    if (!this.#announced.has(told.user_id)) return this.#set(told)
-    const known = this.get(told.user_id)
-    if (told.username && !isSame(known, userOf(told))) this.refresh(known.id)
-    return known
-  }
-
-  /** @param {Told} told @returns {User} */
-  #set(told) {
-    if (!told.username) return this.get(told.user_id)
+    const { user_id: id, revision = this.#revisions.get(id) ?? 0 } = told
+    if (!told.username || revision < (this.#revisions.get(id) ?? 0)) return this.get(id)
+    this.#revisions.set(id, revision)
     const [known, user] = [this.#users.get(told.user_id), userOf(told)]
     if (known && isSame(known, user)) return known
     this.#missing.delete(user.id)
@@ -104,7 +89,7 @@ export class People {
   }
 
   forget() {
-    for (const each of [this.#users, this.#missing, this.#announced, this.#doubted, this.#failed]) each.clear()
+    for (const each of [this.#users, this.#missing, this.#revisions, this.#doubted, this.#failed]) each.clear()
   }
 
   /** @param {Set<string>} current those whose names the list keeps up to date */
@@ -123,12 +108,8 @@ export class People {
     const ids = [...this.#missing].slice(0, 100)
     if (ids.length === 0) return
     for (const id of ids) this.#missing.delete(id)
-    const before = new Map(ids.map(id => [id, this.#users.get(id)]))
     try {
-      for (const told of await this.lookUp(ids)) {
-        if (this.#users.get(told.user_id) === before.get(told.user_id)) this.#set(told)
-        else this.learn(told)
-      }
+      for (const told of await this.lookUp(ids)) this.learn(told)
     } catch {
       for (const id of ids) this.#failed.add(id)
       return // until there is a connection

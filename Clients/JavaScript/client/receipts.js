@@ -1,23 +1,20 @@
-import { read } from './conversation-changes.js'
-
 /**
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
  * @typedef {import('./wire').Mark} Mark
  */
 
 /**
- * What one has read on another device comes in this way too.
  * @param {ConversationRecord} conversation @param {({ user_id: string } & Partial<Mark>)[]} marks
- * @param {string} me @returns {ConversationRecord}
+ * @returns {ConversationRecord}
  */
-export function withMarks(conversation, marks, me) {
+export function withMarks(conversation, marks) {
   const known = { ...conversation.marks }
   for (const { user_id, delivered = 0, read = 0, missed } of marks) {
     const before = known[user_id] ?? { delivered: 0, read: 0 }
     const seqs = { delivered: Math.max(before.delivered, delivered, read), read: Math.max(before.read, read) }
     known[user_id] = { ...before, ...seqs, ...(missed && delivered >= before.delivered && { missed }) }
   }
-  return read({ ...conversation, marks: known }, known[me]?.read ?? 0)
+  return { ...conversation, marks: known }
 }
 
 /**

@@ -1,74 +1,41 @@
-import { opensPast } from './conversation-changes.js'
-import { corrected, erased, hasExpired, isAltered, withChange } from './message-changes.js'
+import { erased, newer } from './copies.js'
 
 /**
  * @typedef {import('./wire').Change} Change
- * @typedef {import('./wire').ConversationRecord} ConversationRecord
  * @typedef {import('./wire').MessageRecord} MessageRecord
+ * @typedef {import('./wire').ConversationRecord} ConversationRecord
  */
 
-const MAX_CHANGES = 256
-const MAX_MESSAGES = 1_024
+const MAX_COPIES = 1_024
 
-/**
- * Remembers the last changes and messages, because an answer that was read before them may arrive after them. The
- * messages matter because a session that catches up brings them as they are by then, and leaves out their changes.
- */
+/** Remembers the last copies that the session has brought, because an older answer may arrive after them. */
 export class Recent {
   /** Counts what has been remembered. Read it before a call, and pass it as `asked` with the answer. */
   heard = 0
-  /** What `heard` was when the session began. */
-  sessionStart = 0
-  /** @type {{ heard: number, change: Change }[]} */
-  #changes = []
-  /** @type {Map<string, { heard: number, message: MessageRecord }>} oldest first, with their changes applied */
+  /** @type {Map<string, { heard: number, message: MessageRecord, isNew: boolean }>} oldest first */
   #messages = new Map()
-  #me
-  #now
-
-  /** @param {() => string} me gives the user's id @param {() => number} now gives the cluster's time, in seconds */
-  constructor(me, now) {
-    this.#me = me
-    this.#now = now
-  }
-
-  beginSession() {
-    this.sessionStart = this.heard
-  }
+  /** @type {Map<string, ConversationRecord>} parts of conversations that are not loaded yet */
+  #parts = new Map()
+  /** @type {Map<string, Change>} changes whose `updated` frames have yet to come, by their own seqs */
+  #changes = new Map()
 
   clear() {
-    this.#changes = []
-    this.#messages.clear()
+    for (const map of [this.#messages, this.#parts, this.#changes]) map.clear()
   }
 
-  /** @param {MessageRecord} message from the session */
-  addMessage(message) {
-    const key = keyOf(message.conversation_id, message.seq)
-    this.#messages.delete(key)
-    this.#messages.set(key, { heard: ++this.heard, message })
-    if (this.#messages.size > MAX_MESSAGES) this.#messages.delete(this.#messages.keys().next().value ?? '')
+  /** @param {MessageRecord} message @param {boolean} isNew it came as a message, and not as an update */
+  add(message, isNew) {
+    const key = keyOf(message)
+    const known = this.#messages.get(key)
+    const copy = known ? newer(known.message, message) : message
+    keep(this.#messages, key, { heard: ++this.heard, message: copy, isNew: isNew || Boolean(known?.isNew) })
   }
 
-  /** @param {Change} change */
-  addChange(change) {
-    const { kind, conversation_id: id, target } = change
-    if (kind === 'delete') this.#forgetEdits(id, target, target)
-    if (kind === 'unreply') this.#forgetReply(id, change.reply)
-    if (opensPast(change, this.#me())) this.#forgetPast(id)
-    this.#changes.push({ heard: ++this.heard, change })
-    if (this.#changes.length > MAX_CHANGES) this.#changes.shift()
-    const entry = this.#messages.get(keyOf(id, target))
-    if (entry) entry.message = withChange(entry.message, change, this.#me())
-  }
-
-  /**
-   * These messages are gone without a placeholder. For a single one, that is a deletion which no frame may announce.
-   * @param {string} id @param {number} from @param {number} to both included
-   */
-  remove(id, from, to) {
-    this.#forgetEdits(id, from, to)
-    this.#forgetMessages(id, from, to)
-    if (from === to) this.addChange({ kind: 'delete', for: 'me', conversation_id: id, target: from })
+  /** @param {string} id of a conversation @param {number} from @param {number} to both included */
+  forget(id, from, to) {
+    for (const [key, { message: { conversation_id, seq } }] of this.#messages) {
+      if (conversation_id === id && from <= seq && seq <= to) this.#messages.delete(key)
+    }
   }
 
   /** @param {number} now the cluster's time, in seconds */
@@ -77,70 +44,57 @@ export class Recent {
   }
 
   /**
-   * Gives a message as it is by now. Reactions, votes and pins from before both the call and the session are left out,
-   * because the message may have later ones and does not say so. Its `replies` lack those deleted before the call.
+   * Returns a message as it is by now.
    * @param {MessageRecord} told @param {number} [asked] @returns {MessageRecord}
    */
   apply(told, asked = this.heard) {
-    const { conversation_id: id, seq } = told
-    const since = Math.min(asked, this.sessionStart)
-    const changed = this.#changes
-      .filter(({ change }) => change.target === seq && change.conversation_id === id)
-      .filter(({ heard, change }) => heard > since || replacesContent(change))
-      .filter(({ heard, change }) => heard > asked || change.kind !== 'unreply')
-      .filter(({ change: { kind, expires_at } }) => kind !== 'reply' || !hasExpired({ expires_at }, this.#now()))
-      .reduce((old, { change }) => withChange(old, change, this.#me()), told)
-    const entry = this.#messages.get(keyOf(id, seq))
-    return entry && entry.heard > asked ? corrected(entry.message, changed) : changed
+    const { heard = 0, message } = this.#messages.get(keyOf(told)) ?? {}
+    if (!message) return told
+    return heard > asked || message.hidden ? newer(told, message) : newer(message, told)
   }
 
   /**
-   * Gives the conversation with its last message as it is by now.
-   * @param {ConversationRecord} told @param {number} [asked] @returns {ConversationRecord}
+   * Returns the messages that a copy of their conversation lacks, oldest first.
+   * @param {ConversationRecord} conversation
    */
-  withLastMessage(told, asked) {
-    return told.last_message ? { ...told, last_message: this.apply(told.last_message, asked) } : told
+  after({ id, last_seq }) {
+    return [...this.#messages.values()]
+      .filter(({ message, isNew }) => isNew && message.conversation_id === id && message.seq > last_seq)
+      .map(({ message }) => message).sort((a, b) => a.seq - b.seq)
   }
 
-  /**
-   * Whether the counts of an answer may be from before one of their messages was deleted or edited.
-   * @param {ConversationRecord} told @param {number} [asked]
-   */
-  doubtsCounts({ id, unread, read_seq = 0, last_seq }, asked = this.heard) {
-    return Boolean(unread) && [...this.#messages.values()].some(({ heard, message }) => heard > asked &&
-      message.conversation_id === id && read_seq < message.seq && message.seq <= last_seq && isAltered(message))
+  /** @param {Change} change */
+  addChange(change) {
+    keep(this.#changes, `${change.conversation_id}/${change.seq}`, change)
   }
 
-  /**
-   * A former member is told of no changes, and to them a message looks deleted once it is edited.
-   * @param {string} id
-   */
-  #forgetPast(id) {
-    this.#changes = this.#changes.filter(({ change }) => change.conversation_id !== id || replacesContent(change))
-    this.#forgetMessages(id, 0, Infinity)
+  /** @param {string} id of a conversation @param {number} [seq] of one of its messages, or else of all */
+  takeChanges(id, seq) {
+    const due = [...this.#changes].filter(([, { conversation_id, target }]) =>
+      conversation_id === id && target === (seq ?? target))
+    for (const [key] of due) this.#changes.delete(key)
+    return due.map(([, change]) => change)
   }
 
-  /** @param {string} id @param {number} from @param {number} to */
-  #forgetEdits(id, from, to) {
-    this.#changes = this.#changes.filter(({ change: { kind, conversation_id, target } }) =>
-      kind !== 'edit' || conversation_id !== id || target < from || target > to)
+  /** @param {ConversationRecord} part a copy without members */
+  addPart(part) {
+    if ((part.revision ?? 0) >= (this.#parts.get(part.id)?.revision ?? 0)) keep(this.#parts, part.id, part)
   }
 
-  /** @param {string} id @param {number} seq */
-  #forgetReply(id, seq) {
-    this.#changes = this.#changes.filter(({ change }) => change.reply !== seq || change.conversation_id !== id)
-  }
-
-  /** @param {string} id @param {number} from @param {number} to */
-  #forgetMessages(id, from, to) {
-    for (const [key, { message: { conversation_id, seq } }] of this.#messages) {
-      if (conversation_id === id && from <= seq && seq <= to) this.#messages.delete(key)
-    }
+  /** @param {string} id */
+  takePart(id) {
+    const part = this.#parts.get(id)
+    this.#parts.delete(id)
+    return part
   }
 }
 
-/** @param {Change} change */
-const replacesContent = ({ kind }) => kind === 'edit' || kind === 'delete'
+/** @template T @param {Map<string, T>} map @param {string} key @param {T} value */
+function keep(map, key, value) {
+  map.delete(key)
+  map.set(key, value)
+  if (map.size > MAX_COPIES) map.delete(map.keys().next().value ?? '')
+}
 
-/** @param {string} conversation @param {number} seq */
-const keyOf = (conversation, seq) => `${conversation}/${seq}`
+/** @param {MessageRecord} message */
+const keyOf = ({ conversation_id, seq }) => `${conversation_id}/${seq}`

@@ -1,18 +1,20 @@
 import { Archive } from './archive.js'
-import { expired, opensPast, readsAll } from './conversation-changes.js'
+import { expired, migrated } from './conversation-copies.js'
+import { newer } from './copies.js'
 import { Hearing } from './hearing.js'
-import { asChange, asMessage } from './message-changes.js'
-import { rootChange } from './replies.js'
-import { isEvent } from './timeline.js'
+import { History } from './history.js'
+import { asMessage, withOwnChange } from './own-changes.js'
+import { isEvent, Timeline } from './timeline.js'
 
 /** @typedef {import('./wire').Frame} Frame */
+
+/** After a `reload`, so many messages are stored again for reading without a connection. */
+const REFILLED = 50
 
 /** Writes down what happened, for the next time and for tabs that open later. */
 export class Records {
   /** @type {Map<string, number>} up to where the stored messages of each conversation were cleared */
   #clearedTo = new Map()
-  /** @type {Map<string, boolean>} whether the stored messages of each may be from before the user joined */
-  #readsAll = new Map()
 
   /** @param {import('./core.js').Core} core whose state has it already */
   constructor(core) {
@@ -20,6 +22,13 @@ export class Records {
     this.people = people
     this.buffer = buffer.forThisUser()
     this.state = state
+    /** @param {string} id */
+    this.refill = id => {
+      if (!state.timelines.has(id)) return new History(core, id, new Timeline()).loadOlder(REFILLED).catch(() => {})
+      // The chat may have been opened just now, with the messages that were still stored.
+      state.stale.add(id)
+      core.owner.changed(id)
+    }
     this.hearing = new Hearing(core, this.buffer)
     this.archive = new Archive(this.buffer, { onExpiring: (id, seconds) => expiry.note(id, seconds) })
   }
@@ -28,8 +37,8 @@ export class Records {
   async sweep() {
     await this.archive.expire(this.state.now)
     for (const [id, stored] of await this.buffer.range('conversations', '', '~')) {
-      const conversation = expired(stored, this.state.now)
-      if (conversation !== stored) this.buffer.put('conversations', id, { ...conversation, unsure: true })
+      const conversation = expired(stored.outlasting ? migrated(stored) : stored, this.state.now)
+      if (conversation !== stored) this.buffer.put('conversations', id, conversation)
     }
     await this.buffer.flush()
   }
@@ -75,29 +84,13 @@ export class Records {
       await this.archive.remove(id, 0, cleared_to)
       this.#clearedTo.set(id, cleared_to)
     }
-    await this.#followHistory(id)
     const conversation = this.state.conversations.get(id)
-    if (conversation) this.buffer.put('conversations', id, { ...conversation, unsure: this.state.unsure.has(id) })
-  }
-
-  /**
-   * Once the user may read more or less, the stored messages may have holes, or be some that nobody updates any more.
-   * @param {string} id
-   */
-  async #followHistory(id) {
-    const conversation = this.state.conversations.get(id)
-    if (!conversation) return
-    const before = this.#readsAll.get(id) ?? readsAll((await this.buffer.get('conversations', id)) ?? conversation)
-    this.#readsAll.set(id, readsAll(conversation))
-    if (before !== readsAll(conversation)) await this.archive.forget(id)
+    if (conversation) this.buffer.put('conversations', id, conversation)
   }
 
   /** @param {Frame} frame */
-  async #change(frame) {
-    const { archive, state: { hasEvents, me } } = this
-    if (!isEvent(frame)) return this.#changeMessage(/** @type {any} */ (frame))
-    if (opensPast(frame, me)) await archive.forget(frame.conversation_id)
-    if (!hasEvents) return
+  async #addEvent(frame) {
+    if (!isEvent(frame) || !this.state.hasEvents) return
     // No stored conversation has their names any more.
     for (const user of frame.removed ?? []) this.people.keep(user)
     await this.#add(messageIn(frame))
@@ -106,51 +99,49 @@ export class Records {
   /** @param {import('./wire').MessageRecord} told @param {boolean} [isSentHere] */
   async #add(told, isSentHere) {
     const [message] = this.state.upToDate([told])
-    if (!message) return
-    await this.archive.add(message, isSentHere)
-    await this.#changeRoot(message)
+    if (message) await this.archive.add(message, isSentHere)
   }
 
-  /** @param {import('./wire').Change} change */
-  async #changeMessage(change) {
-    await this.archive.change(change, this.state.me)
-    await this.#changeRoot(change)
+  /** @param {string} id @param {import('./wire').MessageRecord[]} copies of messages that may be stored */
+  async #take(id, copies) {
+    for (const copy of this.state.upToDate(copies)) await this.archive.update(id, copy.seq, held => newer(held, copy))
   }
 
-  /** @param {Record<string, any>} cause a message, a change or `skipped`, which may be about a reply */
-  async #changeRoot(cause) {
-    const change = rootChange(cause)
-    if (change) await this.archive.change(change, this.state.me)
+  /** @param {string} id */
+  async #reload(id) {
+    const hadMessages = await this.archive.forget(id)
+    if (hadMessages) this.refill(id)
   }
 
   /** @param {Frame} frame */
-  async #addPage({ conversation_id: id, before, page, readsAll: didReadAll, isMainLine }) {
+  async #addPage({ conversation_id: id, before, page, epoch, isMainLine }) {
     const conversation = this.state.conversations.get(id)
-    if (!conversation || readsAll(conversation) !== didReadAll) return
+    if (!conversation || conversation.epoch !== epoch) return
     // The tab that has loaded the page may not have been told of the latest frames yet.
-    await this.archive.addPage(id, before, this.state.upToDate(page, this.state.recent.sessionStart), isMainLine)
+    await this.archive.addPage(id, before, this.state.upToDate(page), isMainLine)
   }
 
   /** @param {Frame} frame */
   #keepMessages(frame) {
     const { archive, state: { me } } = this
-    const { operation, answer } = frame
+    const { conversation_id: id, operation, answer } = frame
     switch (frame.op) {
       case 'message': return this.#add(messageIn(frame))
-      case 'changed': return this.#change(frame)
-      case 'skipped': return archive.remove(frame.conversation_id, frame.from, frame.to)
-        .then(() => this.#changeRoot(frame))
+      case 'updated': return this.#take(id, [frame.message])
+      case 'changed': return this.#addEvent(frame)
+      case 'skipped': return archive.remove(id, frame.from, frame.to)
+      case 'reload': return this.#reload(id)
       case 'page': return this.#addPage(frame)
-      case 'loaded': return archive.correct(frame.conversation_id, this.state.upToDate(frame.messages))
+      case 'loaded': return this.#take(id, frame.messages)
       case 'listed': return this.keepList(frame.cursor)
       case 'clock': return this.buffer.put('account', 'clock', this.state.clockOffset)
-      case 'expired': return archive.expire(this.state.now, frame.conversation_id)
+      case 'expired': return archive.expire(this.state.now, id)
       case 'answered':
         // A message that was refused stays, and the dispatcher has stored it with its error.
         if (!this.state.pending.has(operation.id)) this.buffer.put('outbox', operation.id, null)
         if (!answer) return
         if (operation.op === 'send') return this.#add(asMessage(operation, me, answer), true)
-        return this.#changeMessage(asChange(operation, answer))
+        return archive.update(operation.conversation_id, operation.seq, held => withOwnChange(held, operation, answer))
     }
   }
 }
@@ -170,9 +161,11 @@ export async function restore(core) {
   ])
   // The names in stored conversations may be older than those that are stored by themselves.
   people.restore([...records.flatMap(([, { members }]) => members), ...users.map(([, user]) => user)])
-  const conversations = records.map(([, conversation]) => ({ op: 'conversation', conversation, isStored: true }))
+  const conversations = records.map(([, stored]) => migrated(stored))
+    .map(conversation => ({ op: 'conversation', conversation, isStored: true }))
   core.apply([{ op: 'clock', offset }, ...conversations])
-  if (!list?.count || records.length < list.count) return
+  // The list's changes would not correct what earlier versions have worked out by themselves.
+  if (!list?.count || records.length < list.count || records.some(([, stored]) => 'unsure' in stored)) return
   state.since = list.since
   core.apply([{ op: 'listed', cursor: list.cursor }])
 }

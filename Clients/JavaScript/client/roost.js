@@ -65,6 +65,7 @@ export class Roost extends Live {
 
   get status() { return this.getSnapshot().status }
   get me() { return this.getSnapshot().me }
+  get hasThreads() { return this.#core.state.hasThreads }
   get retryAt() { return this.getSnapshot().retryAt }
   get pending() { return this.getSnapshot().pending }
   get storageError() { return this.getSnapshot().storageError }

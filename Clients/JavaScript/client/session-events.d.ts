@@ -30,6 +30,8 @@ export type SessionEvent =
   | { type: 'state'; key: string; frame: Frame | null }
   /** Everything of a conversation up to `seq` is safe. */
   | { type: 'stored'; conversation: string; seq: number }
+  /** This `updated` frame, as it was delivered, is safe. */
+  | { type: 'storedUpdate'; frame: Frame }
 
 export type SessionAction =
   /** Find a token; `fresh`: the last one was refused. */

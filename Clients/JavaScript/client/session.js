@@ -82,6 +82,7 @@ export class Session {
       case 'perform': return this.outbox.add(event.operation, event.isUnsent)
       case 'forget': return this.outbox.remove(event.id)
       case 'stored': return this.inbox.stored(event.conversation, event.seq)
+      case 'storedUpdate': return this.inbox.storedUpdate(event.frame)
       case 'tell': return this.#tell(event.frame)
       case 'state': return this.#standing.set(event.key, event.frame)
       case 'hurry': return this.#hurry(now)
@@ -225,6 +226,10 @@ export class Session {
         this.#actions.push(isNew ? { do: 'deliver', frame } : { do: 'update', frame })
         return
       }
+      case 'updated':
+        frame.conversation_id = frame.message.conversation_id
+        this.inbox.receiveUpdate(/** @type {any} */ (frame))
+        break
       case 'accepted': this.outbox.remove(frame.id); break
       case 'error':
         if (this.#phase === 'dialing') {

@@ -12,7 +12,9 @@ export async function settings({ http }) {
 /** @param {Core} core @param {Partial<import('../client').Settings>} change */
 export async function updateSettings(core, { hideLastSeen, hideReceipts, reachableBy }) {
   if (hideReceipts !== undefined) await core.http.put('/me', { hide_receipts: hideReceipts })
-  await core.http.put('/settings', { hide_last_seen: hideLastSeen, reachable_by: reachableBy })
+  if (hideLastSeen !== undefined || reachableBy !== undefined) {
+    await core.http.put('/settings', { hide_last_seen: hideLastSeen, reachable_by: reachableBy })
+  }
   return settings(core)
 }
 

@@ -1,12 +1,12 @@
-import * as conversations from './conversation-changes.js'
+import * as conversations from './conversation-copies.js'
+import { erased, isInMain, newer } from './copies.js'
 import { Growing } from './growing.js'
-import { asChange, asMessage, corrected, erased, retold, withChange } from './message-changes.js'
+import { mayEndSlowMode } from './outbox.js'
+import { asMessage, withOwnChange } from './own-changes.js'
 import { PendingOperations } from './pending.js'
 import { withMarks } from './receipts.js'
 import { Recent } from './recent.js'
-import { isInMain, rootChange } from './replies.js'
 import { isEvent, Timeline } from './timeline.js'
-import { withBlocked } from './unread.js'
 
 /**
  * @typedef {import('./wire').Frame} Frame
@@ -32,19 +32,23 @@ export class State {
   cursor = undefined
   /** @type {string | undefined} the `state` of the last list that this tab has loaded, or found in the store */
   since = undefined
-  /** @type {Set<string>} conversations that may differ from a node's, although it lists no change of them */
-  unsure = new Set()
+  /** Some conversations have come from the store or in an answer, and not only as news. */
+  hasList = false
+  /** The cluster offers `state`, so that all its messages have a revision. */
+  hasRevisions = false
   /** What to add to the device's clock to get the cluster's, in milliseconds. */
   clockOffset = 0
   /** The application wants the conversations' events among their messages. */
   hasEvents = false
   /** The application shows replies in their threads, and not among the other messages. */
   hasThreads = false
-  /** @type {Set<string>} conversations of which the user may read more or less than when they were loaded */
+  /** @type {Set<string>} conversations whose open chats have to be loaded again */
   stale = new Set()
   /** @type {Map<string, ConversationRecord>} */
   conversations = new Map()
   pending = new PendingOperations()
+  /** @type {Set<Partial<ConversationRecord>>} settings that the user has changed here, until a node has answered */
+  choices = new Set()
   /** @type {Map<string, Frame>} what was told of each last */
   presence = new Map()
   /** @type {Set<string>} whom the user has blocked */
@@ -60,7 +64,7 @@ export class State {
    * @type {Map<string, Timeline>}
    */
   timelines = new Map()
-  recent = new Recent(() => this.me, () => this.now)
+  recent = new Recent()
 
   /**
    * @param {() => number} date the device's clock, in milliseconds
@@ -94,24 +98,24 @@ export class State {
     this.growing.receive(frame)
     switch (frame.op) {
       case 'append': return id
-      case 'message': return this.#message(/** @type {any} */ (frame), true)
+      case 'message': return this.#message(/** @type {any} */ (frame))
+      case 'updated': return this.#updated(frame.message)
+      case 'reload': return this.#reload(frame)
       case 'changed': return this.#change(/** @type {any} */ (frame))
       case 'pending': case 'uploading': return this.pending.receive(frame)
       case 'answered': return this.#answered(frame)
       case 'conversation': return this.#conversation(frame)
-      case 'receipts': return this.#update(id, known => withMarks(known, frame.marks ?? [], this.me))
-      case 'read':
-        return this.#update(id, known => conversations.read({ ...known, ...frame.held }, frame.seq, frame.unread))
+      case 'receipts': return this.#update(id, known => withMarks(known, frame.marks ?? []))
       case 'settings': return this.#update(id, known => ({ ...known, ...frame.settings }))
       case 'slowed': return this.#update(id, known => ({ ...known, slowed_until: frame.until }))
-      case 'skipped': return this.#skipped(frame)
-      case 'loaded': return this.#loaded(frame)
+      case 'skipped': return this.#remove(id, frame.from, frame.to)
+      case 'loaded': return this.#take(id, this.upToDate(frame.messages))
       case 'expired': return this.#expire(id)
       case 'typing': this.typing.set(id, frame.user_ids); return id
-      case 'welcome': this.recent.beginSession(); return
+      case 'welcome': this.hasRevisions = offersState(frame); return
       case 'clock': this.clockOffset = frame.offset; return
       case 'listed': this.cursor = frame.cursor; return
-      case 'blocked': this.#block(frame.user_ids); return
+      case 'blocked': this.blocked = new Set(frame.user_ids); return
       case 'status': this.#statusChanged(frame.status); return
       case 'me': this.user = frame.user; return
       case 'cleared': this.#clear(); return
@@ -137,95 +141,104 @@ export class State {
   upToDate(messages, asked) {
     if (messages.length === 0) return messages
     const clearedTo = this.conversations.get(messages[0].conversation_id)?.cleared_to ?? 0
-    return messages.filter(({ seq }) => seq > clearedTo).map(each => this.recent.apply(erased(each, this.now), asked))
+    return messages.filter(({ seq }) => seq > clearedTo).map(each => erased(this.recent.apply(each, asked), this.now))
   }
 
-  /** @param {MessageRecord & Frame} frame @param {boolean} [isDelivered] it is not the user's own `send` */
-  #message({ op, n, ...told }, isDelivered = false) {
+  /** @param {MessageRecord & Frame} frame */
+  #message({ op, n, ...told }) {
     const [message] = this.upToDate([told])
     if (!message) return told.conversation_id
-    if (isDelivered) this.recent.addMessage(message)
+    this.recent.add(message, true)
     const { conversation_id: id, sender_id: sender } = message
     // A session that catches up brings a message already pinned, and no change follows.
     if (message.pinned) this.onPinned({ conversationId: id, seq: message.seq, pinned: true })
     this.timelines.get(id)?.add(message)
-    this.#changeRoot(message)
     if (this.typing.has(id)) this.typing.set(id, (this.typing.get(id) ?? []).filter(user => user !== sender))
-    return this.#update(id, known => conversations.withMessage(known, message, this.me, this.blocked))
+    return this.#update(id, known => conversations.withMessage(known, message, this.me))
   }
 
-  /** @param {Change} change */
+  /** @param {MessageRecord} told */
+  #updated(told) {
+    const { conversation_id: id, seq } = told
+    const copy = erased(told, this.now)
+    this.recent.add(copy, false)
+    const changes = this.recent.takeChanges(id, seq)
+    // No `changed` frame reaches a user who is cut off.
+    const isWithheld = changes.length === 0 && (copy.deleted || copy.hidden) && conversations.isCutOff(this, id)
+    if (isWithheld) changes.push({ kind: 'delete', conversation_id: id, target: seq })
+    this.#take(id, [copy])
+    for (const change of changes) this.#announce(change)
+    return id
+  }
+
+  /** @param {string} id @param {MessageRecord[]} copies of messages that may be held */
+  #take(id, copies) {
+    for (const copy of copies) this.timelines.get(id)?.update(copy.seq, held => newer(held, copy))
+    return this.#update(id, known => copies.reduce(conversations.withCopy, known))
+  }
+
+  /** @param {Frame} frame */
+  #reload({ conversation_id: id, epoch }) {
+    this.recent.forget(id, 0, Infinity)
+    for (const change of this.recent.takeChanges(id)) this.#announce(change)
+    if (this.timelines.has(id)) this.stale.add(id)
+    return this.#update(id, known => ({ ...known, epoch }))
+  }
+
+  /** @param {Change} change which an `updated` frame follows */
   #change(change) {
+    const { conversation_id: id, seq = 0 } = change
+    // The application hears of it with the new copy, so that it cannot be given the old one afterwards.
+    if (change.target) this.recent.addChange(change)
+    if (this.hasEvents && isEvent(change)) this.timelines.get(id)?.add(/** @type {any} */ (change))
+    const slowMode = mayEndSlowMode(change) && { slowed_until: 0 }
+    return this.#update(id, known => ({ ...known, ...slowMode, last_seq: Math.max(known.last_seq, seq) }))
+  }
+
+  /**
+   * Tells the application of a change, because it may hold copies of its own.
+   * @param {Change} change
+   */
+  #announce(change) {
     const { kind, conversation_id: id, target } = change
     if (kind === 'delete') this.onGone({ conversationId: id, from: target, to: target })
     if (kind === 'edit') this.onEdited(change)
     if (kind === 'pin') this.onPinned({ conversationId: id, seq: target, pinned: change.pinned })
-    this.recent.addChange(change)
-    if (target) this.timelines.get(id)?.update(target, message => withChange(message, change, this.me))
-    this.#changeRoot(change)
-    if (this.hasEvents && isEvent(change)) this.timelines.get(id)?.add(/** @type {any} */ (change))
-    if (conversations.opensPast(change, this.me)) this.stale.add(id)
-    return this.#update(id, known => conversations.changed(known, change, this.me, this.blocked))
-  }
-
-  /** @param {Record<string, any>} cause a message, a change or `skipped`, which may be about a reply */
-  #changeRoot(cause) {
-    const change = rootChange(cause)
-    if (!change) return
-    this.recent.addChange(change)
-    this.timelines.get(change.conversation_id)?.update(change.target, root => withChange(root, change, this.me))
   }
 
   /**
    * These are gone for this user, or for all.
-   * @param {Frame} frame
+   * @param {string} id @param {number} from @param {number} to both included
    */
-  #skipped(frame) {
-    const { conversation_id: id, from, to } = frame
-    this.#remove(id, from, to)
-    this.#changeRoot(frame)
-    return this.#update(id, known => conversations.without(known, from, to))
-  }
-
-  /** @param {string} id @param {number} from @param {number} to */
   #remove(id, from, to) {
     this.timelines.get(id)?.remove(from, to)
-    this.recent.remove(id, from, to)
+    this.recent.forget(id, from, to)
+    const hidden = { conversation_id: id, seq: to, revision: Number.MAX_SAFE_INTEGER, hidden: true }
+    if (from === to) this.recent.add(/** @type {MessageRecord} */ (hidden), false)
     this.onGone({ conversationId: id, from, to })
+    return this.#update(id, known =>
+      conversations.withLast(known, last => (from <= last.seq && last.seq <= to ? null : last)))
   }
 
   /** @param {string} id */
   #expire(id) {
     this.timelines.get(id)?.expire(this.now)
     this.recent.expire(this.now)
-    // No frame will tell a root that its reply has expired, so this is a gap.
-    const gap = conversations.isCutOff(this, id) && { whole_to: 0 }
-    return this.#update(id, known => conversations.expired(gap ? { ...known, ...gap } : known, this.now))
-  }
-
-  /**
-   * Messages from history. A node has counted them already.
-   * @param {Frame} frame
-   */
-  #loaded({ conversation_id: id, messages }) {
-    const page = this.upToDate(messages)
-    for (const told of page) this.timelines.get(id)?.update(told.seq, held => corrected(held, told))
-    return this.#update(id, known => conversations.withPage(known, page, this.me, this.blocked))
-  }
-
-  /** @param {string[]} users */
-  #block(users) {
-    this.blocked = new Set(users)
-    for (const id of this.conversations.keys()) this.#update(id, known => withBlocked(known, this.blocked))
+    return this.#update(id, known => conversations.expired(known, this.now))
   }
 
   /** @param {Frame} frame */
   #answered(frame) {
     const { operation, answer } = frame
+    const { op, conversation_id: id, seq } = operation
     this.pending.receive(frame)
-    if (!answer) return operation.conversation_id
-    if (operation.op === 'send') return this.#message({ op: 'message', ...asMessage(operation, this.me, answer) })
-    return this.#change(asChange(operation, answer))
+    if (!answer) return id
+    if (op === 'send') return this.#message({ op: 'message', ...asMessage(operation, this.me, answer) })
+    this.#announce({ ...operation, ...answer, kind: op, target: seq })
+    /** @param {MessageRecord} held */
+    const change = held => (held.seq === seq ? withOwnChange(held, operation, answer) : held)
+    this.timelines.get(id)?.update(seq, change)
+    return this.#update(id, known => conversations.withLast(known, change))
   }
 
   /**
@@ -241,7 +254,6 @@ export class State {
   /** Forgets all that has a `seq`. A chat that is open keeps its conversation, so that it can still be drawn. */
   #restored() {
     this.cursor = this.since = undefined
-    this.unsure.clear()
     this.recent.clear()
     for (const [id, known] of this.conversations) {
       if (this.timelines.has(id)) this.conversations.set(id, conversations.withoutSeqs(known))
@@ -256,39 +268,36 @@ export class State {
   /** Somebody else signs in, or nobody. */
   #clear() {
     this.user = null
+    this.hasList = false
     this.cursor = this.since = undefined
-    this.unsure.clear()
     this.recent.clear()
     for (const each of [this.conversations, this.pending, this.presence, this.blocked, this.typing]) each.clear()
     for (const timeline of this.timelines.values()) timeline.remove(0, Infinity)
     this.timelines.clear()
   }
 
-  /**
-   * Of one that the user has left, a node tells nothing but the id.
-   * @param {Frame} frame
-   */
-  #conversation({ conversation: told, left = told.left ?? false }) {
-    const known = this.conversations.get(told.id)
-    if (!known && !told.type) return
-    const [newest] = told.last_message ? this.upToDate([retold(known?.last_message, told.last_message)]) : []
-    const last = told.last_message && { last_message: newest ?? null }
-    const both = conversations.merged(known, { ...told, ...last, left }, this.now)
-    this.#set(told.id, conversations.expired(both, this.now))
-    if (known && both.cleared_to && both.cleared_to !== known.cleared_to) this.#remove(told.id, 0, both.cleared_to)
-    return told.id
+  /** @param {Frame} frame */
+  #conversation({ conversation, left = conversation.left ?? false, isStored, isAnswer }) {
+    if (isStored || isAnswer) this.hasList = true
+    const { id } = conversation
+    const [known, told] = [this.conversations.get(id), { ...conversation, left }]
+    if (!known && !told.members) return void this.recent.addPart(told)
+    const both = [told, this.recent.takePart(id) ?? []].flat().reduce(conversations.merged, known)
+    const current = conversations.withLast(both, last => this.upToDate([last])[0] ?? null)
+    const whole = this.recent.after(current)
+      .reduce((next, each) => conversations.withMessage(next, each, this.me), current)
+    this.conversations.set(id, conversations.expired({ ...whole, own_read: both.own_read }, this.now))
+    if (known && both.cleared_to > (known.cleared_to ?? 0)) this.#remove(id, 0, both.cleared_to)
+    return id
   }
 
   /** @param {string} id @param {(known: ConversationRecord) => ConversationRecord} change */
   #update(id, change) {
     const known = this.conversations.get(id)
-    if (known) this.#set(id, change(known))
+    if (known) this.conversations.set(id, change(known))
     return id
   }
-
-  /** @param {string} id @param {ConversationRecord} next */
-  #set(id, next) {
-    if (conversations.readsAll(this.conversations.get(id) ?? next) !== conversations.readsAll(next)) this.stale.add(id)
-    this.conversations.set(id, next)
-  }
 }
+
+/** @param {Frame} welcome @returns {boolean} */
+export const offersState = ({ features = [] }) => features.includes('state')

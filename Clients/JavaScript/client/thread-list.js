@@ -121,8 +121,8 @@ export async function openThreads(core, onlyUnread, lists, { Live, Memo, unsuppo
     #hear = frame => {
       if (frame.op === 'cleared' || frame.op === 'restored') this.#threads = []
       const id = frame.conversation_id ?? frame.conversation?.id ?? frame.operation?.conversation_id
-      this.#threads = this.#threads.map(each => (each.conversation_id === id ? upToDate(each) : each))
-      if (mayChangeThreads(frame) || (frame.op === 'skipped' && frame.thread)) this.#refresh()
+      this.#threads = this.#threads.map(each => (each.conversation_id === id ? upToDate(each, 0) : each))
+      if (mayChangeThreads(frame) || frame.op === 'reload') this.#refresh()
     }
   }
 

@@ -160,9 +160,9 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
         [this.#told, this.#readSeq] = [undefined, 0]
         this.#core.state.stale.add(this.id)
       }
-      const { conversation_id: id, thread, place } = answer ? operation : frame
-      // No root is held whose `replies` could follow this frame.
-      const isUntracked = id === this.id && (place?.thread ?? thread) === this.seq && !this.root
+      const { conversation_id: id, thread } = answer ? operation : frame
+      // No `updated` frame tells the `replies` of a root that the user cannot read.
+      const isUntracked = id === this.id && thread === this.seq && !this.root
       if (isUntracked || mayChangeThreads(frame, this.id)) this.#refresh()
     }
   }

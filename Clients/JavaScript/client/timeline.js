@@ -1,4 +1,4 @@
-import { erased, hasExpired, lacksEnd, retold } from './message-changes.js'
+import { erased, hasExpired, newer, wasErasedEarly } from './copies.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
 
@@ -37,7 +37,7 @@ export class Timeline {
   #limit = MAX_MESSAGES
   /** @type {Map<number, Timeline>} the open threads, by root */
   threads = new Map()
-  /** It has to be loaded again, because the user may read more or less than before. */
+  /** It has to be loaded again, because changes were withheld. */
   isStale = false
 
   /**
@@ -69,16 +69,15 @@ export class Timeline {
 
   /**
    * What has to be asked for: messages that are answered here and not known yet, those that were erased too early,
-   * roots that have lost a reply, and streamed ones whose end the user may see again.
-   * @param {number} now @param {boolean} [isCutOff] no changes reach the user
+   * and those that were stored before they had a revision.
+   * @param {number} now @param {boolean} [hasRevisions] nodes give them
    */
-  missing(now, isCutOff = false) {
+  missing(now, hasRevisions = false) {
     const answered = this.messages.flatMap(({ reply_to: seq }) => seq ?? [])
-    const unended = isCutOff ? [] : this.messages.filter(lacksEnd).filter(({ seq }) => !this.quoted.has(seq))
     const outdated = this.#own.filter(message =>
-      message.replies?.unsure || (message.deleted && message.expires_at && !hasExpired(message, now)))
+      wasErasedEarly(message, now) || (hasRevisions && message.revision === undefined && !isEvent(message)))
     const unknown = [...new Set(answered)].filter(seq => !this.quoted.has(seq) && !this.find(seq))
-    return [...[...outdated, ...unended].map(({ seq }) => seq), ...unknown]
+    return [...outdated.map(({ seq }) => seq), ...unknown]
   }
 
   /** When the next message disappears, in seconds. */
@@ -125,7 +124,7 @@ export class Timeline {
    * @param {MessageRecord} message
    */
   add(message) {
-    this.update(message.seq, known => (known.deleted && !known.expires_at ? known : retold(known, message)))
+    this.update(message.seq, known => newer(known, message))
     this.threads.get(message.thread ?? 0)?.add(message)
     if (!this.takes(message) || this.find(message.seq)) return
     const place = this.#place(message.seq)

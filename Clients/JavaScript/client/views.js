@@ -1,13 +1,13 @@
-import { isCutOff } from './conversation-changes.js'
+import { isCutOff } from './conversation-copies.js'
+import { erased, isInMain, isShown } from './copies.js'
 import { RoostError } from './errors.js'
 import { eventOf } from './events.js'
 import { timeOf } from './ids.js'
 import { Memo } from './memo.js'
-import { asChange, asMessage, erased, isShown, withChange } from './message-changes.js'
 import { messageOf, milliseconds, textOf } from './message-view.js'
+import { asMessage, withOwnChange } from './own-changes.js'
+import { reading } from './reading.js'
 import { deliveryOf } from './receipts.js'
-import { isInMain, repliesOf } from './replies.js'
-import { reading } from './unread.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -92,7 +92,7 @@ export class Views {
    * @param {MessageRecord | undefined} record @param {Pick<MessageRecord, 'replies'>} [told] if there is no record
    */
   root(record, told = {}) {
-    if (!record || (record.hidden && !record.expired)) return { root: null, replies: this.#repliesOf(told) }
+    if (!record || record.hidden) return { root: null, replies: this.#repliesOf(told) }
     const changes = this.#pendingChanges(record.conversation_id).get(record.seq)
     const root = this.message(erased(record, this.state.now), changes)
     return { root, replies: root.replies }
@@ -100,9 +100,8 @@ export class Views {
 
   /** @param {Pick<MessageRecord, 'replies'>} root @returns {import('../client').Replies | null} */
   #repliesOf(root) {
-    const all = repliesOf(root)
-    if (!all || !root.replies) return null
-    const { count, last_seq: lastSeq, last_at, user_ids: userIds } = all
+    if (!root.replies?.count) return null
+    const { count, last_seq: lastSeq, last_at, user_ids: userIds } = root.replies
     const users = userIds.map(id => this.people.get(id))
     return this.#replies.get(root.replies, users, () =>
       ({ count, lastSeq, lastAt: Math.round(last_at * 1_000), userIds, users }))
@@ -126,7 +125,7 @@ export class Views {
     return this.#messages.get(record, [...inputs, ...people.known(record.mentions)], () => {
       const ended = isCut ? { ...record, streaming: false, interrupted: true } : record
       const grown = soFar ? { ...ended, content: soFar } : ended
-      const changed = changes.reduce((old, change) => withChange(old, asChange(change), state.me), grown)
+      const changed = changes.reduce((old, change) => withOwnChange(old, change), grown)
       const mentioned = people.known(changed.mentions)
       return messageOf(changed, sender, state, { state: delivery, replyTo, replies, mentioned })
     })
@@ -172,7 +171,7 @@ export class Views {
         const message = this.#messages.get(operation, [sender, error, replyTo, progress, until, ...own], () => {
           const sent_at = (timeOf(operation.id) + this.state.clockOffset) / 1_000
           const record = asMessage(operation, this.state.me, { seq: 0, sent_at })
-          const changed = own.reduce((old, change) => withChange(old, asChange(change), this.state.me), record)
+          const changed = own.reduce((old, change) => withOwnChange(old, change), record)
           return messageOf(changed, sender, this.state, {
             state: error ? 'failed' : 'sending',
             error: error ? new RoostError(error.code, error.detail) : null,
@@ -212,17 +211,17 @@ export class Views {
     const others = record.members.filter(member => member.user_id !== this.state.me)
     const peer = record.type === 'direct' && others[0] ? this.person(others[0].user_id) : null
     const names = record.name || peer ? [] : others.slice(0, 5).map(member => this.people.get(member.user_id).name)
-    const newest = [record.last_message, record.outlasting].find(each => each && this.isThere(each))
-    const told = newest ? this.message(newest) : null
+    const told = record.last_message && this.isThere(record.last_message) ? this.message(record.last_message) : null
     const isLatest = (/** @type {Message} */ { error, sentAt }) => !error || sentAt > (told?.sentAt ?? 0)
     const last = this.#pendingMessages(id).filter(isLatest).at(-1) ?? told
     const typing = this.typing(id)
     const blocked = peer !== null && this.state.blocked.has(peer.id)
-    return this.#conversations.get(record, [peer, last, blocked, ...names, '', ...typing], () => {
+    const choices = [...this.state.choices].filter(choice => choice.id === id)
+    return this.#conversations.get(record, [peer, last, blocked, ...choices, ...names, '', ...typing], () => {
+      const { muted_until, archived = false, pinned = false } = Object.assign({}, record, ...choices)
       const member = record.members.find(({ user_id }) => user_id === this.state.me)
       const role = record.left ? null : member?.role ?? 'member'
-      const { read_seq = 0, unread = 0, mentions = 0 } = reading(record)
-      const [mutedUntil, silencedUntil] = [endOf(record.muted_until), endOf(record.silenced_until)]
+      const [mutedUntil, silencedUntil] = [endOf(muted_until), endOf(record.silenced_until)]
       const activeAt = Math.max(last?.sentAt ?? 0, told?.sentAt ?? 0, milliseconds(record.active_at) ?? 0)
       const mayPost = role !== null && (record.type !== 'channel' || role !== 'member')
       return {
@@ -233,16 +232,13 @@ export class Views {
         peer,
         lastMessage: last,
         activeAt: activeAt || Date.parse(record.created_at),
-        readSeq: read_seq,
+        ...reading(record),
         clearedTo: record.cleared_to ?? 0,
-        unread,
-        mentions,
-        threadUnread: record.left ? 0 : record.thread_unread ?? 0,
         typing,
         muted: mutedUntil !== null && mutedUntil > this.now(),
         mutedUntil,
-        archived: record.archived ?? false,
-        pinned: record.pinned ?? false,
+        archived,
+        pinned,
         memberCount: record.member_count,
         description: record.description ?? null,
         ttl: record.ttl ?? null,
@@ -287,7 +283,7 @@ export class Views {
  * An expired root stays as a placeholder for as long as its replies do, unless the user has hidden it.
  * @param {MessageRecord} record
  */
-const leadsToReplies = record => (!record.hidden || record.expired) && repliesOf(record)
+const leadsToReplies = record => !record.hidden && record.replies?.count
 
 /** @param {number | null | undefined} seconds until when something lasts */
 export const endOf = seconds => (seconds === FOREVER ? Infinity : milliseconds(seconds))

@@ -7,6 +7,7 @@ export interface MessageRecord {
   id: string
   conversation_id: string
   seq: number
+  revision?: number
   number?: number
   sender_id: string
   type: string
@@ -18,8 +19,6 @@ export interface MessageRecord {
   replies?: RepliesRecord
   poll?: { options: string[]; multiple?: boolean; closed?: boolean; counts?: number[] }
   my_votes?: number[]
-  /** Ours: which of one's own votes are in the poll's `counts`. */
-  counted_votes?: number[]
   call?: import('../client').CallSummary
   preview?: PreviewRecord
   mentions?: string[]
@@ -27,10 +26,8 @@ export interface MessageRecord {
   edited_at?: number
   expires_at?: number
   deleted?: boolean
-  /** Ours: the user has deleted it for themselves, so not even a placeholder is shown. */
+  /** The user has deleted it for themselves, so not even a placeholder is shown. */
   hidden?: boolean
-  /** Ours: it is `hidden` only because it has expired. */
-  expired?: boolean
   pinned?: boolean
   forwarded?: boolean
   silent?: boolean
@@ -39,11 +36,7 @@ export interface MessageRecord {
   interrupted?: boolean
   reactions?: Record<string, number>
   my_reactions?: string[]
-  /** Ours: which of one's own are in `reactions`. */
-  counted?: string[]
   meta?: Record<string, Json>
-  /** Ours: of each kind of change the `seq` of the newest that is in here. */
-  changes?: Record<string, number>
   /** Makes this one of the conversation's events, with the fields of its `changed` frame, and not a message. */
   kind?: 'members' | 'conversation'
 }
@@ -53,13 +46,7 @@ export interface RepliesRecord {
   last_seq: number
   last_at: number
   user_ids: string[]
-  /** Ours: the replies that are not in these numbers, oldest first. */
-  added?: AddedReply[]
-  /** Ours: a reply has gone, so a node has to be asked. */
-  unsure?: boolean
 }
-
-export type AddedReply = Pick<MessageRecord, 'seq' | 'sender_id' | 'sent_at'>
 
 export interface ThreadRecord {
   conversation_id: string
@@ -132,6 +119,11 @@ export interface Missed {
 
 export interface ConversationRecord {
   id: string
+  revision?: number
+  /** Ours: the revision of the last copy that had `members`. */
+  members_revision?: number
+  /** Ours: it changes with each `reload`. */
+  epoch?: string
   type: 'direct' | 'group' | 'channel' | 'self'
   name?: string | null
   avatar?: string | null
@@ -152,46 +144,33 @@ export interface ConversationRecord {
   unread?: number
   mentions?: number
   thread_unread?: number
+  thread_mentions?: number
+  total_unread?: number
+  own_read?: OwnRead
   /** Ours: the read marks of threads that no node may have yet, by root. */
   thread_marks?: Record<string, number>
   last_message?: MessageRecord | null
   /** Its place in the list. */
   active_at?: number
-  /** Ours: the newest message that is known to be there still when the last one has expired. */
-  outlasting?: MessageRecord | null
-  /** Ours: when a node last said that something is unread. */
-  counted_at?: number
   muted_until?: number | null
   archived?: boolean
   pinned?: boolean
   /** One is not a member any more. */
   left?: boolean
-  /** Ours: the newest of the unread messages that this device has seen, oldest first. */
-  counted?: Counted[]
   /** Ours: how far each of the others has received and read. */
   marks?: Record<string, Mark>
-  /** Ours: no change up to this `seq` is missing from the messages on this device. */
-  whole_to?: number
-  /** Ours: name, rules and members are as they were at this `seq`. */
-  described_to?: number
-  /** How far the user has read, where the read mark had to stay behind. */
-  seen_to?: number
-  /** The answer that holds it back, until that ends. */
-  held_by?: number
-  /** Ours, in the store: a node has to be asked about it, even if it lists no change. */
-  unsure?: boolean
-  /** Ours: all from this `seq` on is stored on this device. */
-  stored_from?: number
 }
 
-export interface Counted {
+/** What the user has read on this device. */
+export interface OwnRead {
+  /** The mark that nodes are told. */
   seq: number
-  mention?: boolean
-  /** Who has mentioned the user, blocked or not. */
-  by?: string
-  expires_at?: number
-  /** Deleted or expired, and taken out of the numbers. */
-  gone?: boolean
+  /** How far the user has really read. */
+  seen: number
+  /** How many messages come after that, if it is known. */
+  unread?: number
+  /** The answer that holds the mark back, until it ends. */
+  held_by?: number
 }
 
 export interface Refusal {
@@ -205,7 +184,7 @@ export interface Mark {
   missed?: Missed[]
 }
 
-/** A change of a message, as `changed` tells it; one's own has no `seq` before it is accepted. */
+/** A change of a message, as `changed` tells it. */
 export interface Change {
   kind: string
   conversation_id: string
@@ -215,7 +194,7 @@ export interface Change {
   [field: string]: any
 }
 
-/** Something that the user did, on its way to the cluster: the frame that is written, `target_id` and `place`. */
+/** Something that the user did, on its way to the cluster: the frame that is written, and `target_id`. */
 export interface Operation {
   op: 'send' | 'edit' | 'delete' | 'react' | 'pin' | 'vote' | 'close_poll'
   id: string
@@ -223,8 +202,6 @@ export interface Operation {
   attachments?: AttachmentRecord[]
   /** The id of the message that it changes or answers, if that had no `seq` yet. */
   target_id?: string
-  /** Where the reply stands that it deletes, as the `changed` frame of another device would tell it. */
-  place?: Pick<MessageRecord, 'thread' | 'also_in_main'>
   [field: string]: any
 }
 

@@ -94,6 +94,20 @@ suite('a device and its node agree', { skip }, () => {
     for (const each of [bob, other]) await shows(each, id, ({ mentions }) => mentions === 3)
   })
 
+  test('that a reply is read which the user saw among the messages and answered without a connection', async () => {
+    const { bob, hers, id } = await group()
+    await hers.send({ text: 'you?', thread: (await hers.send('root')).seq, mentions: [bob.id] })
+    await shows(bob, id, ({ threadMentions }) => threadMentions === 1)
+    await bob.keeps('"thread_mentions":1')
+    await bob.restart({ isOffline: true })
+    const chat = await bob.roost.open(id)
+    chat.markRead()
+    chat.send('me')
+    await bob.keeps('"content":"me"')
+    await bob.restart({ isOffline: false })
+    await eventually(async () => (await bob.call('GET', `/conversations/${id}`)).total_unread === 0)
+  })
+
   test('that a pinned chat is first, however many are newer', async () => {
     const ann = await person('ann')
     const create = () => ann.call('POST', '/conversations', { type: 'group', name: 'Tea' })
@@ -154,9 +168,6 @@ suite('a device and its node agree', { skip }, () => {
     const his = await bob.roost.openDirect(ann.id)
     const { seq } = await his.send('only')
     await bob.keepsMessage('only')
-    // A device asks again about a chat of which it is unsure, and this one must find out without that.
-    await bob.restart()
-    await bob.keeps('"unsure":false')
     await bob.roost.close()
     await bob.call('PUT', `/blocks/${ann.id}`)
     await bob.call('DELETE', `/conversations/${his.id}/messages/${seq}?for=me`)

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Archive, storedMessages } from '../client/archive.js'
+import { isShown, newer } from '../client/copies.js'
 import { environment } from '../client/environment.js'
 import { memoryStore } from '../client/memory-store.js'
-import { isShown } from '../client/message-changes.js'
 import { WriteBuffer } from '../client/write-buffer.js'
 
 test('the archive keeps the messages that the answer to a send has overtaken', async () => {
@@ -18,18 +18,15 @@ test('what has expired stays gone in the archive when a node calls it deleted', 
   const message = { conversation_id: 'tea', seq: 1, content: 'secret', expires_at: 60 }
   const deleted = { conversation_id: 'tea', seq: 1, deleted: true, expires_at: 60 }
   const ways = [
-    archive => archive.change({ conversation_id: 'tea', kind: 'delete', seq: 2, target: 1, sent_at: 61 }),
+    archive => archive.update('tea', 1, held => newer(held, deleted)),
     archive => archive.add(deleted),
     archive => archive.addPage('tea', null, [deleted]),
-    archive => archive.correct('tea', [deleted]),
   ]
   for (const tell of ways) {
     const buffer = new WriteBuffer(memoryStore(), environment()).forThisUser()
     const archive = new Archive(buffer)
     await archive.add(message)
     await archive.expire(60)
-    await archive.correct('tea', [])
-    assert.equal((await storedMessages(buffer, 'tea'))[0].hidden, undefined)
     await tell(archive)
     assert.deepEqual((await storedMessages(buffer, 'tea')).map(isShown), [false], String(tell))
   }

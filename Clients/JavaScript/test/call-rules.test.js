@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { CallMachine } from '../client/calls/call-machine.js'
 import { Signals } from '../client/calls/signals.js'
-import { withMessage } from '../client/conversation-changes.js'
+import { withMessage } from '../client/conversation-copies.js'
 import { seeded } from './support/seeded.js'
 
 /** Bob's machine with a clock. Each method returns the actions in short: the op of a frame, or what else is to do. */
@@ -177,7 +177,7 @@ suite('the rules of a call', () => {
   })
 })
 
-test('the message of a call is unread only for a callee who has missed it, and moves no read mark', () => {
+test('the message of a call is counted only by nodes, and moves no read mark', () => {
   const after = (me, outcome) => {
     const message = { seq: 2, sender_id: 'ann', sent_at: 1, call: { outcome } }
     const { unread, read_seq } = withMessage({ last_seq: 1, read_seq: 0, unread: 1 }, message, me)
@@ -185,7 +185,7 @@ test('the message of a call is unread only for a callee who has missed it, and m
     return unread
   }
   const outcomes = ['answered', 'declined', 'missed', 'busy']
-  assert.deepEqual(['ann', 'bob'].map(me => outcomes.map(each => after(me, each))), [[1, 1, 1, 1], [1, 1, 2, 2]])
+  assert.deepEqual(['ann', 'bob'].map(me => outcomes.map(each => after(me, each))), [[1, 1, 1, 1], [1, 1, 1, 1]])
 })
 
 suite('signals', () => {

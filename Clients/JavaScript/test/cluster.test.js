@@ -103,6 +103,7 @@ suite('with a real cluster', { skip }, () => {
     assert.deepEqual((await ann.devices()).map(({ current, online }) => [current, online]), [[true, true]])
     await ann.updateSettings({ hideLastSeen: true })
     assert.deepEqual(await ann.settings(), { hideLastSeen: true, hideReceipts: false, reachableBy: 'everyone' })
+    for (const hideReceipts of [true, false]) assert.equal((await ann.updateSettings({ hideReceipts })).hideReceipts, hideReceipts)
     await bob.block(ann.me.id)
     assert.deepEqual((await bob.blocked()).map(({ id }) => id), [ann.me.id])
     assert.deepEqual([his.conversation.blocked, his.conversation.canSend], [true, false])

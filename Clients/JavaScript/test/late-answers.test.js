@@ -47,8 +47,11 @@ async function scene(context, count) {
 
   /** As after an absence, the session brings the secret already deleted, and no change follows. */
   const deliverDeleted = async () => {
-    Object.assign(log[0], { type: 'deleted', content: null, deleted: true })
-    for (const session of cluster.sessions) session.tell({ ...log[0], n: 1 })
+    log.push({ op: 'changed', kind: 'delete', conversation_id: id, seq: log.length + 1, target: 1 })
+    for (const session of cluster.sessions) {
+      session.tell({ op: 'message', ...cluster.current(log, log[0]), n: 1 })
+      session.tell({ op: 'conversation', conversation: cluster.told(cluster.conversations.get(id), bob.id) })
+    }
     await eventually(async () => (await store.read('heard', id, id)).length > 0)
   }
   return { roost, id, store, holdBack, deliverDeleted }
@@ -82,10 +85,10 @@ suite('an answer that was read before a message arrived deleted', () => {
     const [state, store] = [new State(), memoryStore()]
     const records = new Records({ state, buffer: new WriteBuffer(store) })
     const secret = { id: 'm1', conversation_id: 'c', seq: 1, sender_id: 'ann', content: 'secret', sent_at: 1 }
-    const deleted = { ...secret, op: 'message', content: null, deleted: true }
+    const deleted = { ...secret, op: 'message', revision: 2, content: null, deleted: true }
     state.receive({ op: 'conversation', conversation: { id: 'c', type: 'group', last_seq: 1, members: [] } })
     state.receive(deleted)
-    await records.keep([deleted, { op: 'page', conversation_id: 'c', before: null, page: [secret], readsAll: false }])
+    await records.keep([deleted, { op: 'page', conversation_id: 'c', before: null, page: [secret] }])
     assert.deepEqual((await store.read('messages', '', '~')).map(([, { content }]) => content), [null])
   })
 

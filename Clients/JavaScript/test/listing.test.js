@@ -86,10 +86,10 @@ suite('a device that returns', () => {
     const { read } = device.store
     // The first change of a conversation has to wait for this.
     device.store.read = async (table, from, to) => {
-      if (table === 'conversations' && from === to) await new Promise(setImmediate)
+      if (table === 'messages') await new Promise(setImmediate)
       return read(table, from, to)
     }
-    await device.visit('s2', { conversations: [device.told('a', { name: 'Änne' })], state: 's2' })
+    await device.visit('s2', { conversations: [device.told('a', { name: 'Änne', cleared_to: 1 })], state: 's2' })
     const place = text => device.writes.findIndex(changes => JSON.stringify(changes).includes(text))
     assert.ok(place('Änne') >= 0 && place('Änne') <= place('"s2"'))
   })
@@ -113,10 +113,10 @@ suite('a device that returns', () => {
     cluster.isUp = false
     const list = await device.start()
     list.markRead('a')
-    await eventually(async () => (await device.store.read('conversations', 'a', 'a'))[0][1].read_seq === 1)
+    await eventually(async () => (await device.store.read('conversations', 'a', 'a'))[0][1].own_read?.seq === 1)
     await device.roost.close()
     cluster.isUp = true
-    assert.deepEqual(await device.visit('s3', { state: 's3' }), ['?&since=s2', '/a'])
+    assert.deepEqual(await device.visit('s3', { state: 's3' }), ['?&since=s2'])
     await eventually(() => reads.get(bob.id) === 1)
     await device.visit('s4', { conversations: [device.told('a')], state: 's4' })
     assert.deepEqual(await device.visit('s5', { state: 's5' }), ['?&since=s4'])

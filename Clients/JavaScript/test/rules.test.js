@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { Bookmark } from '../client/bookmark.js'
-import { overtaken } from '../client/conversation-changes.js'
+import { countsAfter } from '../client/message-list.js'
 import { People } from '../client/people.js'
+import { seeing } from '../client/reading.js'
 import { sendable } from '../client/sendable.js'
 import { State } from '../client/state.js'
-import { dependsOnBlocks, needsRecount, seeing } from '../client/unread.js'
 import { Views } from '../client/views.js'
 import { vectors } from './support/vectors.js'
 
@@ -50,40 +50,28 @@ for (const file of ['conversations', 'threads', 'polls']) suite(`vectors: ${file
       state.receive({ op: 'conversation', conversation: { ...blank, ...conversation } })
       state.hasThreads = threads
       state.timeline('c')
-      const known = () => state.conversations.get('c')
+      const take = frame => state.receive(frame)
       let asked
       for (const [index, step] of steps.entries()) {
-        const { receive, ask, page, found, told, read, clock, pending, accepted, refused, blocked, expect = {} } = step
-        let fetch = Boolean(blocked) && dependsOnBlocks(known())
-        const take = frame => {
-          const before = known()
-          state.receive(frame)
-          fetch ||= needsRecount(before, known(), frame, state.now)
-        }
+        const { receive, ask, page, told, read, clock, pending, accepted, refused, blocked, expect = {} } = step
         if (receive?.time) take({ op: 'clock', offset: (receive.time - seconds) * 1_000 })
-        if (receive) take(receive)
+        if (receive) take({ conversation_id: 'c', ...receive })
         if (ask) asked = state.recent.heard
         if (step.open_thread) state.timeline('c').thread(step.open_thread).prepend([], false)
-        if (page || found) {
-          const messages = state.upToDate(page ?? found, asked)
+        if (page) {
+          const messages = state.upToDate(page, asked)
           take({ op: 'loaded', conversation_id: 'c', messages })
-          if (page) state.timeline('c').prepend(messages, false)
+          state.timeline('c').prepend(messages, false)
         }
-        if (told) {
-          const answer = state.recent.withLastMessage({ ...blank, ...told }, asked)
-          const conversation = step.overtaken ? overtaken(known(), answer) : answer
-          fetch = conversation !== answer || state.recent.doubtsCounts(answer, asked)
-          take({ op: 'conversation', conversation })
-        }
+        if (told) take({ op: 'conversation', conversation: { ...blank, ...told } })
         if (pending) take({ op: 'pending', operation: pending })
         if (refused) take({ op: 'answered', operation: refused, error: { code: 'not_allowed', detail: '' } })
-        if (accepted) {
-          const { thread, also_in_main } = (accepted.op === 'delete' && state.timeline('c').lookUp(accepted.seq)) || {}
-          const operation = { ...accepted, ...(thread && { place: { thread, also_in_main } }) }
-          take({ op: 'answered', operation, answer: { seq: step.seq, sent_at: seconds } })
-        }
+        if (accepted) take({ op: 'answered', operation: accepted, answer: { seq: step.seq, sent_at: seconds } })
         if (blocked) take({ op: 'blocked', user_ids: blocked })
-        if (read) take(seeing(state, 'c', read))
+        if (read) {
+          const unread = views.timeline('c').filter(message => countsAfter(message, read)).length
+          take({ op: 'settings', conversation_id: 'c', settings: { own_read: seeing(state, 'c', read, unread) } })
+        }
         if (clock) {
           seconds = clock
           take({ op: 'expired', conversation_id: 'c' })
@@ -94,20 +82,20 @@ for (const file of ['conversations', 'threads', 'polls']) suite(`vectors: ${file
         const { lastMessage, clearedTo, ...shown } = views.conversation('c')
         const seen = {
           ...shown,
-          fetch,
           cleared_to: clearedTo,
           read_seq: shown.readSeq,
           thread_unread: shown.threadUnread,
+          thread_mentions: shown.threadMentions,
+          total_unread: shown.totalUnread,
           listed: seqsOf('seq'),
           thread: root && views.timeline('c', root).map(({ seq }) => seq),
           quotes: bySeq(({ replyTo }) => replyTo?.seq),
           replies: bySeq(({ replies: all }) => all && { count: all.count, last_seq: all.lastSeq, user_ids: all.userIds }),
-          unsure: state.timeline('c').missing(state.now).filter(seq => state.timeline('c').find(seq)),
           polls: bySeq(({ poll }) => poll && { counts: poll.counts, mine: poll.myVotes, closed: poll.closed }),
           previews: seqsOf('preview'),
           last: lastMessage?.content ? lastMessage.seq : null,
           name: shown.title,
-          members: shown.memberCount,
+          member_ids: state.conversations.get('c').members.map(({ user_id }) => user_id),
           active_at: shown.activeAt / 1_000,
           states: views.timeline('c').map(({ state }) => state),
           streaming: seqsOf('streaming'),

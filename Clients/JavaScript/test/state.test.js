@@ -2,14 +2,15 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { Account } from '../client/account.js'
 import { Archive, storedMessages } from '../client/archive.js'
-import { changed, merged, withMessage } from '../client/conversation-changes.js'
+import { migrated, withMessage } from '../client/conversation-copies.js'
+import { Inbox } from '../client/inbox.js'
 import { Live } from '../client/live.js'
 import { memoryStore } from '../client/memory-store.js'
 import { People } from '../client/people.js'
+import { reading, seeing } from '../client/reading.js'
 import { deliveryOf, withMarks } from '../client/receipts.js'
 import { State } from '../client/state.js'
 import { Timeline } from '../client/timeline.js'
-import { seeing } from '../client/unread.js'
 import { Views } from '../client/views.js'
 import { WriteBuffer } from '../client/write-buffer.js'
 
@@ -25,7 +26,6 @@ suite('a conversation', () => {
     const after = [1, 2, 2, 1, 3].reduce((known, seq) => withMessage(known, message(seq), 'ann'), conversation())
     assert.deepEqual([after.unread, after.last_seq], [3, 3])
     assert.deepEqual([withMessage(after, message(4, 'ann'), 'ann').unread], [0])
-    assert.equal(withMessage(after, { ...message(4), mentions: ['all'] }, 'ann').mentions, 1)
   })
 
   test('with a deleted account has no presence and takes no messages', () => {
@@ -45,71 +45,37 @@ suite('a conversation', () => {
   test('holds no read mark back for an answer whose sender is blocked', () => {
     const state = new State()
     const last_message = { ...message(1), streaming: true }
-    state.receive({ op: 'conversation', conversation: conversation({ last_seq: 1, unread: 1, last_message }) })
-    assert.deepEqual([false, true].map(isCutOff => seeing(state, 'c', 1, 0, isCutOff).seq), [0, 1])
+    state.receive({ op: 'conversation', conversation: conversation({ type: 'direct', last_seq: 1, unread: 1, last_message }) })
+    assert.equal(seeing(state, 'c', 1, 0).seq, 0)
+    state.receive({ op: 'blocked', user_ids: ['bob'] })
+    assert.equal(seeing(state, 'c', 1, 0).seq, 1)
   })
 
-  test('can be renamed while it is open and empty', () => {
+  test('that is not loaded yet is not brought back by a late answer', () => {
     const state = new State()
-    state.receive({ op: 'conversation', conversation: conversation() })
-    state.timeline('c')
-    state.receive({ op: 'changed', conversation_id: 'c', kind: 'conversation', seq: 1, name: 'Tea' })
-    assert.equal(state.conversations.get('c').name, 'Tea')
+    state.receive({ op: 'conversation', conversation: { id: 'c', revision: 5 }, left: true })
+    state.receive({ op: 'conversation', conversation: conversation({ revision: 4, name: 'Tea' }) })
+    assert.deepEqual([state.conversations.get('c').name, state.conversations.get('c').left], ['Tea', true])
   })
 
-  test('keeps a new name and a new member when an older answer comes late', () => {
-    const told = conversation({ last_seq: 1, name: 'Tea' })
-    const renamed = changed(told, { kind: 'conversation', seq: 2, name: 'Milk' }, 'ann')
-    const grown = changed(renamed, { kind: 'members', seq: 3, added: ['cy'], removed: [], roles: {} }, 'ann')
-    const { name, members, member_count } = merged(grown, told)
-    assert.deepEqual([name, members.length, member_count], ['Milk', 4, 4])
-    assert.equal(merged(grown, conversation({ last_seq: 4, name: 'Cocoa' })).name, 'Cocoa')
-  })
-
-  test('takes a new name that one\'s own message has overtaken', () => {
-    const sent = withMessage(conversation({ last_seq: 1, name: 'Tea' }), message(3, 'ann'), 'ann')
-    assert.equal(changed(sent, { kind: 'conversation', seq: 2, name: 'Milk' }, 'ann').name, 'Milk')
-  })
-
-  test('does not go back to an answer that is older than what has come meanwhile', () => {
-    const known = conversation({ last_seq: 9, unread: 2, read_seq: 7, last_message: message(9) })
-    const told = conversation({ last_seq: 8, unread: 1, read_seq: 7, last_message: message(8), name: 'new' })
-    assert.deepEqual(merged(known, told), { ...known, name: 'new', left: false, described_to: 8 })
-    const readElsewhere = conversation({ last_seq: 9, unread: 0, read_seq: 9, last_message: message(9) })
-    assert.equal(merged(known, readElsewhere).unread, 0)
-    const notHeardYet = conversation({ last_seq: 9, unread: 5, read_seq: 4, last_message: message(9) })
-    assert.deepEqual([merged(known, notHeardYet).unread, merged(known, notHeardYet).read_seq], [2, 7])
-  })
-
-  test('follows changes of its members and name, each once, and counts none as unread', () => {
-    const members = (seq, fields) => ({ kind: 'members', seq, added: [], removed: [], roles: {}, ...fields })
-    const joined = members(1, { added: ['dan'] })
-    const handedOver = members(2, { removed: ['bob'], roles: { eve: 'owner' } })
-    const renamed = { kind: 'conversation', seq: 3, name: 'Tea', avatar: null }
-    const after = [joined, handedOver, joined, renamed].reduce((known, each) => changed(known, each, 'ann'), conversation())
-    assert.deepEqual(after.members.map(({ user_id, role }) => `${user_id} ${role}`), ['ann member', 'eve owner', 'dan member'])
-    assert.deepEqual([after.name, after.member_count, after.unread, after.left], ['Tea', 3, 0, false])
-    assert.equal(changed(after, members(4, { removed: ['ann'] }), 'ann').left, true)
+  test('of an earlier version keeps what the user has read, and no text of other messages', () => {
+    const stored = conversation({ last_seq: 9, read_seq: 9, unsure: true, counted: [], outlasting: message(3) })
+    const state = new State()
+    state.receive({ op: 'conversation', conversation: migrated(stored) })
+    state.receive({ op: 'conversation', conversation: conversation({ revision: 1, last_seq: 9, read_seq: 4 }) })
+    const known = state.conversations.get('c')
+    assert.deepEqual([reading(known).readSeq, known.outlasting], [9, undefined])
   })
 
   test('knows how far all others have come', () => {
-    const told = withMarks(conversation(), [{ user_id: 'bob', delivered: 8, read: 5 }, { user_id: 'eve', delivered: 6, read: 0 }], 'ann')
+    const told = withMarks(conversation(), [{ user_id: 'bob', delivered: 8, read: 5 }, { user_id: 'eve', delivered: 6, read: 0 }])
     assert.deepEqual([1, 6, 7].map(seq => deliveryOf(told, seq, 'ann')), ['delivered', 'delivered', 'sent'])
-    const later = withMarks(told, [{ user_id: 'eve', read: 7 }, { user_id: 'bob', delivered: 1, read: 1 }], 'ann')
+    const later = withMarks(told, [{ user_id: 'eve', read: 7 }, { user_id: 'bob', delivered: 1, read: 1 }])
     assert.deepEqual([5, 6, 7, 8].map(seq => deliveryOf(later, seq, 'ann')), ['read', 'delivered', 'delivered', 'sent'])
-  })
-
-  test('hears what was read on another device', () => {
-    const known = conversation({ last_seq: 9, unread: 4, last_message: message(9) })
-    assert.equal(withMarks(known, [{ user_id: 'ann', read: 7 }], 'ann').unread, 2)
-    assert.equal(withMarks(known, [{ user_id: 'ann', read: 9 }], 'ann').unread, 0)
-    assert.equal(withMarks(known, [{ user_id: 'bob', read: 9 }], 'ann').unread, 4)
   })
 
   test('shows its last message as it is now', () => {
     const known = withMessage(conversation(), message(4), 'ann')
-    const edit = { kind: 'edit', conversation_id: 'c', target: 4, seq: 5, sent_at: 5, type: 'text', content: 'new' }
-    assert.equal(changed(known, edit, 'ann').last_message.content, 'new')
     assert.equal(withMessage(known, { ...message(4), content: 'newer' }, 'ann').last_message.content, 'newer')
     assert.equal(withMessage(known, { ...message(4), content: 'newer' }, 'ann').unread, 1)
   })
@@ -143,7 +109,27 @@ suite('what is known', () => {
   })
 })
 
+test('an update is acknowledged only once it is itself stored', () => {
+  const inbox = new Inbox({ batch: 1 })
+  const [earlier, update] = [{ n: 2, conversation_id: 'c' }, { n: 2, conversation_id: 'c' }]
+  inbox.receiveUpdate(earlier)
+  inbox.disconnected()
+  inbox.receive({ n: 1, conversation_id: 'c', seq: 5 })
+  inbox.receiveUpdate(update)
+  inbox.stored('c', 5)
+  inbox.storedUpdate(earlier)
+  assert.equal(inbox.acknowledge(0), 1)
+  inbox.storedUpdate(update)
+  assert.equal(inbox.acknowledge(0), 2)
+})
+
 suite('a timeline', () => {
+  test('asks again for messages that were stored without a revision, once nodes give one', () => {
+    const timeline = new Timeline()
+    timeline.prepend([message(1), { ...message(2), revision: 0 }, { ...message(3), revision: 3 }], false)
+    assert.deepEqual([timeline.missing(0, false), timeline.missing(0, true)], [[], [1]])
+  })
+
   test('keeps a message that lies between a late page and one\'s own', () => {
     const timeline = new Timeline()
     for (const seq of [8, 7]) timeline.add(message(seq))

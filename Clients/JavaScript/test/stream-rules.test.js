@@ -49,20 +49,19 @@ const roles = {
   },
 
   async listener(steps) {
-    let store, buffer, core, hearing, history, did
+    let store, buffer, core, hearing, did
     const owner = { arrived: ({ seq, content, interrupted }) => did.push({ hand: { seq, content, interrupted } }) }
-    for (const { restart, receive, then = [], ...step } of [{ restart: 'blank' }, ...steps]) {
+    for (const { restart, receive, then = [] } of [{ restart: 'blank' }, ...steps]) {
       did = []
-      history = step.history ?? history
       if (restart) {
         store = restart === 'store' ? store : memoryStore()
         buffer = new WriteBuffer(store, {})
-        core = { ...client(), owner, isWanted: true, catalog: { messages: async () => history } }
+        core = { ...client(), owner }
         hearing = new Hearing(core, buffer.forThisUser())
       }
       if (receive) {
         core.state.receive(receive)
-        await hearing.pass(receive)
+        await hearing.pass({ conversation_id: 'c', ...receive })
         await buffer.flush()
       }
       assert.deepEqual(did, then)

@@ -15,7 +15,7 @@ suite('the sources', () => {
   })
 
   test('decide without clocks, sockets and chance where they should', () => {
-    for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'message-changes', 'conversation-changes', 'pending', 'replies', 'calls/call-machine', 'calls/call-timers', 'calls/signals']) {
+    for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'copies', 'conversation-copies', 'own-changes', 'reading', 'pending', 'calls/call-machine', 'calls/call-timers', 'calls/signals']) {
       const [found] = text(`client/${name}.js`).match(/setTimeout|performance|Math\.random\(|fetch|WebSocket|Date\.now\(/) ?? []
       assert.equal(found, undefined, name)
     }

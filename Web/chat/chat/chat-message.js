@@ -108,7 +108,8 @@ export class ChatMessage extends HTMLElement {
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
     this.#drawReactions(message)
-    if (message.replies || message.thread || drawn.message?.replies) {
+    // An application's own client may show replies among the messages, and then no thread shows them again.
+    if (roost.hasThreads !== false && (message.replies || message.thread || drawn.message?.replies)) {
       withModule('../threads/marks', ({ drawMarks }) => drawMarks(this, this.message, this.#drawn.isInThread))
     }
   }

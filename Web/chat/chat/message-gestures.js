@@ -3,6 +3,7 @@ import { show } from '../dialogs/show.js'
 import { attempt } from '../errors.js'
 import { direction } from '../language.js'
 import { placeOf } from '../menu.js'
+import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
 import { mentionsIn } from '../text/mentions.js'
 import { messageMenu } from './message-menu.js'
@@ -15,7 +16,7 @@ export function listenTo(items, list) {
   const showQuoted = message => {
     const { seq, message: quoted } = message.replyTo
     const target = seq === message.thread ? message : quoted
-    if (target?.thread && target.thread !== list.chat.rootSeq) openThread(target)
+    if (target?.thread && target.thread !== list.chat.rootSeq && roost.hasThreads !== false) openThread(target)
     else attempt(list.jumpTo(seq, quoted?.id))
   }
   const showMentioned = (message, text) => {

@@ -5,6 +5,7 @@ import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
+import { roost } from '../roost.js'
 import { linkTo, routeOf } from '../route.js'
 import { sameEmoji } from '../text/parse.js'
 import { isFixedPoll, isText, kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
@@ -49,7 +50,8 @@ function entries(chat, message, place, { reply, openThread, edit }) {
   return [
     there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
-    there && chat.conversation.canSend && !chat.rootSeq && ['thread', t('Reply in thread'), openThread],
+    there && chat.conversation.canSend && !chat.rootSeq && roost.hasThreads !== false &&
+      ['thread', t('Reply in thread'), openThread],
     isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,

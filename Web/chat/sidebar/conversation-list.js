@@ -1,4 +1,4 @@
-import './conversation-row.js'
+import { hasMention } from './conversation-row.js'
 import { arrowKeys, enterAt } from '../arrow-keys.js'
 import { show } from '../dialogs/show.js'
 import { Follower, arrange, element, icon, write } from '../dom.js'
@@ -75,7 +75,10 @@ export class ConversationList extends Follower {
     write(this.#remark, this.#remark.hidden ? '' : hasMore ? t('Looking for unread chats…') : t('No unread chats'))
     drawThreadCount(this.#threads.lastChild, threadUnread)
     this.#archive.hidden = !archived.length
-    write(this.#archive, this.#archived ? t('Back to all chats') : t('Archived ({count})', { count: archived.length }))
+    const mark = !this.#archived && archived.some(hasMention) ? '@ ' : ''
+    const label = this.#archived ? t('Back to all chats') : t('Archived ({count})', { count: archived.length })
+    write(this.#archive, mark + label)
+    this.#archive.ariaDescription = mark ? t('You are mentioned') : null
     this.#empty.hidden = !loaded || items.length > 0
     this.#loadMore()
   }

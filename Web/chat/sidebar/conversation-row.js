@@ -17,8 +17,9 @@ export class ConversationRow extends HTMLElement {
   show(conversation, open, isMarked, hasPassedMention) {
     this.#parts ??= this.#build()
     this.link.ariaCurrent = open ? 'page' : null
-    this.#parts.marked.hidden = !isMarked || conversation.unread > 0
-    this.toggleAttribute('unread', isMarked || conversation.unread > 0)
+    const { type, unread, threadUnread, totalUnread = unread } = conversation
+    this.#parts.marked.hidden = !isMarked || totalUnread > 0
+    this.toggleAttribute('unread', isMarked || totalUnread > 0)
     if (conversation === this.#shown && hasPassedMention === this.#hasPassedMention) return
     this.#shown = conversation
     this.#hasPassedMention = hasPassedMention
@@ -33,8 +34,9 @@ export class ConversationRow extends HTMLElement {
     timer.toggleAttribute('hidden', !conversation.ttl)
     muted.toggleAttribute('hidden', !conversation.muted)
     pinned.toggleAttribute('hidden', !conversation.pinned)
-    drawThreadCount(this.#parts.threads, conversation.threadUnread)
-    this.#drawCount(conversation.unread, hasPassedMention || conversation.mentions > 0)
+    // Between two people, a reply is like any message.
+    drawThreadCount(this.#parts.threads, type === 'direct' ? 0 : threadUnread)
+    this.#drawCount(type === 'direct' ? totalUnread : unread, hasPassedMention || hasMention(conversation))
     this.toggleAttribute('muted', conversation.muted)
   }
 
@@ -63,6 +65,8 @@ export class ConversationRow extends HTMLElement {
     return parts(this)
   }
 }
+
+export const hasMention = ({ mentions, threadMentions }) => mentions > 0 || threadMentions > 0
 
 /**
  * The line below a row's title. Every second one of `words` is a match. The words decide the direction of the line, not

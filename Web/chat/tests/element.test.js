@@ -123,6 +123,21 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     await page.see('roost-message', 'still there?')
   })
 
+  test('with an application\'s own client that has no threads, a reply is shown once, as a quote', async () => {
+    const root = await team.send('Lunch?')
+    await team.send({ text: 'At noon', thread: root.seq })
+    await page.run(async (token, node, id) => {
+      const { Roost, memoryStore } = await import(`${node}/client.js`)
+      for (const old of $$('main > :not(input)')) old.remove()
+      const client = new Roost({ nodes: [node], getToken: () => token, store: memoryStore() })
+      $('main').append(Object.assign(document.createElement('roost-chat'), { client, conversation: id }))
+    }, tokens.ann, cluster.urls[0], team.id)
+    await page.see('roost-message:has([data-part=quote]:not([hidden]))', 'At noon')
+    await team.send('Fine')
+    await page.see('roost-message', 'Fine')
+    assert.equal(await page.run(() => $$('roost-message :is(.replies, .in-both)').length), 0)
+  })
+
   test('axe finds no barrier', { skip: noAxe }, async () => {
     await show(tokens.ann, { theme: 'system' })
     await page.click('roost-conversation a', 'Team')

@@ -97,6 +97,32 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await page.click('roost-threads .back')
   })
 
+  test('a reply in a direct chat counts like any message, in the row and in the title', async () => {
+    const chat = await scene.bob.openDirect(ann.me.id)
+    const root = await chat.send('Where are you?')
+    await until(ann.conversations(), list => list.get(chat.id)?.unread === 1)
+    for (const { id } of ann.conversations().items) ann.conversations().markRead(id, { threads: true })
+    await page.until(() => document.title === 'Roost')
+    await chat.send({ text: 'Now! Please pick me up', thread: root.seq })
+    await page.see('roost-conversation[unread]:has(.last) [data-part=unread]', '1')
+    await page.until(() => document.title === '(1) Roost')
+    ann.conversations().markRead(chat.id, { threads: true })
+    await page.until(() => document.title === 'Roost')
+  })
+
+  test('a mention in a thread puts an @ on the row, or on the archive', async () => {
+    const chat = await scene.group('Planning')
+    const root = await chat.send('Dates?')
+    await chat.send({ text: '@all any day', thread: root.seq, mentions: ['all'] })
+    await page.see('roost-conversation [data-part=unread]', '@')
+    await until(ann.conversations(), list => list.get(chat.id)?.threadMentions === 1)
+    await ann.conversations().archive(chat.id)
+    await page.see('roost-conversations > button', '@ Archived (1)')
+    ann.conversations().markRead(chat.id, { threads: true })
+    await page.until(() => $$('roost-conversations > button').some(({ textContent }) => textContent === 'Archived (1)'))
+    await ann.conversations().archive(chat.id, false)
+  })
+
   test('on a phone a search hit opens its thread alone, although the root is deleted', async () => {
     const chat = await scene.group('Finding')
     const root = await chat.send('A mistake')

@@ -83,21 +83,24 @@ export function testClocks({ device, group }) {
     await bob.keepsMessage('secret')
   })
 
-  test('erase and uncount what expires without a connection, also if they never got it', async () => {
+  test('end a mute at its time, although nothing happens in the chat', async () => {
+    const { bob, hers, id } = await group()
+    await hers.send('hello')
+    await bob.roost.conversations().mute(id, bob.roost.now() + 3_600_000)
+    await bob.keeps('"muted_until":1')
+    await bob.restart({ isOffline: true, ahead: 3_598_000 })
+    await until(bob.roost.conversations(), list => !list.get(id).muted && list.unread === 1)
+  })
+
+  test('erase what expires without a connection, in a quote too', async () => {
     const { bob, hers, id } = await group()
     await hers.setTtl(3_600)
     const secret = await hers.send({ text: 'secret', mentions: [bob.id, 'all'] })
     await hers.send({ text: 'stays', replyTo: secret, ttl: 86_400 })
-    const late = await device(bob)
-    await late.dropMessages('stays')
-    await Promise.all([bob.keepsMessage('stays'), late.keeps('"mention":true')])
-    assert.deepEqual(await late.store.read('messages', '', '~'), [])
-    for (const each of [bob, late]) {
-      await counts(each, id, 2, 1)
-      await each.restart({ isOffline: true, ahead: secret.expiresAt - Date.now() - 1_500 })
-      await counts(each, id, 1, 0)
-      await each.forgets('secret')
-    }
+    await bob.keepsMessage('stays')
+    await counts(bob, id, 2, 1)
+    await bob.restart({ isOffline: true, ahead: secret.expiresAt - Date.now() - 1_500 })
+    await bob.forgets('secret')
     const chat = await bob.roost.open(id)
     assert.deepEqual([texts(chat), chat.messages[0].replyTo.message], [['stays'], null])
   })

@@ -84,6 +84,7 @@ export function testWhatIsGone({ device, group }) {
     await longAway.restart()
     for (const each of [here, away, longAway]) {
       await each.forgets('secret')
+      await each.keepsMessage('stays')
       await each.restart({ isOffline: true })
       assert.deepEqual(texts(await each.roost.open(hers.id)), ['stays'])
     }

@@ -41,7 +41,7 @@ export function testVisits({ device }) {
 
     await bob.restart({ isOffline: true })
     bob.roost.conversations().markRead(tea.id)
-    await eventually(async () => (await bob.store.read('conversations', tea.id, tea.id))[0][1].read_seq === 2)
+    await eventually(async () => (await bob.store.read('conversations', tea.id, tea.id))[0][1].own_read?.seq === 2)
     await bob.restart({ isOffline: false })
     await until(tea, ({ messages }) => messages[1].state === 'read')
   })

@@ -19,6 +19,8 @@ export class FakeCluster {
   /** False: nobody can reach it. */
   isUp = true
   id = 'first'
+  /** False: it is being upgraded, and sends neither revisions nor `updated`. */
+  offersState = true
 
   constructor({ speed = 50 } = {}) {
     this.speed = speed
@@ -88,32 +90,39 @@ export class FakeCluster {
   }
 
   told({ log, members, reads, ...conversation }, me) {
-    const messages = log.filter(({ op }) => op === 'message')
+    const messages = log.filter(({ op }) => op === 'message').map(message => this.current(log, message))
     const read_seq = reads.get(me) ?? 0
     return {
       ...conversation,
       last_seq: log.length,
+      ...(this.offersState && { revision: log.length + read_seq }),
       member_count: members.length,
       members: members.map(id => ({ ...this.users.get(id), role: 'member', read_seq: reads.get(id) ?? 0 })),
       read_seq,
       unread: messages.filter(({ seq, sender_id, deleted }) => seq > read_seq && sender_id !== me && !deleted).length,
-      last_message: messages.length ? this.current(log, messages.at(-1)) : null,
+      last_message: messages.at(-1) ?? null,
     }
   }
 
   history({ log }, query) {
     const seqs = query.get('seqs')?.split(',').map(Number)
-    if (seqs) return log.filter(({ op, seq }) => op === 'message' && seqs.includes(seq))
     const [before, after, size] = ['before', 'after', 'size'].map(key => Number(query.get(key)))
     const messages = log.filter(({ op }) => op === 'message').map(message => this.current(log, message))
+    if (seqs) return messages.filter(({ seq }) => seqs.includes(seq))
     if (after || query.has('after')) return messages.filter(({ seq }) => seq > after).slice(0, size)
     return messages.filter(({ seq }) => !before || seq < before).slice(-size).reverse()
   }
 
   /** A message as it is after its changes. */
   current(log, { op, ...message }) {
-    for (const { kind, target, content, sent_at } of log.filter(({ op }) => op === 'changed')) {
+    const replies = log.filter(({ op, thread }) => op === 'message' && thread === message.seq)
+    const { seq: last_seq, sent_at: last_at, sender_id } = replies.at(-1) ?? {}
+    if (last_seq) message.replies = { count: replies.length, last_seq, last_at, user_ids: [sender_id] }
+    if (this.offersState) message.revision = last_seq ?? message.seq
+    for (const { kind, seq, target, content, sent_at, pinned } of log.filter(({ op }) => op === 'changed')) {
       if (target !== message.seq) continue
+      if (this.offersState) message.revision = Math.max(message.revision, seq)
+      if (kind === 'pin') message.pinned = pinned
       if (kind === 'edit') Object.assign(message, { content, edited_at: sent_at })
       if (kind === 'delete') Object.assign(message, { type: 'deleted', content: null, deleted: true })
     }
@@ -160,7 +169,8 @@ class FakeSocket {
       for (const other of cluster.sessions) if (other.user === this.user && other.device === this.device) other.closed(4409)
       this.readyState = 1
       cluster.sessions.add(this)
-      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256 })
+      const features = cluster.offersState ? ['state'] : []
+      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256, features })
       this.catchUp()
       this.tell({ op: 'caught_up' })
     })
@@ -190,11 +200,21 @@ class FakeSocket {
       for (const entry of log.slice(from)) {
         if (this.#unacknowledged.length >= 256) return
         this.#written.set(id, entry.seq)
-        if (entry.origin_device_id === this.device && entry.sender_id === this.user) continue
-        this.#unacknowledged.push({ n: ++this.#n, id, seq: entry.seq })
-        this.tell({ ...entry, n: this.#n })
+        const isOwn = entry.origin_device_id === this.device && entry.sender_id === this.user
+        const target = this.cluster.offersState && log[entry.target - 1]
+        // The cursor stays before a change until its `updated` is acknowledged.
+        if (!isOwn) this.#deliver({ ...this.cluster.current(log, entry), op: entry.op }, id, entry.seq - (target ? 1 : 0))
+        if (!target) continue
+        this.#deliver({ op: 'updated', message: this.cluster.current(log, target) }, id, entry.seq)
+        const { members: _, ...counts } = this.cluster.told(this.cluster.conversations.get(id), this.user)
+        this.tell({ op: 'conversation', conversation: counts })
       }
     }
+  }
+
+  #deliver(frame, id, seq) {
+    this.#unacknowledged.push({ n: ++this.#n, id, seq })
+    this.tell({ ...frame, n: this.#n })
   }
 
   tell(frame) {
