@@ -20,12 +20,40 @@ import Testing
     }
 
     @Test func aJournalIsAcknowledgedWhenItIsStored() {
-        var harness = MachineHarness { $0.ackBatch = 1 }
+        var harness = MachineHarness { ($0.ackBatch, $0.hasJournal) = (1, true) }
         harness.open()
         for seq in 1...3 as ClosedRange<UInt64> { harness.message(seq, seq: seq) }
         #expect(harness.acks.isEmpty)
-        harness.feed(.stored([MachineHarness.conversation: 2]))
+        harness.feed(.stored(2))
         #expect(harness.acks == [2])
+    }
+
+    @Test func anUpdateAndARepeatedMessageAreAcknowledgedOnlyWhenTheyAreStoredThemselves() {
+        var harness = MachineHarness { ($0.ackBatch, $0.hasJournal) = (1, true) }
+        harness.open()
+        harness.message(1, seq: 1)
+        harness.feed(.stored(1))
+        harness.feed(.receivedState(.updated(n: 2, .shown(MachineHarness.message(1)))))
+        #expect(harness.acks.isEmpty)
+        harness.message(3, seq: 1)
+        #expect(harness.acks.isEmpty)
+        for count in 2...3 as ClosedRange<UInt64> {
+            harness.feed(.stored(count))
+            #expect(harness.acks == [count])
+        }
+    }
+
+    @Test func whatAnEarlierSessionBroughtAcknowledgesNothingInTheNext() {
+        var harness = MachineHarness { ($0.ackBatch, $0.hasJournal) = (1, true) }
+        harness.open()
+        harness.message(1, seq: 1)
+        harness.feed(.closed(code: nil, reason: ""))
+        harness.open()
+        harness.message(1, seq: 1)
+        harness.feed(.stored(1))
+        #expect(harness.acks.isEmpty)
+        harness.feed(.stored(2))
+        #expect(harness.acks == [1])
     }
 
     @Test func aDeviceTokenIsSpeltInHexadecimal() {

@@ -33,8 +33,8 @@ import Testing
         let store = try ChatStore(path: path)
         let messages = [message(1, "expired", expiresAt: 5), message(2, "regretted"), message(3, "kept", expiresAt: 9)]
         #expect(try await store.write(messages.map { .add($0) }, now: 0) == 5)
-        let deletion = ChangeRecord(conversation: id, kind: "delete", seq: 4, target: 2)
-        #expect(try await store.write([.change(MessagePlace(id, 2), deletion, me: .everybody)], now: 5) == 9)
+        let deletion = OperationRecord(op: "delete", conversation: id, seq: 2)
+        #expect(try await store.write([.accepted(deletion, of: MessagePlace(id, 2), seq: 4, sentAt: 1)], now: 5) == 9)
         let text = String(decoding: try Data(contentsOf: URL(fileURLWithPath: path)), as: UTF8.self)
         let found: [String] = ["expired", "regretted", "kept"].filter { text.contains($0) }
         #expect(found == ["kept"])

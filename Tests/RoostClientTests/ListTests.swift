@@ -6,21 +6,18 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) @MainActor struct ListTests {
     private let id: ConversationID = MachineHarness.conversation
 
-    private func answer(read: UInt64, unread: Int?) -> ConversationRecord {
-        var told: ConversationRecord = ConversationRecord(id: id, type: "group")
-        (told.lastSeq, told.readSeq, told.unread) = (2, read, unread)
-        return told
-    }
-
-    /// Refreshes a list with one conversation and the state `old`, and returns what is stored then.
+    /// Refreshes a list with one conversation and the state `old`, and returns what is stored then. A call for that
+    /// conversation is told that the user has left it.
     private func refreshed(by page: String, fails: Bool = false) async throws -> ChatStore.Contents {
-        let server: TestServer = try await TestServer(answering: page)
+        let server: TestServer = try await TestServer(
+            answering: page, route: { [id] in $0 == "/api/conversations/\(id)" ? #"{"id":"\#(id)","left":true}"# : nil }
+        )
         let messenger: Messenger = try await Messenger(servers: [server.url], store: nil)
         messenger.reset(for: UserID(.zero))
         messenger.tokens.current = AccessToken(token: "t.o.k", userID: UserID(.zero), expiresIn: 60)
         messenger.account.list = ListPosition(state: "old")
         messenger.save([.account(messenger.account)])
-        messenger.change { $0.receive(answer: answer(read: 2, unread: 0), asked: 0) }
+        messenger.change { $0.receive(ConversationRecord(id: id, type: "group")) }
 
         #expect(((try? await messenger.refreshList()) == nil) == fails)
         #expect(await server.call() == "/api/conversations?limit=50&since=old")
@@ -38,30 +35,16 @@ import Testing
             // A node before version 1.2 ignores `since`.
             (#""unknown":1"#, nil, true),
         ] as [(String, String?, Bool)])
-    func whatHasLeftTheListIsStoredAsUnsureWithTheState(_ fields: String, _ state: String?, _ isUnsure: Bool)
+    func whatHasLeftTheListIsAskedAboutBeforeTheStateIsStored(_ fields: String, _ state: String?, _ hasLeft: Bool)
         async throws
     {
         let stored: ChatStore.Contents = try await refreshed(by: #"{"conversations":[],\#(fields)}"#)
         #expect(stored.account.list?.state == state)
-        #expect(stored.conversations.map { $0.isUnsure == true } == [isUnsure])
+        #expect(stored.conversations.map(\.hasLeft) == [hasLeft])
     }
 
     @Test func anIncompleteListDoesNotMoveTheState() async throws {
         let page: String = #"{"conversations":[],"state":"new","incomplete":true}"#
         #expect(try await refreshed(by: page, fails: true).account.list?.state == "old")
-    }
-
-    @Test func aConversationIsUnsureUntilANodeKnowsItsReadMark() {
-        var state: ChatState = ChatState(me: UserID(.zero))
-        state.receive(answer: answer(read: 0, unread: 2), asked: 0)
-        #expect(state.conversations[id]?.isUnsure == nil)
-        #expect(state.see(id, upTo: nil) == 2)
-        for told in [answer(read: 0, unread: 2), answer(read: 2, unread: nil)] {
-            #expect(state.conversations[id]?.isUnsure == true)
-            state.receive(answer: told, asked: 0)
-        }
-        #expect(state.conversations[id]?.isUnsure == true)
-        state.receive(answer: answer(read: 2, unread: 0), asked: 0)
-        #expect(state.conversations[id]?.isUnsure == nil)
     }
 }

@@ -40,7 +40,7 @@ import Testing
         let past = try page([1: "ancient", 3: "recent"])
         let asking = Mutex<Messenger?>(nil)
         let server = try await TestServer(answering: page([3: "recent"])) {
-            asking.withLock { $0 }?.change { $0.update(id) { $0.history = "joined" } }
+            asking.withLock { $0 }?.change { $0.reload(id) }
             return past
         }
         let messenger = try await Messenger(servers: [server.url], store: nil)

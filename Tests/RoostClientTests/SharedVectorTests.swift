@@ -76,10 +76,15 @@ import Testing
     }
 
     /// A session keeps no counts, no last message and no pages. What it shows is what it still hands to the consumer.
+    /// It does not ask for `state`, so `GoneMessagesTests` has its cases with changes.
     @Test func whatIsGoneIsNotShown() throws {
         var checked = 0
         for vector in try Self.cases("conversations") {
-            if vector["steps"]?.arrayValue?.contains(where: { $0["page"] != nil }) == true { continue }
+            let needsState: Bool = try #require(vector["steps"]?.arrayValue).contains { step in
+                ["page", "pending", "accepted"].contains { step[$0] != nil }
+                    || ["updated", "changed"].contains(step["receive"]?["op"]?.stringValue)
+            }
+            if needsState { continue }
             var harness = MachineHarness()
             harness.now = 1_000_000
             harness.open()
@@ -113,6 +118,7 @@ import Testing
             .replacing(/"(?:c|m|e)(\d)"/) { "\"00000000-0000-4000-8000-00000000000\($0.1)\"" }
             .replacing(/id": ?"c"/, with: "id\":\"\(MachineHarness.conversation)\"")
             .replacing(/id": ?"[md]"/, with: "id\":\"\(MachineHarness.id(3))\"")
+            .replacing(#""cy""#, with: "\"\(MachineHarness.id(4))\"")
             .replacing(#""eve""#, with: "\"\(MachineHarness.id(3))\"")
             .replacing(#""ann""#, with: "\"\(MachineHarness.id(1))\"")
             .replacing(#""bob""#, with: "\"\(MachineHarness.id(2))\"")

@@ -27,8 +27,8 @@ import Testing
     }
 
     private func openChat(_ conversation: JSONValue? = nil, line: MessageLine = .all) throws -> ChatState {
-        var state = ChatState(me: ann)
-        state.now = 1_000
+        var state = ChatState(me: ann, hasThreads: line == .main)
+        (state.now, state.offersState) = (1_000, true)
         state.receive(try group(conversation))
         state.timelines[id] = Timeline(line)
         return state
@@ -39,49 +39,11 @@ import Testing
         for (key, value) in fields { #expect(seen[key] == value, "\(name): \(key)") }
     }
 
-    private static func orders(_ all: [JSONValue]) -> [[JSONValue]] {
-        guard let first = all.first else { return [[]] }
-        return orders(Array(all.dropFirst())).flatMap { rest in
-            (0...rest.count).map { Array(rest[..<$0]) + [first] + Array(rest[$0...]) }
-        }
-    }
-
-    @Test func changesOfMessages() throws {
-        for vector in try SharedVectorTests.cases("changes") {
-            let changes = try #require(vector["changes"]?.arrayValue)
-            for order in vector["shuffle"] == nil ? [changes] : Self.orders(changes) {
-                var state = try openChat()
-                state.now = 100
-                state.receive(try APICoding.value(MessageRecord.self, of: merged([:], vector["message"])))
-                for change in order {
-                    try state.receive(
-                        frame: merged(["op": .string("changed"), "conversation_id": .string("\(id)")], change))
-                }
-                let message = try #require(state.timelines[id]?.messages.first)
-                let reactions = message.shownReactions
-                var seen = try APICoding.value(
-                    [String: JSONValue].self, of: ByteBuffer(bytes: APICoding.encode(message)))
-                seen["content"] = message.content ?? .null
-                seen["counts"] = .object(.init(reactions.map { ($0.emoji, .integer(Int64($0.count))) }) { $1 })
-                seen["mine"] = .array(reactions.filter(\.isMine).map(\.emoji).sorted().map(JSONValue.string))
-                guard case .object(var expected)? = vector["expect"] else { throw RoostError(.protocol, "no expect") }
-                if let mine = expected["mine"]?.arrayValue {
-                    expected["mine"] = .array(mine.compactMap(\.stringValue).sorted().map(JSONValue.string))
-                }
-                expect(seen, .object(expected), vector["name"]?.stringValue ?? "")
-            }
-        }
-    }
-
     private func numbers(_ all: [some BinaryInteger]) -> JSONValue { .array(all.map { .integer(Int64($0)) }) }
 
-    /// Plays the steps that only `threads.json` and `polls.json` have.
-    private func playFurther(_ step: JSONValue, on state: inout ChatState, asked: Int) throws {
+    /// Plays the steps in which the user opens a thread or has an operation waiting.
+    private func playFurther(_ step: JSONValue, on state: inout ChatState) throws {
         if let root = step["open_thread"]?.intValue.map(UInt64.init) { state[id, root] = Timeline(.thread(root)) }
-        if let found = step["found"]?.arrayValue {
-            let told: [MessageRecord] = try found.map { try APICoding.value(MessageRecord.self, of: merged([:], $0)) }
-            _ = state.loaded(told, in: id, asked: asked)
-        }
         guard let frame = step["pending"] ?? step["refused"] else { return }
         let operation: OperationRecord = try APICoding.value(OperationRecord.self, of: merged([:], frame))
         state.keep(PendingRecord(operation: operation, place: 1, madeAt: state.now))
@@ -112,17 +74,14 @@ import Testing
             "thread_unread": .integer(Int64(state.summary(of: id)?.threadUnread ?? -1)),
             "listed": numbers(messages.compactMap(\.seq)), "thread": numbers(thread.compactMap(\.message?.seq)),
             "quotes": bySeq { $0.replyTo.map { .integer(Int64($0.seq)) } }, "replies": replies, "polls": polls,
-            "unsure": numbers(state.missing(in: id)),
             "previews": numbers(messages.filter { $0.preview != nil }.compactMap(\.seq)),
         ]
     }
 
     @Test(arguments: ["conversations", "threads", "polls"]) func countsAndWhatIsGone(file: String) throws {
-        let welcome: SessionJournal.Item = .notice(.connected(node: "node-1", user: ann))
         for vector in try SharedVectorTests.cases(file) {
             var state = try openChat(vector["conversation"], line: vector["threads"] == nil ? .all : .main)
             var (clock, offset) = (1_000.0, 0.0)
-            var call: Int?
             for (index, step) in try #require(vector["steps"]?.arrayValue).enumerated() {
                 state.effects = .init()
                 clock = step["clock"]?.doubleValue ?? clock
@@ -130,25 +89,21 @@ import Testing
                 state.now = clock + offset
                 if step["clock"] != nil { state.expire() }
                 if let frame = step["receive"] { try state.receive(frame: merged([:], frame)) }
-                if step["receive"]?["op"] == .string("welcome") { _ = state.take(welcome) }
-                if step["ask"] != nil { call = state.heard }
-                let asked: Int = call ?? state.heard
                 if let page = step["page"]?.arrayValue {
                     let told: [MessageRecord] = try page.map {
                         try APICoding.value(MessageRecord.self, of: merged([:], $0))
                     }
-                    let messages: [MessageRecord] = state.loaded(told, in: id, asked: asked)
+                    let messages: [MessageRecord] = state.loaded(told, in: id)
                     state.timelines[id]?.prepend(messages, hasOlder: false)
                 }
-                try playFurther(step, on: &state, asked: asked)
-                if step["overtaken"] != nil { state.overtake(id) }
-                if let told = step["told"] { state.receive(answer: try group(told), asked: asked) }
+                try playFurther(step, on: &state)
+                if let told = step["told"] { state.receive(try group(told)) }
                 if let frame = step["accepted"], let seq = step["seq"]?.intValue {
                     let operation: OperationRecord = try APICoding.value(OperationRecord.self, of: merged([:], frame))
                     state.accepted(operation, seq: UInt64(seq), sentAt: clock)
                 }
                 if let users = step["blocked"]?.arrayValue {
-                    state.receive(blocked: Set(users.compactMap { UserID($0.stringValue ?? "") }), hasChanged: true)
+                    state.receive(blocked: Set(users.compactMap { UserID($0.stringValue ?? "") }))
                 }
                 if let seq = step["read"]?.intValue { _ = state.see(id, upTo: UInt64(seq)) }
                 let (summary, messages) = (try #require(state.summary(of: id)), state.messages(in: id))
@@ -161,8 +116,10 @@ import Testing
                     "texts": .array(messages.map(\.content)), "last": last.map { .integer(Int64($0)) } ?? .null,
                     "placeholders": numbers(messages.filter(\.isDeleted).compactMap(\.seq)),
                     "last_is_placeholder": .bool(summary.lastMessage?.isDeleted == true),
-                    "fetch": .bool(state.effects.toFetch.contains(id)), "pinned": .bool(summary.isPinned),
-                    "name": .string(summary.title), "members": .integer(Int64(summary.memberCount)),
+                    "thread_mentions": .integer(Int64(summary.threadMentions)),
+                    "total_unread": .integer(Int64(summary.totalUnread)),
+                    "pinned": .bool(summary.isPinned),
+                    "name": .string(summary.title), "member_ids": .array(summary.members.map { .string("\($0.id)") }),
                     "active_at": .integer(Int64(summary.activeAt.timeIntervalSince1970)),
                     "states": .array(messages.map { .string("\($0.delivery)") }),
                     "streaming": numbers(messages.filter { $0.stream == .open }.compactMap(\.seq)),
@@ -186,16 +143,6 @@ import Testing
         #expect(state.messages(in: id).map(\.isDeleted) == [true, false])
         state.restored()
         #expect(state.messages(in: id).map(\.seq) == [nil] && state.pending.map(\.operation) == [send])
-    }
-
-    @Test func aReturnEmptiesTheStoreEvenIfTheListHasNotComeYet() throws {
-        var state = ChatState(me: ann)
-        let frame = """
-            {"op":"changed","conversation_id":"\(id)","seq":9,"sender_id":"\(MachineHarness.id(2))","sent_at":1000,
-            "kind":"members","added":["\(ann)"],"removed":[],"roles":{}}
-            """
-        try state.receive(frame: ByteBuffer(string: frame))
-        #expect(state.effects.writes.contains { if case .remove(id, _) = $0 { true } else { false } })
     }
 
     @Test func aMessageBetweenALatePageAndTheUsersOwnIsKept() {
@@ -229,7 +176,7 @@ import Testing
         let bob = UserID(MachineHarness.id(2).uuid)
         let answer = OperationRecord(op: "send", conversation: id, streaming: true)
         state.receive(answer.message(of: bob, seq: 1, sentAt: 1_000, lifetime: nil))
-        state.receive(blocked: isBlocked ? [bob] : [], hasChanged: false)
+        state.receive(blocked: isBlocked ? [bob] : [])
         #expect(state.see(id, upTo: 1) == (isBlocked ? 1 : nil))
     }
 
@@ -323,13 +270,16 @@ import Testing
         }
     }
 
-    /// A session has no store, so the cases with one do not apply.
+    /// A session has no store, so the cases with one do not apply. It does not ask for `state` either, so it hands over at
+    /// the `changed` frame what others hand over at the `updated` that follows.
     @Test func listenersOfStreams() throws {
         for (name, steps) in try streams("listener") where !steps.contains(where: { $0["restart"] == .string("store") })
         {
             var harness = MachineHarness()
             harness.open()
-            for step in steps {
+            func isUpdate(_ step: JSONValue) -> Bool { step["receive"]?["op"] == .string("updated") }
+            for (index, step) in steps.enumerated() where !isUpdate(step) {
+                let covered: [JSONValue] = [step] + steps[(index + 1)...].prefix(while: isUpdate)
                 if step["restart"] != nil {
                     harness = MachineHarness()
                     harness.open()
@@ -344,7 +294,7 @@ import Testing
                     ]
                     done.append(.object(["hand": .object(fields)]))
                 }
-                #expect(done == step["then"]?.arrayValue ?? [], "\(name): \(step)")
+                #expect(done == covered.flatMap { $0["then"]?.arrayValue ?? [] }, "\(name): \(step)")
             }
         }
     }

@@ -18,9 +18,10 @@ final class TestServer: Sendable {
     /// - Parameter status: of the answer to an upgrade that is refused; nil accepts.
     /// - Parameter body: answers each HTTP call; nil refuses them.
     /// - Parameter first: answers the first call instead.
+    /// - Parameter route: answers a call by its address, unless it gives nil.
     init(
         refusingWith status: HTTPResponseStatus? = nil, answering body: String? = nil,
-        first: (@MainActor () -> String)? = nil
+        first: (@MainActor () -> String)? = nil, route: @escaping @Sendable (String) -> String? = { _ in nil }
     ) async throws {
         let first = Mutex(first)
         let (calls, callSink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(64))
@@ -43,11 +44,12 @@ final class TestServer: Sendable {
                     })
                 return channel.eventLoop.makeCompletedFuture {
                     let handler = CallHandler(status: body == nil ? status ?? .badRequest : .ok, calls: callSink) {
+                        uri in
                         let answer = channel.eventLoop.makePromise(of: String.self)
                         if let first = first.withLock({ $0.take() }) {
                             Task { @MainActor in answer.succeed(first()) }
                         } else {
-                            answer.succeed(body ?? "")
+                            answer.succeed(route(uri) ?? body ?? "")
                         }
                         return answer.futureResult
                     }
@@ -110,11 +112,11 @@ final class TestConnection: Sendable {
     }
 
     /// With the longest heartbeat, as this server sends none.
-    func welcome(window: Int = 4, time: Int64? = nil, nodes: [String] = []) {
+    func welcome(window: Int = 4, time: Int64? = nil, nodes: [String] = [], features: [String] = []) {
         var frame = WelcomeFrame(
             session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"),
             heartbeat: 3_600, maxFrame: 65_536, window: window, nodes: nodes)
-        frame.time = time
+        (frame.time, frame.features) = (time, features)
         write(frame.text)
     }
 
@@ -170,20 +172,24 @@ private final class CallHandler: ChannelInboundHandler, RemovableChannelHandler 
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
     private let status: HTTPResponseStatus
-    private let body: () -> EventLoopFuture<String>
+    private var uri: String = ""
+    private let body: (String) -> EventLoopFuture<String>
     private let calls: AsyncStream<String>.Continuation
 
     init(
         status: HTTPResponseStatus, calls: AsyncStream<String>.Continuation,
-        body: @escaping () -> EventLoopFuture<String>
+        body: @escaping (String) -> EventLoopFuture<String>
     ) {
         (self.status, self.body, self.calls) = (status, body, calls)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        if case .head(let head) = unwrapInboundIn(data) { calls.yield(head.uri) }
+        if case .head(let head) = unwrapInboundIn(data) {
+            uri = head.uri
+            calls.yield(uri)
+        }
         guard case .end = unwrapInboundIn(data) else { return }
-        body().assumeIsolated().whenSuccess { self.answer(ByteBuffer(string: $0), context) }
+        body(uri).assumeIsolated().whenSuccess { self.answer(ByteBuffer(string: $0), context) }
     }
 
     private func answer(_ body: ByteBuffer, _ context: ChannelHandlerContext) {

@@ -21,26 +21,12 @@ import Testing
             content: .string("hi"), thread: thread, alsoInMain: alsoInMain)
     }
 
-    @Test func onlyAMissedCallIsUnreadAndNoCallMovesTheMark() throws {
-        var conversation: ConversationRecord = ConversationRecord(id: id, type: "direct", lastSeq: 0)
-        let calls: [(outcome: String, caller: UserID)] = [
-            ("missed", .everybody), ("answered", .everybody), ("missed", ann),
-        ]
-        for (seq, call) in zip(UInt64(1)..., calls) {
-            var line: MessageRecord = message(seq)
-            let text: String = #"{"outcome":"\#(call.outcome)","video":false,"duration":0}"#
-            (line.sender, line.call) = (call.caller, try JSONDecoder().decode(CallSummary.self, from: Data(text.utf8)))
-            conversation.add(line, for: ConversationRecord.Reader(id: ann, blocked: []))
-        }
-        #expect(conversation.unread == 1 && conversation.readSeq == 0)
-    }
-
     /// The test plays the messenger's part: it writes the marks while it is online, and after each welcome.
     @Test func theSharedVectorsOfMarks() async throws {
         for vector in try SharedVectorTests.cases("thread-marks") {
             let store: ChatStore = try ChatStore(path: nil)
             var (state, isOnline): (ChatState, Bool) = (ChatState(me: ann), false)
-            state.receive(ConversationRecord(id: id, type: "group", lastSeq: 6))
+            state.receive(ConversationRecord(id: id, type: "group", lastSeq: 6, unread: 2))
             for step in try #require(vector["steps"]?.arrayValue) {
                 var written: [ClientRead?] = []
                 if let root = step["read_thread"]?.intValue {
@@ -96,7 +82,7 @@ import Testing
         #expect(try await store.messages(in: id, line: .thread(1)).map(\.seq) == [8])
     }
 
-    @Test func aStoreOfVersion1OpensAndItsMessagesAreLoadedAgainOnce() async throws {
+    @Test func aStoreOfVersion1OpensAndItsMessagesAreLoadedAgain() async throws {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         try await DatabaseQueue(path: folder + "/chat.db").write { [id, ann] db in
             try db.execute(
@@ -117,12 +103,9 @@ import Testing
 
         var state: ChatState = ChatState(me: ann, stored: try await store.contents())
         state.timelines[id] = Timeline()
-        for isReloaded in [true, false] {
-            state.effects = ChatState.Effects()
-            state.receive(ConversationRecord(id: id, type: "group", threadUnread: 0))
-            state.reloadOutdatedChats()
-            #expect(state.effects.toReload.contains(id) == isReloaded)
-        }
+        state.timelines[id]?.prepend(try await store.messages(in: id), hasOlder: false)
+        state.offersState = true
+        #expect(state.missing(in: id) == [1, 2])
     }
 
     @Test func aNodeOfVersion1Point1GetsNoReplyAndNoPoll() async throws {

@@ -54,8 +54,9 @@ extension ProcessSuite {
                 try await ann.client.changeSettings(of: pinned.id, isPinned: true, token: token)
                 for _ in 0..<55 { _ = try await ann.client.createConversation(type: .group, users: [], token: token) }
                 try await ann.logIn(username: "ann", password: "battery staple")
-                try await eventually("the list is loaded") { ann.conversations.count >= 50 }
-                #expect(ann.conversations.first?.id == pinned.id && ann.conversations.count == 51)
+                // The session also tells of the newest conversations, perhaps before the list has come.
+                try await eventually("the pinned chat is first") { ann.conversations.first?.id == pinned.id }
+                #expect(ann.hasMoreConversations)
                 await ann.suspend()
             }
         }

@@ -118,6 +118,12 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     public let mentions: Int
     /// Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line.
     public let threadUnread: Int
+    /// Those of the unread replies that mention the user.
+    public let threadMentions: Int
+    /// The unread messages of the main line and of the followed threads, each counted once.
+    public let totalUnread: Int
+    /// The revision of the last copy that a node has given. It is 0 until all nodes have version 1.3.
+    public let revision: UInt64
     public let typing: [ChatUser]
     /// Nil unless it is muted.
     public let mutedUntil: Date?

@@ -26,10 +26,9 @@ internal import RoostModel
         // Frames that come while the store is read wait behind the end.
         messenger.state[id, root] = empty
         messenger.state[id, root]?.jump(to: [], hasOlder: true, hasNewer: true)
-        let asked: Int = messenger.state.heard
         await messenger.saved()
         let stored: [MessageRecord] = (try? await messenger.store.messages(in: id, line: empty.line)) ?? []
-        let page: [MessageRecord] = messenger.change { $0.upToDate(stored, asked: asked) }
+        let page: [MessageRecord] = messenger.change { $0.upToDate(stored) }
         update {
             $0.append(page, hasNewer: false)
             if page.first?.seq == 1 { $0.prepend([], hasOlder: false) }
@@ -55,10 +54,11 @@ internal import RoostModel
     func jump(to seq: UInt64) async throws(RoostError) {
         guard loaded?[seq] == nil, Message.seqs.contains(seq) else { return }
         let half = Self.page / 2
-        let asked: Int = messenger.state.heard
+        let reloads: Int? = messenger.state.reloads[id]
         let older = try await read([("before", "\(seq + 1)")], size: half)
         let newer = try await read([("after", "\(seq)")], size: half)
-        let page = messenger.state.upToDate(older, asked: asked) + newer
+        guard reloads == messenger.state.reloads[id] else { return try await jump(to: seq) }
+        let page = messenger.state.upToDate(older) + newer
         update { $0.jump(to: page, hasOlder: older.count == half, hasNewer: newer.count == half) }
     }
 
@@ -100,7 +100,8 @@ internal import RoostModel
         return isStale || !hasLoaded && !loaded.hasNewer || !messenger.state.missing(in: id, thread: root).isEmpty
     }
 
-    /// Gets the first page, what is stale, what loaded messages answer, and what was erased too early.
+    /// Gets the first page, what is stale, what loaded messages answer, what was erased too early, and what has
+    /// no revision.
     func complete() async throws(RoostError) {
         while isIncomplete, let loaded {
             let newest = messenger.state.conversations[id]?.lastSeq ?? 0
@@ -119,13 +120,10 @@ internal import RoostModel
                 let seqs = messenger.state.missing(in: id, thread: root).prefix(Self.page)
                 let found = try await messenger.history(
                     of: id, [("seqs", seqs.map(String.init).joined(separator: ","))])
-                update { loaded in
-                    for seq in seqs {
-                        let message = found.first { $0.seq == seq }
-                        if message == nil { loaded.remove(seq...seq) }
-                        loaded.quoted[seq] = .some(message)
-                    }
+                for seq in seqs where loaded[seq] != nil && !found.contains(where: { $0.seq == seq }) {
+                    messenger.change { $0.remove(seq...seq, in: id) }
                 }
+                update { loaded in for seq in seqs { loaded.quoted[seq] = .some(found.first { $0.seq == seq }) } }
             }
         }
     }

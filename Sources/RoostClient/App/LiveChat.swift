@@ -218,7 +218,10 @@ public final class LiveChat: Identifiable {
 
     /// Removes all messages so far from the user's devices, for good.
     public func clear() async throws(RoostError) {
-        try await set(["cleared_to": .integer(Int64(clamping: messenger.state.conversations[id]?.lastSeq ?? 0))])
+        // The user's own reply is loaded before a node has counted it.
+        let loaded: UInt64 = messenger.state.timelines[id]?.all.map(\.seq).max() ?? 0
+        let last: UInt64 = max(loaded, messenger.state.conversations[id]?.lastSeq ?? 0)
+        try await set(["cleared_to": .integer(Int64(clamping: last))])
     }
 
     public func deleteForMe(_ message: ChatMessage) async throws(RoostError) {
@@ -226,14 +229,15 @@ public final class LiveChat: Identifiable {
         try await messenger.call { client, token throws(RoostError) in
             try await client.deleteForMe(seq, in: message.conversation, token: token)
         }
-        messenger.change { $0.remove(seq...seq, in: message.conversation, thread: message.thread) }
+        // No later copy shows the message again.
+        let hidden = MessageRecord(hiddenAt: MessagePlace(message.conversation, seq), revision: Message.seqs.upperBound)
+        messenger.change { $0.receive(copy: hidden) }
     }
 
     private func set(_ fields: [String: JSONValue?]) async throws(RoostError) {
-        let asked: Int = messenger.state.heard
         let told: ConversationRecord = try await messenger.call { client, token throws(RoostError) in
             try await client.submit("PUT", "/api/conversations/\(id)/me", fields, token).decoded()
         }
-        messenger.change { $0.receive(answer: told, asked: asked) }
+        messenger.change { $0.receive(told) }
     }
 }

@@ -14,7 +14,7 @@ extension Messenger {
         }
         let chat = LiveChat(summary, messenger: self)
         chats[id] = chat
-        await chat.history.begin(with: Timeline(state.hasThreads ? .main : .all))
+        await chat.history.begin(with: Timeline(state.line))
         guard chats[id] === chat else { return chat }
         await link.session?.focus(on: id)
         return chat
@@ -39,9 +39,12 @@ extension Messenger {
 
     /// As `LiveChat.markRead`, for a conversation that need not be open.
     public func markRead(_ id: ConversationID, upTo seq: UInt64? = nil, includingThreads: Bool = false) async {
-        let all: WaitingMark = WaitingMark(root: nil, seq: seq ?? state.conversations[id]?.lastSeq ?? 0)
-        if let mark = change({ $0.see(id, upTo: seq) }) { await link.session?.markRead(id, upTo: mark) }
-        if includingThreads, let read = change({ $0.keep(all, in: id) }) { await link.session?.write(read) }
+        if let mark = change({ $0.see(id, upTo: seq) }) { await link.session?.markRead(id, upTo: mark, in: state.line) }
+        guard let known = state.conversations[id] else { return }
+        // Replies that are shown among the messages may be unread although the main line's mark has passed them.
+        guard includingThreads || !state.hasThreads && known.threadUnread ?? 0 > 0 else { return }
+        let all = WaitingMark(root: nil, seq: min(seq ?? known.lastSeq, includingThreads ? .max : known.shownReadSeq))
+        if let read = change({ $0.keep(all, in: id) }) { await link.session?.write(read) }
     }
 
     /// Their direct messages do not arrive any more, and they cannot add the user to groups.
@@ -58,9 +61,7 @@ extension Messenger {
         let users: [PersonRecord] = try await get("blocks")
         guard number > link.blocksAnswered else { return }
         link.blocksAnswered = number
-        let hasChanged: Bool = link.blocksHaveChanged
-        if number == link.blocksAsked { link.blocksHaveChanged = false }
-        change { $0.receive(blocked: Set(users.map(\.id)), hasChanged: hasChanged) }
+        change { $0.receive(blocked: Set(users.map(\.id))) }
     }
 
     /// Calls a node. The answer is dropped if it is of no use any more.
@@ -83,7 +84,6 @@ extension Messenger {
     }
 
     func fetch(_ id: ConversationID) async throws(RoostError) {
-        let asked: Int = state.heard
         var told: ConversationRecord
         do { told = try await get("conversations/\(id)") } catch {
             guard error.status == 403 else { throw error }
@@ -95,16 +95,7 @@ extension Messenger {
                 (told.lastSeq, told.unread) = (last.first?.seq ?? 0, 0)
             }
         }
-        await take([told], asked: asked)
-    }
-
-    func take(_ answers: [ConversationRecord], asked: Int) async {
-        change { for told in answers { $0.receive(answer: told, asked: asked) } }
-        for told in answers where told.type != nil && !told.hasLeft {
-            // The user has read it without a connection.
-            guard let read = state.conversations[told.id]?.readSeq, read > told.readSeq else { continue }
-            await link.session?.markRead(told.id, upTo: read)
-        }
+        change { $0.receive(told) }
     }
 
     /// Oldest first.
@@ -112,16 +103,12 @@ extension Messenger {
         async throws(RoostError) -> [MessageRecord]
     {
         let events = state.hasEvents && line.root == nil && !query.contains { $0.0 == "seqs" }
-        let didReadAll = state.conversations[id]?.readsAll
-        let asked: Int = state.heard
+        let reloads: Int? = state.reloads[id]
         let page: [MessageRecord.Entry] = try await call { client, token throws(RoostError) in
             try await client.page(of: id, query + line.query, size, events: events, token)
         }
-        // The user may read more or less than when it was asked for.
-        if state.conversations[id]?.readsAll != didReadAll {
-            return try await history(of: id, query, in: line, size: size)
-        }
-        return change { $0.loaded(page.map(\.record), in: id, asked: asked) }
+        guard reloads == state.reloads[id] else { return try await history(of: id, query, in: line, size: size) }
+        return change { $0.loaded(page.map(\.record), in: id) }
     }
 
     private func lookUp(_ users: [UserID]) async throws(RoostError) {
@@ -136,20 +123,14 @@ extension Messenger {
 
     func follow(_ effects: ChatState.Effects) {
         link.toFetch.formUnion(effects.toFetch)
-        for loader in effects.toReload.flatMap({ chats[$0]?.loaders ?? [] }) { loader.isStale = true }
         guard status == .online else { return }
         let threadNews: Set<ConversationID> = effects.threadNews.union(effects.toReload)
         if !threadNews.isEmpty { askAboutThreads(in: threadNews) }
-        for id in link.toFetch {
-            // All members hear of a deletion at once.
-            let delay: Duration? = state.conversations[id] == nil ? nil : .milliseconds(.random(in: 0...500))
-            start(.fetch(id), after: delay) { try await $0.fetchWhileWanted(id) }
-        }
+        for id in link.toFetch { start(.fetch(id)) { try await $0.fetchWhileWanted(id) } }
         for id in effects.changed {
             for loader in chats[id]?.loaders ?? [] where loader.isIncomplete {
                 start(.load(id, root: loader.root)) { _ in try await loader.complete() }
             }
-            if gapEnd(in: id) != nil { start(.gap(id), after: .milliseconds(500)) { try await $0.closeGap(in: id) } }
         }
         guard !effects.changed.isEmpty else { return }
         if !strangers.isEmpty {
@@ -199,38 +180,5 @@ extension Messenger {
         guard users != link.watched else { return }
         link.watched = users
         await link.session?.watch(users)
-    }
-
-    /// While the user blocks somebody, no changes come from their direct conversation, but these take a seq.
-    private func gapEnd(in id: ConversationID) -> UInt64? {
-        state.conversations[id].flatMap { $0.type == "direct" && $0.wholeTo < $0.lastSeq ? $0.lastSeq : nil }
-    }
-
-    private func closeGap(in id: ConversationID) async throws {
-        while let end = gapEnd(in: id) {
-            await saved()
-            let held: [MessageRecord] = try await store.messages(in: id) + (state.timelines[id]?.all ?? [])
-            var rest = Set(held.map(\.seq))
-            if let outlasting = state.conversations[id]?.outlasting { rest.insert(outlasting.seq) }
-            while let first = rest.min() {
-                let page = try await history(of: id, [("after", "\(max(1, first) - 1)")], size: 100)
-                let last = page.count == 100 ? page[99].seq : .max
-                for seq in rest where seq <= last && !page.contains(where: { $0.seq == seq }) {
-                    change {
-                        $0.remove(seq...seq, in: id, thread: held.first { $0.seq == seq }?.thread)
-                        $0.effects.toFetch.insert(id)
-                    }
-                }
-                // A page tells neither a root nor a search that a message is deleted.
-                for told in page where told.isDeleted && told.isShown {
-                    guard held.contains(where: { $0.seq == told.seq && !$0.isDeleted }) else { continue }
-                    let deletion: ChangeRecord = ChangeRecord(
-                        conversation: id, kind: "delete", target: told.seq, thread: told.thread)
-                    change { $0.receive(deletion) }
-                }
-                rest = rest.filter { $0 > last }
-            }
-            change { $0.update(id) { $0.wholeTo = max(end, $0.wholeTo) } }
-        }
     }
 }

@@ -23,8 +23,6 @@ extension Messenger {
     private struct Listed {
         var state: String?
         var cursor: String?
-        /// The known conversations that were on none of the pages.
-        var unseen: Set<ConversationID>
         /// The known conversations that have left the list, or may have.
         var removed: [ConversationID] = []
     }
@@ -32,8 +30,6 @@ extension Messenger {
     /// After each welcome: so many pages of the list at most, and so many conversations that a whole list lacks.
     private static let maxPages: Int = 20
     private static let maxUnlisted: Int = 100
-    /// If more conversations than this are unsure, the whole list costs less than asking about each.
-    private static let maxUnsure: Int = 20
 
     public func loadMoreConversations() async throws(RoostError) {
         if hasMoreConversations { _ = try await loadPage(link.cursor, isFurther: true) }
@@ -60,58 +56,56 @@ extension Messenger {
         change { $0.forget(marks) }
         link.hasListed = true
         try await loadBlocked()
-        // To take unread messages out of the counts without a connection, one has to know when they disappear.
-        for known in state.conversations.values where known.ttl != nil || known.lastMessage?.expiresAt != nil {
-            guard !known.hasLeft, known.stillCounted.count < min(known.unread ?? 0, 100) else { continue }
-            _ = try await history(of: known.id, [("after", "\(known.readSeq)")], in: .main, size: 100)
-        }
         let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft }.flatMap { $0.members ?? [] }
         link.doubtedPeople = Set(state.people.keys).subtracting(members.map(\.id))
         change { $0.effects.changed.formUnion($0.conversations.keys) }
     }
 
-    /// The new state is stored behind its list, and in one write with the marks of what is still to be fetched.
+    /// The new state is stored last, so that nothing is lost if the session ends before.
     func refreshList() async throws(RoostError) {
-        let unsure: [ConversationID] = state.conversations.values.filter { $0.isUnsure == true }.map(\.id)
-        let since: String? = unsure.count > Self.maxUnsure ? nil : account.list?.state
+        let since: String? = account.list?.state
         var listed: Listed
         do { listed = try await loadPages(since: since) } catch {
             guard since != nil, error.status == 400 else { throw error }
             listed = try await loadPages(since: nil)
         }
+        // The list has told which of the user's marks the nodes have.
+        for known in state.conversations.values where !known.hasLeft {
+            if let mark = known.ownMark { await link.session?.markRead(known.id, upTo: mark.seq, in: state.line) }
+        }
+        for id in listed.removed {
+            do { try await fetch(id) } catch { if error.retryable { throw error } }
+        }
         guard !Task.isCancelled else { throw RoostError(.closed, "the session has ended") }
-        listed.removed += unsure.filter(listed.unseen.contains).sorted().prefix(Self.maxUnlisted)
         account.list = listed.state.map { ListPosition(state: $0) }
         reach(listed.cursor)
-        change { $0.effects.toFetch.formUnion(listed.removed) }
     }
 
     /// Loads all changes, or as much of the whole list as this device knows.
     private func loadPages(since: String?) async throws(RoostError) -> Listed {
         let isFirst: Bool = account.list == nil && link.cursor == nil
-        var listed: Listed = Listed(unseen: Set(state.conversations.keys))
+        var (listed, unseen): (Listed, Set<ConversationID>) = (Listed(), Set(state.conversations.keys))
         var page: Page = try await loadPage(nil, since: since, isFurther: isFirst)
         let isWhole: Bool = !page.hasOnlyChanges(since: since)
         func hasLeft(_ id: ConversationID) -> Bool { state.conversations[id]?.hasLeft == true }
         listed.state = page.state
         for pages in 1...Self.maxPages {
-            listed.unseen.subtract(page.conversations.map(\.id))
+            unseen.subtract(page.conversations.map(\.id))
             listed.removed += (page.removed ?? []).filter { state.conversations[$0] != nil }
-            if page.cursor == nil || isWhole && (pages == Self.maxPages || listed.unseen.allSatisfy(hasLeft)) { break }
+            if page.cursor == nil || isWhole && (pages == Self.maxPages || unseen.allSatisfy(hasLeft)) { break }
             if pages == Self.maxPages { return try await loadPages(since: nil) }
             page = try await loadPage(page.cursor, since: isWhole ? nil : since, isFurther: isFirst)
         }
         listed.cursor = isWhole ? page.cursor : link.cursor
         guard isWhole else { return listed }
-        let unseen: [ConversationID] = listed.unseen.sorted()
-        listed.removed = Array((unseen.filter { !hasLeft($0) } + unseen.filter(hasLeft)).prefix(Self.maxUnlisted))
+        let missing: [ConversationID] = unseen.sorted()
+        listed.removed = Array((missing.filter { !hasLeft($0) } + missing.filter(hasLeft)).prefix(Self.maxUnlisted))
         return listed
     }
 
     private func loadPage(_ cursor: String?, since: String? = nil, isFurther: Bool) async throws(RoostError) -> Page {
-        let asked: Int = state.heard
         let page: Page = try await page(after: cursor, since: since)
-        await take(page.conversations, asked: asked)
+        change { for told in page.conversations { $0.receive(told) } }
         guard page.incomplete != true else { throw RoostError(.unavailable, "the list is incomplete", retryable: true) }
         if isFurther { reach(page.cursor) }
         return page

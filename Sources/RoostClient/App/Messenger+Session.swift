@@ -21,13 +21,13 @@ struct Link {
     var toFetch: Set<ConversationID> = []
     /// The conversations whose open threads are to be asked about. Unless it is nil, the lists of threads are too.
     var threadNews: Set<ConversationID>?
+    /// How often there was such news.
+    var threadNewsCount: Int = 0
     var cursor: String?
     var hasListed = false
     /// These count the calls for the list of blocked users, so that an older answer does not replace a newer one.
     var blocksAsked: Int = 0
     var blocksAnswered: Int = 0
-    /// The user has blocked or unblocked somebody, which that list may not show any more.
-    var blocksHaveChanged: Bool = false
 }
 
 extension Messenger {
@@ -147,6 +147,7 @@ extension Messenger {
             }
             while !Task.isCancelled, let batch = try await opened.nextBatch(), !Task.isCancelled {
                 take(batch)
+                await fetchOutdatedMessages()
                 // Asking for the next batch acknowledges this one.
                 await saved(evenIfItFails: true)
             }
@@ -231,10 +232,9 @@ extension Messenger {
             start(.refresh, after: delay, replacing: true) { try await $0.refresh() }
         // The user's own profile also comes when they block or unblock somebody.
         case .signal(.user(let frame)) where frame.user == state.me:
-            link.blocksHaveChanged = true
             start(.blocks, replacing: true) { try await $0.loadBlocked() }
         // Nodes before version 1.2 send only the direct conversation again.
-        case .conversation(let told) where told.type == "direct":
+        case .conversation(let told) where told.type == "direct" && state.offersState != true:
             start(.blocks, replacing: true) { try await $0.loadBlocked() }
         case .presenceRefused(let users): link.unwatchable = Set(users)
         case .signal(.typing(let frame)):
@@ -255,7 +255,7 @@ extension ChatState {
         switch item {
         // What can't be read belongs to a newer protocol.
         case .frame(let text): try? receive(frame: text)
-        case .notice(.connected): beginSession()
+        case .features(let names): offersState = names.contains("state")
         case .notice: break
         case .presence(let news):
             presence[news.user] = news.status

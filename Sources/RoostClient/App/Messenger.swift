@@ -29,8 +29,10 @@ public final class Messenger {
     /// Why an edit, a reaction or the like was last undone, or the session was ended.
     public var lastError: RoostError?
 
-    /// For a badge: without muted and archived conversations.
+    /// The unread messages of the main lines, without muted and archived conversations.
     public var unread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.unread) } }
+    /// For a badge: the same, with the unread replies in followed threads.
+    public var totalUnread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.totalUnread) } }
     /// The cluster's time. The device's clock may be wrong.
     public var now: Date { Date(timeIntervalSince1970: time) }
     public var device: DeviceID { DeviceID(validated: account.device) }
@@ -74,6 +76,8 @@ public final class Messenger {
         state = ChatState(
             me: contents.account.user ?? .everybody, stored: contents, hasEvents: events, hasThreads: threads)
         if let list = account.list { (link.cursor, hasMoreConversations) = (list.cursor, list.cursor != nil) }
+        // The list's changes would not correct what an earlier version has worked out by itself.
+        if contents.conversations.contains(where: { $0.revision == nil }) { account.list = nil }
         if account.token != nil || getToken != nil { status = .suspended }
         // With this write, the store erases what has expired.
         state.effects.writes.append(.account(account))
@@ -98,11 +102,9 @@ public final class Messenger {
         state.now = time
         let value = body(&state)
         dispatch()
-        if status == .online { state.reloadOutdatedChats() }
-        // The session may end before these are fetched.
-        for id in state.effects.toFetch.union(link.toFetch) { state.doubt(id) }
         let effects = state.effects
         state.effects = .init()
+        for loader in effects.toReload.flatMap({ chats[$0]?.loaders ?? [] }) { loader.isStale = true }
         save(effects.writes)
         show(effects.changed)
         if link.session != nil { follow(effects) }
@@ -160,7 +162,7 @@ public final class Messenger {
 
     enum Job: Hashable {
         case save, session, send, withdraw, upload, progress, refresh, people, blocks, expiry, watch, threads
-        case fetch(ConversationID), load(ConversationID, root: UInt64?), gap(ConversationID), typing(ConversationID)
+        case fetch(ConversationID), load(ConversationID, root: UInt64?), typing(ConversationID)
 
         /// The others end with the session.
         var isLocal: Bool { self == .save || self == .expiry }

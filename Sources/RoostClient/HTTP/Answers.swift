@@ -77,6 +77,10 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var mentions: Int
     /// Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line.
     @OrEmpty public var threadUnread: Int
+    /// Those of the unread replies that mention the user.
+    @OrEmpty public var threadMentions: Int
+    /// Of two copies, the one with the higher revision is newer. It is 0 until all nodes have version 1.3.
+    @OrEmpty public var revision: UInt64
     public let lastMessage: StoredMessage?
     /// UNIX seconds.
     public let mutedUntil: Double?
@@ -89,6 +93,11 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty private var visibility: String
     @OrEmpty private var history: String
     private let slowSeconds: UInt32?
+    private let total: Int?
+
+    /// The unread messages of the main line and of the followed threads, each counted once. Nodes before version 1.3
+    /// do not tell it, so a reply that is in both is then counted twice.
+    public var totalUnread: Int { total ?? unread &+ threadUnread }
 
     public var rules: ConversationRules {
         ConversationRules(
@@ -101,6 +110,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case avatar, description, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
+        case threadMentions = "thread_mentions", total = "total_unread", revision
         case visibility, history, slowSeconds = "slow_seconds", silencedUntil = "silenced_until"
     }
 }
@@ -187,6 +197,8 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let preview: LinkPreview?
     /// Nil unless it is the message of a voice or video call.
     public let call: CallSummary?
+    /// Of two copies, the one with the higher revision is newer. Nodes before version 1.3 give 0.
+    @OrEmpty public var revision: UInt64
     private let repliesRecord: RepliesRecord?
     private let pollRecord: PollRecord?
     @OrEmpty private var myVotes: [Int]
@@ -198,7 +210,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public var stream: StreamStage? { streaming ? .open : interrupted ? .interrupted : done ? .done : nil }
     /// Nil unless it is the root of a thread.
     public var replies: ThreadSummary? { repliesRecord?.summary }
-    public var poll: Poll? { pollRecord?.shown(mine: myVotes, counted: myVotes) }
+    public var poll: Poll? { pollRecord?.shown(mine: myVotes) }
 
     private enum CodingKeys: String, CodingKey {
         case id, seq, type, content, attachments, reactions, isDeleted = "deleted", isPinned = "pinned"
@@ -206,7 +218,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt, streaming, done, interrupted
         case thread, isAlsoInMain = "also_in_main", repliesRecord = "replies", pollRecord = "poll"
-        case myVotes = "my_votes", preview, call
+        case myVotes = "my_votes", preview, call, revision
     }
 }
 

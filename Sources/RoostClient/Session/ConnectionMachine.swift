@@ -17,6 +17,8 @@ package struct ConnectionMachine: Sendable {
         /// Any bytes arrived, even just a ping.
         case heard
         case received(ServerFrame)
+        /// Only a session with a journal asks for these frames.
+        case receivedState(StateFrame)
         /// The connection is gone. No code: it broke.
         case closed(code: UInt16?, reason: String)
         case loggedIn
@@ -36,8 +38,8 @@ package struct ConnectionMachine: Sendable {
         case read(ConversationID, UInt64, MessageLine = .main)
         /// Gives back a message and the later ones of its conversation, as far as no node can have them.
         case withdraw(MessageID)
-        /// The consumer of a journal has stored each conversation up to this seq.
-        case stored([ConversationID: UInt64])
+        /// The consumer of a journal has stored this many deliveries, counted over all sessions.
+        case stored(UInt64)
         /// The network has changed, or the user is back.
         case hurry
         /// The client has so many servers by now.
@@ -162,6 +164,9 @@ package struct ConnectionMachine: Sendable {
         case .received(let frame):
             lastHeard = now
             received(frame, now: now, into: &actions)
+        case .receivedState(let frame):
+            guard isOpen, case .updated(let n, _) = frame, inbox.journaled(n, sentAt: .max) == .full else { return }
+            hangUp(1000, "the consumer is too far behind", now: now, into: &actions)
         case .closed(let code, let reason): closed(code, reason, now: now, into: &actions)
         case .send(let send):
             if let refusal = outbox.add(send, now: now) {
@@ -177,8 +182,8 @@ package struct ConnectionMachine: Sendable {
             let answer: UInt64? = inbox.openAnswer(in: conversation, line, at: clock.time(now: now))
             marks.read(conversation, line, seq, before: answer, now: now)
         case .withdraw(let id): outbox.withdraw(id, into: &actions)
-        case .stored(let seqs):
-            inbox.stored(seqs)
+        case .stored(let count):
+            inbox.stored(upTo: count)
             if isOpen { inbox.acknowledge(now: now, into: &actions) }
             if phase == .paused, inbox.mayConnect { dial(into: &actions) }
         case .hurry:
@@ -354,7 +359,7 @@ package struct ConnectionMachine: Sendable {
             actions.append(.notify(.caughtUp(incomplete: incomplete)))
         case .message(let n, let message):
             guard welcomed else { return hangUp(1002, "a message before the welcome", now: now, into: &actions) }
-            switch inbox.received(n, message) {
+            switch options.hasJournal ? inbox.journaled(n, sentAt: message.sentAt) : inbox.received(n, message) {
             case .new: actions.append(.wakeConsumer)
             case .duplicate: inbox.acknowledge(now: now, into: &actions)
             case .full: return hangUp(1000, "the consumer is too far behind", now: now, into: &actions)

@@ -7,6 +7,7 @@ extension ConnectionMachine.Event {
     static func all(in text: ByteBuffer) -> [Self] {
         // What can't be read belongs to a newer protocol; a gap would be closed by the next session.
         guard let frame = try? ServerFrame(parsing: text) else { return [] }
+        if case .unknown = frame, let state = try? StateFrame(parsing: text) { return [.receivedState(state)] }
         guard case .conversation(let id, nil) = frame, let json = JSONBody.raw("conversation", in: text),
             let settings = try? APICoding.value(ConversationSettings.self, of: json)
         else { return [.received(frame)] }

@@ -22,7 +22,8 @@ struct Inbox: Sendable {
 
     private struct Delivery {
         var n: UInt64
-        var conversation: ConversationID
+        /// Nil for a delivery to a journal, whose `seq` is then its place among all of those.
+        var conversation: ConversationID?
         var seq: UInt64
     }
 
@@ -40,6 +41,9 @@ struct Inbox: Sendable {
     private var clock: UInt64 = 0
     /// This session's deliveries that can't be acknowledged yet, by rising number.
     private var open = CircularBuffer<Delivery>()
+    /// When each delivery was sent that the consumer of a journal has yet to store.
+    private var unstored = CircularBuffer<Int64>()
+    private var storedCount: UInt64 = 0
     private var acknowledgeable: UInt64 = 0
     private var acknowledged: UInt64 = 0
     private(set) var ackDue: UInt64?
@@ -51,15 +55,18 @@ struct Inbox: Sendable {
         clusterID = options.knownCluster
     }
 
-    var count: Int { messages.count }
-    var isDrained: Bool { messages.isEmpty && handed == nil }
+    var count: Int { messages.count + unstored.count }
+    var journaledCount: UInt64 { storedCount + UInt64(unstored.count) }
+    var isDrained: Bool { count == 0 && handed == nil }
     private var limit: Int { 4 * window }
     /// Below half of the bound: there is room for another session's window.
-    var mayConnect: Bool { messages.count <= limit / 2 }
+    var mayConnect: Bool { count <= limit / 2 }
     var rememberedConversations: Int { progress.count }
     var waitingConversations: [ConversationID] { Set(messages.map(\.conversation)).sorted() }
     /// When the oldest message was sent that the consumer is not done with.
-    var oldestWaiting: Int64? { [messages.lazy.map(\.sentAt).min(), handed?.sentAt].compactMap { $0 }.min() }
+    var oldestWaiting: Int64? {
+        [messages.lazy.map(\.sentAt).min(), handed?.sentAt, unstored.min()].compactMap { $0 }.min()
+    }
 
     /// The messages of a conversation of which a content waits, ascending.
     func waitingSeqs(in conversation: ConversationID) -> [UInt64] {
@@ -125,11 +132,17 @@ struct Inbox: Sendable {
         return nil
     }
 
-    /// In place of `take`, for a consumer that has the frames themselves.
-    mutating func stored(_ seqs: [ConversationID: UInt64]) {
-        messages.removeAll { $0.seq <= seqs[$0.conversation] ?? 0 }
-        for (conversation, seq) in seqs { consume(seq, in: conversation) }
-        if messages.isEmpty { gone.forgetEdits() }
+    /// In place of `received`, for a consumer that has the frames themselves. Even a repeated message is a copy that it
+    /// has to store.
+    mutating func journaled(_ n: UInt64, sentAt: Int64) -> Outcome {
+        guard unstored.count < limit else { return .full }
+        unstored.append(sentAt)
+        open.append(Delivery(n: n, conversation: nil, seq: journaledCount))
+        return .new
+    }
+
+    mutating func stored(upTo count: UInt64) {
+        while storedCount < count, unstored.popFirst() != nil { storedCount += 1 }
     }
 
     private mutating func consume(_ seq: UInt64, in conversation: ConversationID) {
@@ -167,7 +180,7 @@ struct Inbox: Sendable {
 
     /// Sends an acknowledgement if many messages are consumed, and otherwise sets a timer.
     mutating func acknowledge(now: UInt64, into actions: inout [ConnectionMachine.Action]) {
-        while let first = open.first, first.seq <= consumed(first.conversation) {
+        while let first = open.first, first.seq <= first.conversation.map(consumed) ?? storedCount {
             acknowledgeable = first.n
             open.removeFirst()
         }

@@ -10,7 +10,9 @@ extension RoostSession {
             return
         }
         doubted = Set(machine.inbox.waitingConversations)
-        let query = "device_id=\(device)&start=\(machine.start.query)&features=changes,signals,streams,polls"
+        // Only a consumer that keeps messages and conversations has a use for new copies.
+        let features: String = "changes,signals,streams,polls" + (journal == nil ? "" : ",state")
+        let query = "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
         let target = "/api/ws/\(token.userID)?\(query)"
         // A cluster may allow 2 MiB of content. A message that did not fit would end each session.
         let request = DialRequest(

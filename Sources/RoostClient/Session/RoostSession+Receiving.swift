@@ -40,10 +40,10 @@ extension RoostSession {
 
     /// Asking for a batch says that the one before is stored.
     func nextBatch() async throws(RoostError) -> SessionJournal.Batch? {
-        feed(.stored(journal?.handed ?? [:]))
+        feed(.stored(journal?.handed ?? 0))
         return try await next {
             guard let waiting = journal, !waiting.items.isEmpty else { return nil }
-            journal = SessionJournal(operations: waiting.operations, handed: waiting.received)
+            journal = SessionJournal(operations: waiting.operations, handed: machine.inbox.journaledCount)
             return SessionJournal.Batch(
                 items: waiting.items, resumePoint: machine.start, cluster: machine.inbox.clusterID,
                 clusterTime: clusterTime, nodes: waiting.nodes)

@@ -7,6 +7,8 @@ internal import RoostProtocol
 struct SessionJournal: Sendable {
     enum Item: Sendable {
         case frame(ByteBuffer)
+        /// What the cluster offers, as a welcome has told it.
+        case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
         /// With the frame of the operation.
@@ -27,21 +29,21 @@ struct SessionJournal: Sendable {
 
     var items: [Item] = []
     var operations: [MessageID: ByteBuffer] = [:]
-    /// The highest seqs among `items`, and among the batch that the consumer has.
-    var received: [ConversationID: UInt64] = [:]
-    var handed: [ConversationID: UInt64] = [:]
+    /// How many deliveries the batches so far have had.
+    var handed: UInt64 = 0
     /// Of a welcome among `items`.
     var nodes: [String]?
 
     mutating func add(_ frame: ByteBuffer, _ events: [ConnectionMachine.Event]) {
         switch events.last {
-        case .received(.welcome(let welcome))?: nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
+        case .received(.welcome(let welcome))?:
+            nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
+            items.append(.features(welcome.features))
         case .received(.presence(let news))?:
             items.append(.presence(UserPresence(user: news.user, status: news.status)))
-        case .received(.message(_, let message))?:
-            received[message.conversation] = max(message.seq, received[message.conversation] ?? 0)
+        case .received(.message)?, .received(.signal)?, .received(.conversation)?, .received(.skipped)?,
+            .receivedState?:
             items.append(.frame(frame))
-        case .received(.signal)?, .received(.conversation)?, .received(.skipped)?: items.append(.frame(frame))
         default: break
         }
     }
@@ -49,6 +51,5 @@ struct SessionJournal: Sendable {
     /// The cluster was restored.
     mutating func forgetSeqs() {
         items.removeAll { if case .frame = $0 { true } else { false } }
-        (received, handed) = ([:], [:])
     }
 }

@@ -24,10 +24,30 @@ extension ChatState {
         var text: String?
         var from: UInt64?
         var to: UInt64?
+        var kind: String?
+        var target: UInt64?
+        var thread: UInt64?
 
         private enum CodingKeys: String, CodingKey {
             case op, id = "conversation_id", conversation, left, user, users = "user_ids", marks, seq, offset, text
-            case from, to
+            case from, to, kind, target, thread
+        }
+    }
+
+    /// The `message` of an `updated` frame, which has only a few fields if it is hidden.
+    private struct Update: Decodable {
+        let copy: MessageRecord
+
+        private enum Keys: String, CodingKey { case message, conversation = "conversation_id", seq, revision, hidden }
+        init(from decoder: any Decoder) throws {
+            let frame = try decoder.container(keyedBy: Keys.self)
+            let fields = try frame.nestedContainer(keyedBy: Keys.self, forKey: .message)
+            let place = try MessagePlace(
+                fields.decode(ConversationID.self, forKey: .conversation), fields.decode(UInt64.self, forKey: .seq))
+            copy =
+                try fields.decodeIfPresent(Bool.self, forKey: .hidden) == true
+                ? MessageRecord(hiddenAt: place, revision: fields.decodeIfPresent(UInt64.self, forKey: .revision))
+                : frame.decode(MessageRecord.self, forKey: .message)
         }
     }
 
@@ -36,35 +56,34 @@ extension ChatState {
         let frame = try APICoding.value(Envelope.self, of: text)
         switch (frame.op, frame.id) {
         case ("message", _): receive(try APICoding.value(MessageRecord.self, of: text))
-        case ("changed", _):
-            let change = try APICoding.value(ChangeRecord.self, of: text)
-            receive(change)
-            guard hasEvents, change.kind == "members" || change.kind == "conversation" else { return }
-            receive(event: try APICoding.value(MessageRecord.Entry.self, of: text).record)
+        case ("updated", _): receive(copy: try APICoding.value(Update.self, of: text).copy)
+        case ("reload", let id?): reload(id)
+        case ("changed", let id?):
+            reach(frame.seq ?? 0, in: id)
+            fetchUnlessTold([frame.target, frame.thread], in: id)
+            guard frame.kind == "members" || frame.kind == "conversation" else { return }
+            if offersState == false { reload(id) }
+            if hasEvents { receive(event: try APICoding.value(MessageRecord.Entry.self, of: text).record) }
         case ("conversation", _):
             guard var told = frame.conversation else { return }
             told.left = frame.left
-            overtake(told.id)
             effects.threadNews.insert(told.id)
-            // A block may be over, so that nodes give the end of an answer.
-            if told.type == "direct", timelines[told.id]?.all.contains(where: \.lacksEnd) == true {
-                effects.toReload.insert(told.id)
-            }
             receive(told)
-            // It may be older than the list, and the next one may be lost.
-            doubt(told.id)
+            if let known = conversations[told.id], known.members == nil, !known.hasLeft {
+                effects.toFetch.insert(told.id)
+            }
         case ("user", _): if let user = frame.user { learn(user) }
         case ("typing", let id?):
             typing[id] = frame.users
             effects.changed.insert(id)
         case ("receipts", let id?):
             for mark in frame.marks ?? [] {
-                update(id) { [me] in
+                update(id) {
                     $0.mark(
                         PersonRecord(
                             id: mark.user, deliveredSeq: mark.delivered, readSeq: mark.read, missed: mark.missed))
-                    if mark.user == me { $0.read(to: mark.read ?? 0) }
                 }
+                if mark.user == me, mark.read ?? 0 > conversations[id]?.readSeq ?? 0 { fetchUnlessTold([], in: id) }
             }
         case ("skipped", let id?): if let from = frame.from, let to = frame.to, from <= to { remove(from...to, in: id) }
         case ("append", let id?):

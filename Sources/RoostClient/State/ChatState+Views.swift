@@ -16,7 +16,8 @@ extension ChatState {
         let others: [PersonRecord] = receivers(in: id)
         // In the main line an expired root stays as a placeholder, so that its replies can be reached.
         let shown: [MessageRecord] = timeline.messages.filter {
-            isThere($0) || timeline.line == .main && $0.isShownAsRoot && $0.replies?.total != nil
+            let isKeptAsRoot: Bool = timeline.line == .main && $0.isShownAsRoot && $0.replies?.count ?? 0 > 0
+            return timeline.line.has($0) && (isThere($0) || isKeptAsRoot)
         }
         let loaded = shown.map { $0.erased(at: now) }.map { record -> ChatEntry in
             record.event.map { .event(ChatEvent($0, naming: person)) } ?? .message(message(record, among: others))
@@ -39,7 +40,7 @@ extension ChatState {
         let others = members.map(\.user).filter { $0.id != me }
         let type = ConversationType(name: record.type ?? "") ?? .group
         let peer = type == .direct ? others.first : nil
-        let newest: MessageRecord? = [record.lastMessage, record.outlasting].compactMap { $0 }.first(where: isThere)
+        let newest: MessageRecord? = record.lastMessage.flatMap { isThere($0) ? $0 : nil }
         let told = newest.map { message($0, among: receivers(in: id)) }
         let last = unsent(in: id).last { $0.delivery == .sending || $0.sentAt > told?.sentAt ?? .distantPast } ?? told
         let names = others.isEmpty ? person(me).name : others.prefix(5).map(\.name).joined(separator: ", ")
@@ -48,7 +49,6 @@ extension ChatState {
         let created = record.createdAt.flatMap { try? Date($0.prefix(19) + "Z", strategy: .iso8601) }
         let activeAt: Date? = [last?.sentAt, record.activeAt.map(Date.init(timeIntervalSince1970:))]
             .compactMap { $0 }.max()
-        let counts = record.shownCounts
         let isBlocked = peer.map { blocked.contains($0.id) } ?? false
         let (mutedUntil, silencedUntil) = (future(record.mutedUntil), future(record.silencedUntil))
         return ChatSummary(
@@ -57,9 +57,11 @@ extension ChatState {
             members: members, memberCount: record.memberCount ?? 0, role: role, lastMessage: last,
             activeAt: activeAt ?? created ?? .distantPast,
             // Nodes take no read marks from former members.
-            readSeq: record.hasLeft ? record.lastSeq : record.readSeq, clearedTo: record.clearedTo,
-            unread: counts.unread, mentions: counts.mentions,
+            readSeq: record.hasLeft ? record.lastSeq : record.shownReadSeq, clearedTo: record.clearedTo,
+            unread: record.shownUnread, mentions: min(record.mentions ?? 0, record.shownUnread),
             threadUnread: record.hasLeft ? 0 : record.threadUnread ?? 0,
+            threadMentions: record.hasLeft ? 0 : record.threadMentions ?? 0, totalUnread: record.shownTotalUnread,
+            revision: record.revision ?? 0,
             typing: (typing[id] ?? []).filter { $0 != me }.map(person), mutedUntil: mutedUntil,
             isArchived: record.archived == true, isPinned: record.pinned == true, ttl: record.ttl,
             rules: ConversationRules(
@@ -96,7 +98,7 @@ extension ChatState {
         let changed = pending.filter {
             $0.operation.seq == record.seq && $0.operation.conversation == record.conversation
         }
-        .reduce(record) { $0.after($1.operation.change(seq: nil, sentAt: $1.madeAt), me: me) }
+        .reduce(record) { $0.showing($1.operation, at: $1.madeAt) }
         return view(changed, record.sender == me ? Self.delivery(of: record, among: others) : .sent)
     }
 
@@ -107,7 +109,7 @@ extension ChatState {
             let error = each.refusal.map { RoostError(.init(rawValue: $0.code), $0.detail) }
             var record = each.operation.message(of: me, seq: 0, sentAt: each.madeAt, lifetime: nil)
             for change in changes where change.target == record.id {
-                record = record.after(change.operation.change(seq: nil, sentAt: change.madeAt), me: me)
+                record = record.showing(change.operation, at: change.madeAt)
             }
             guard !record.isDeleted else { return nil }
             quotes[record.id] = ChatMessage.Quote(seq: 0, sender: person(me), content: record.content)
@@ -150,6 +152,6 @@ extension ChatState {
             expiresAt: record.expiresAt.map(Date.init(timeIntervalSince1970:)), isDeleted: record.isDeleted,
             isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions,
             thread: record.thread, isAlsoInMain: record.isAlsoInMain, replies: view(record.replies),
-            poll: record.shownPoll, preview: record.preview, call: record.call)
+            poll: record.poll?.shown(mine: record.myVotes ?? []), preview: record.preview, call: record.call)
     }
 }

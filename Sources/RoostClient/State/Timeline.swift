@@ -33,18 +33,14 @@ struct Timeline: Sendable {
         return empty
     }
 
-    /// What has to be asked for: messages that were erased too early, streamed ones whose end the user may see again,
-    /// roots that have lost a reply, and those that are answered here.
-    /// - Parameter isCutOff: no changes reach the user.
-    func missing(at now: Double, isCutOff: Bool) -> [UInt64] {
-        let early = messages.filter { $0.wasErased && !$0.hasExpired(at: now) }.map(\.seq)
-        let unended: [UInt64] = isCutOff ? [] : messages.filter { $0.lacksEnd && quoted[$0.seq] == nil }.map(\.seq)
-        let unsure: [MessageRecord] = (messages + quoted.values.compactMap { $0 }).filter {
-            $0.replies?.isUnsure == true
+    /// What has to be asked for: messages that were erased too early or have no revision, and those that are answered here.
+    func missing(at now: Double, needsRevisions: Bool) -> [UInt64] {
+        let outdated: [MessageRecord] = messages.filter {
+            $0.erased == true && !$0.hasExpired(at: now)
+                || needsRevisions && $0.revision == nil && $0.event == nil && quoted[$0.seq] == nil
         }
         let answered: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
-        return early + unended + Set(unsure.map(\.seq)).sorted()
-            + answered.filter { quoted[$0] == nil && self[$0] == nil }.sorted()
+        return outdated.map(\.seq) + answered.filter { quoted[$0] == nil && self[$0] == nil }.sorted()
     }
 
     /// Finds a message that is loaded or quoted, here or in an open thread.
@@ -57,7 +53,7 @@ struct Timeline: Sendable {
 
     /// One that has just been sent. What lies beyond the ends is left to loading.
     mutating func add(_ message: MessageRecord) {
-        update(message.seq) { $0.retold(as: message) }
+        update(message.seq) { $0.newer(message) }
         if let root = message.thread { threads[root]?.add(message) }
         guard line.has(message), self[message.seq] == nil else { return }
         let place = place(message.seq)

@@ -37,9 +37,9 @@ enum StoreWrite: Sendable {
     case add(MessageRecord)
     /// From history, oldest first: the newest, or what comes before a seq. It is kept if it meets what is stored.
     case page([MessageRecord], before: UInt64?, isMainLine: Bool = false)
-    /// From history: it replaces only what is stored already.
+    /// It replaces only older copies that are stored already.
     case correct([MessageRecord])
-    case change(MessagePlace, ChangeRecord, me: UserID)
+    case accepted(OperationRecord, of: MessagePlace, seq: UInt64, sentAt: Double)
     case remove(ConversationID, ClosedRange<UInt64>)
     case forgetConversations
     case forgetAll
@@ -145,12 +145,7 @@ struct ChatStore: Sendable {
                 try Self.perform(write, db)
             }
             let due: [MessageRecord] = try Self.fetch(db, "SELECT json FROM messages WHERE expires_at <= ?", [now])
-            for erased in due.map({ $0.erased(at: now) }) {
-                try Self.put(erased, db)
-                // While the user blocks its sender, no frame says that a reply has expired.
-                guard let root = erased.thread, let change = ChangeRecord(ofRoot: erased) else { continue }
-                try Self.perform(.change(MessagePlace(erased.conversation, root), change, me: .everybody), db)
-            }
+            for message in due { try Self.put(message.erased(at: now), db) }
             return try Double.fetchOne(db, sql: "SELECT min(expires_at) FROM messages WHERE expires_at IS NOT NULL")
         }
     }
@@ -172,12 +167,12 @@ struct ChatStore: Sendable {
         case .page(let page, let before, let isMainLine): try add(page: page, before: before, isMainLine, db)
         case .correct(let page):
             for told in page {
-                if let held = try message(at: .init(told.conversation, told.seq), db) {
-                    try put(held.corrected(by: told), db)
-                }
+                if let held = try message(at: told.place, db), held != told { try put(held.newer(told), db) }
             }
-        case .change(let place, let change, let me):
-            if let held = try message(at: place, db) { try put(held.after(change, me: me), db) }
+        case .accepted(let operation, let place, let seq, let sentAt):
+            if let held = try message(at: place, db) {
+                try put(held.showing(operation, acceptedAs: seq, at: sentAt), db)
+            }
         case .remove(let id, let seqs):
             try db.execute(
                 sql: "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?",
@@ -191,7 +186,7 @@ struct ChatStore: Sendable {
 
     private static func add(_ messages: [MessageRecord], _ db: Database) throws {
         guard let id = messages.first?.conversation else { return }
-        for told in messages { try put(message(at: .init(id, told.seq), db)?.retold(as: told) ?? told, db) }
+        for told in messages { try put(message(at: told.place, db)?.newer(told) ?? told, db) }
         try trim(id, db)
     }
 

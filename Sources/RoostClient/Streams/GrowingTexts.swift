@@ -33,6 +33,8 @@ struct GrowingTexts: Sendable {
         }
     }
 
+    mutating func remove(_ place: MessagePlace) { texts[place] = nil }
+
     mutating func remove(_ seqs: ClosedRange<UInt64>, in conversation: ConversationID) {
         texts = texts.filter { $0.key.conversation != conversation || !seqs.contains($0.key.seq) }
     }

@@ -49,10 +49,10 @@ extension ChatState {
 
     // MARK: What nodes tell
 
-    /// Takes the answer about an open thread to a call that was made when `heard` was `asked`.
-    mutating func receive(_ told: ThreadRecord, asked: Int) {
+    /// Takes the answer about an open thread.
+    mutating func receive(_ told: ThreadRecord) {
         let id: ConversationID = told.conversation
-        let root: MessageRecord? = loaded([told.root].compactMap { $0 }, in: id, asked: asked).first
+        let root: MessageRecord? = loaded([told.root].compactMap { $0 }, in: id).first
         // The text of the root is kept among the quoted messages alone, where changes reach it.
         var status: ThreadRecord = told
         status.root = nil
@@ -61,16 +61,6 @@ extension ChatState {
             timelines[id]?.threads[told.seq]?.quoted[told.seq] = .some(root)
         }
         forget([MessageLine.thread(told.seq).read(id, upTo: told.readSeq)])
-    }
-
-    /// Passes on to a root what has happened to one of its replies.
-    mutating func changeRoot(_ change: ChangeRecord?) {
-        guard let change, let root = change.target else { return }
-        changeMessage(root, by: change)
-        // Without its root, only a node can count the replies of an open thread.
-        if let open = self[change.conversation, root], open.lookUp(root)?.isShownAsRoot != true {
-            effects.threadNews.insert(change.conversation)
-        }
     }
 
     // MARK: Read marks
@@ -134,10 +124,9 @@ extension ChatState {
     }
 
     func view(_ replies: RepliesRecord?) -> ChatReplies? {
-        replies?.total.map {
-            ChatReplies(
-                count: Int(clamping: $0.count), lastSeq: $0.lastSeq, lastAt: Date(timeIntervalSince1970: $0.lastAt),
-                users: $0.users.map(person))
-        }
+        guard let replies, replies.count > 0 else { return nil }
+        return ChatReplies(
+            count: Int(clamping: replies.count), lastSeq: replies.lastSeq,
+            lastAt: Date(timeIntervalSince1970: replies.lastAt), users: replies.users.map(person))
     }
 }

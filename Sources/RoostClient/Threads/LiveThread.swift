@@ -69,12 +69,12 @@ public final class LiveThread: Identifiable {
     /// - Parameter following: nil leaves that as it is.
     func ask(following: Bool? = nil) async throws(RoostError) {
         calls += 1
-        let (call, asked): (Int, Int) = (calls, messenger.state.heard)
+        let call: Int = calls
         let told: ThreadRecord = try await messenger.call { client, token throws(RoostError) in
             try await client.threadStatus(id.seq, in: chat.id, following: following, token)
         }
         messenger.change {
-            if call == calls { $0.receive(told, asked: asked) } else { $0.effects.threadNews.insert(chat.id) }
+            if call == calls { $0.receive(told) } else { $0.effects.threadNews.insert(chat.id) }
         }
     }
 }

@@ -43,12 +43,11 @@ public final class LiveThreadList {
     func reload() async throws(RoostError) {
         var (found, next, lacksSome): ([ThreadRecord], String?, Bool) = ([], nil, false)
         var wanted: Int { min(max(Self.page, records.count), Self.maxReloaded) }
-        let asked: Int = messenger.state.heard
         repeat {
             let page = try await load(after: next, limit: min(wanted - found.count, Self.maxPage))
             (found, next, lacksSome) = (found + page.threads, page.nextCursor, lacksSome || page.isIncomplete)
         } while next != nil && found.count < wanted
-        take(found.map { messenger.state.upToDate($0, asked: asked) }, next: next, lacksSome)
+        take(found, next: next, lacksSome)
     }
 
     /// The user has signed out, or the cluster was restored.
@@ -82,9 +81,9 @@ public final class LiveThreadList {
 }
 
 extension ChatState {
-    fileprivate func upToDate(_ thread: ThreadRecord, asked: Int? = nil) -> ThreadRecord {
+    fileprivate func upToDate(_ thread: ThreadRecord) -> ThreadRecord {
         var fresh: ThreadRecord = thread
-        fresh.root = thread.root.flatMap { upToDate([$0], asked: asked).first }
+        fresh.root = thread.root.flatMap { upToDate([$0]).first }
         return fresh
     }
 }

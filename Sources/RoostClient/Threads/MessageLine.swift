@@ -31,7 +31,7 @@ public enum MessageLine: Sendable, Hashable, Comparable {
     }
 }
 
-/// A message that may be a reply in a thread, or a change of such a message.
+/// A message that may be a reply in a thread.
 protocol Threaded {
     var thread: UInt64? { get }
     var isAlsoInMain: Bool { get }
@@ -50,7 +50,6 @@ extension Message: Threaded {
 extension StoredMessage: Threaded {}
 extension ChatMessage: Threaded {}
 extension MessageRecord: Threaded { var isAlsoInMain: Bool { alsoInMain == true } }
-extension ChangeRecord: Threaded { var isAlsoInMain: Bool { alsoInMain == true } }
 
 extension ThreadReply {
     /// Returns nil for a message of the main line alone.

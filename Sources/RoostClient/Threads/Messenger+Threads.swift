@@ -9,10 +9,10 @@ extension Messenger {
     /// - Throws: `unsupported` at a node before version 1.2, or why no node has answered.
     public func threads(onlyUnread: Bool = false) async throws(RoostError) -> LiveThreadList {
         let list: LiveThreadList = LiveThreadList(onlyUnread: onlyUnread, messenger: self)
-        let asked: Int = state.heard
+        let asked: Int = link.threadNewsCount
         try await list.reload()
         threadLists.append(list)
-        if state.heard > asked || list.isIncomplete { askAboutThreads(in: []) }
+        if link.threadNewsCount != asked || list.isIncomplete { askAboutThreads(in: []) }
         return list
     }
 
@@ -25,6 +25,7 @@ extension Messenger {
 
     /// Loads the lists of threads and the open threads of these conversations again, at most twice a second.
     func askAboutThreads(in ids: Set<ConversationID>) {
+        link.threadNewsCount += 1
         let open: Set<ConversationID> = ids.filter { chats[$0]?.threads.isEmpty == false }
         guard status == .online, !open.isEmpty || !threadLists.isEmpty else { return }
         link.threadNews = open.union(link.threadNews ?? [])

@@ -1,69 +1,6 @@
 internal import Foundation
 internal import RoostModel
 
-/// A `changed` frame, or what an operation of the user does to its message.
-struct ChangeRecord: Decodable, Equatable, Sendable {
-    struct Choice: Decodable, Equatable {
-        var user: UserID
-        var emoji: [String]?
-        var options: [Int]?
-        private enum CodingKeys: String, CodingKey { case user = "user_id", emoji, options }
-    }
-
-    /// Reactions are counted in an object, and votes in an array.
-    struct Counts: Decodable, Equatable {
-        var ofEmoji: [String: Int]?
-        var ofOptions: [UInt32]?
-
-        init(from decoder: any Decoder) throws {
-            ofOptions = try? [UInt32](from: decoder)
-            if ofOptions == nil { ofEmoji = try [String: Int](from: decoder) }
-        }
-    }
-
-    var conversation: ConversationID
-    var kind: String
-    /// Nil until it is accepted.
-    var seq: UInt64?
-    var target: UInt64?
-    var sentAt: Double?
-    var sender: UserID?
-    var whom: String?
-    var expired: Bool?
-    var type: String?
-    var content: JSONValue?
-    var mentions: [String]?
-    var done: Bool?
-    var interrupted: Bool?
-    var pinned: Bool?
-    var emoji: [String]?
-    var counts: Counts?
-    var users: [Choice]?
-    var added: [UserID]?
-    var removed: [UserID]?
-    var roles: [String: String]?
-    var name: String?
-    var avatar: String?
-    var ttl: UInt32?
-    var visibility: String?
-    var history: String?
-    var slowSeconds: UInt32?
-    var thread: UInt64?
-    var alsoInMain: Bool?
-    /// The reply that the target has gained or lost. No frame has this: see `init(ofRoot:)`.
-    var reply: UInt64?
-    var options: [Int]?
-    var closed: Bool?
-    var preview: LinkPreview?
-
-    private enum CodingKeys: String, CodingKey {
-        case conversation = "conversation_id", sentAt = "sent_at", whom = "for", slowSeconds = "slow_seconds"
-        case kind, seq, target, type, content, mentions, done, interrupted, pinned, emoji, counts, users
-        case added, removed, roles, name, avatar, ttl, visibility, history, expired, sender = "sender_id"
-        case thread, alsoInMain = "also_in_main", options, closed, preview
-    }
-}
-
 /// The frame of something that the user does.
 struct OperationRecord: Codable, Equatable, Sendable {
     var op: String
@@ -117,14 +54,7 @@ struct OperationRecord: Codable, Equatable, Sendable {
             id: id, conversation: conversation, seq: seq, sender: sender, sentAt: sentAt, type: type ?? "text",
             content: content, replyTo: replyTo ?? thread, mentions: mentions, attachments: attachments, meta: meta,
             expiresAt: (lifetime ?? ttl).flatMap { $0 > 0 ? sentAt + Double($0) : nil }, forwarded: forwarded,
-            streaming: streaming, thread: thread, alsoInMain: alsoInMain, poll: poll, preview: preview)
-    }
-
-    func change(seq own: UInt64?, sentAt: Double) -> ChangeRecord {
-        ChangeRecord(
-            conversation: conversation, kind: op, seq: own, target: seq, sentAt: sentAt, type: type, content: content,
-            mentions: mentions, done: done, interrupted: interrupted, pinned: pinned, emoji: emoji,
-            thread: thread, alsoInMain: alsoInMain, options: options)
+            streaming: streaming, thread: thread, alsoInMain: alsoInMain, poll: poll, preview: preview, revision: 0)
     }
 }
 

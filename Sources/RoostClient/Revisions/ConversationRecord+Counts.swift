@@ -1,0 +1,84 @@
+internal import RoostModel
+
+/// How far the user has read on this device. It is kept beside the node's `read_seq` until that has reached it.
+struct OwnReadMark: Codable, Equatable, Sendable {
+    var seq: UInt64
+    /// How many messages up to `countedTo` the user has not seen.
+    var unseen: Int
+    var countedTo: UInt64
+    /// The streamed answer before which the mark stays, although the user has seen it.
+    var openAnswer: UInt64?
+}
+
+/// A device counts only new plain messages, and what its user has read. All other counts come from nodes.
+extension ConversationRecord {
+    var shownReadSeq: UInt64 { max(readSeq, ownMark?.seq ?? 0) }
+    var shownUnread: Int { hasLeft ? 0 : min(unread ?? 0, ownMark?.unseen ?? .max) }
+    var shownTotalUnread: Int { hasLeft ? 0 : shownUnread &+ unreadOnlyInThreads }
+
+    /// Nodes before version 1.3 tell no total.
+    private var unreadOnlyInThreads: Int { totalUnread.map { max(0, $0 &- (unread ?? 0)) } ?? threadUnread ?? 0 }
+
+    /// Takes a message that was sent in the conversation. The same message twice is counted once.
+    mutating func count(_ message: MessageRecord, me: UserID) {
+        defer { lastSeq = max(lastSeq, message.seq) }
+        guard message.isPlain else { return }
+        if var mark = ownMark, message.seq > mark.countedTo, message.sender != me {
+            (mark.unseen, mark.countedTo) = (mark.unseen &+ 1, message.seq)
+            ownMark = mark
+        }
+        guard message.seq > lastSeq else { return }
+        (lastMessage, activeAt) = (message, max(activeAt ?? 0, message.sentAt))
+        let inThreads: Int = unreadOnlyInThreads
+        if message.sender == me {
+            (readSeq, unread, mentions) = (message.seq, 0, 0)
+            forgetMarkIfReached()
+        } else {
+            unread = (unread ?? 0) &+ 1
+        }
+        totalUnread = (unread ?? 0) &+ inThreads
+    }
+
+    /// The answer that has held the mark back is unread from now on, and so is all that follows it.
+    mutating func releaseMark() {
+        guard ownMark?.openAnswer != nil else { return }
+        ownMark?.openAnswer = nil
+        ownMark?.unseen = unread ?? 0
+        forgetMarkIfReached()
+    }
+
+    mutating func forgetMarkIfReached() {
+        if let mark = ownMark, readSeq >= mark.openAnswer ?? mark.seq { ownMark = nil }
+    }
+}
+
+extension ChatState {
+    /// The user has seen the messages up to `seq`, or all. Returns the new read mark if it has moved. It stays before an
+    /// answer that is still being written, whose end must still count as news.
+    mutating func see(_ id: ConversationID, upTo seq: UInt64?) -> UInt64? {
+        guard let known = conversations[id], !known.hasLeft else { return nil }
+        let (seen, before): (UInt64, UInt64) = (max(seq ?? known.lastSeq, known.seenTo), known.shownReadSeq)
+        guard seen > before else { return nil }
+        let held: [MessageRecord] = (timelines[id]?.messages ?? []) + [known.lastMessage].compactMap { $0 }
+        let open: MessageRecord? = held.first {
+            $0.streaming == true && $0.sender != me && (before + 1...seen).contains($0.seq)
+                && ($0.isInMain || !hasThreads)
+        }
+        let answer: UInt64? = isCutOff(from: id) ? nil : open?.seq
+        let mark = OwnReadMark(
+            seq: answer.map { $0 - 1 } ?? seen, unseen: unseen(after: seen, in: known), countedTo: known.lastSeq,
+            openAnswer: answer)
+        if mark != known.ownMark { update(id) { ($0.ownMark, $0.seenTo) = (mark, seen) } }
+        return mark.seq > before ? mark.seq : nil
+    }
+
+    /// If the newest messages are not loaded, this is the most that there can be.
+    private func unseen(after seq: UInt64, in known: ConversationRecord) -> Int {
+        guard let loaded = timelines[known.id], !loaded.hasNewer, loaded.messages.first?.seq ?? .max <= seq else {
+            return min(known.shownUnread, Int(clamping: known.lastSeq - min(known.lastSeq, seq)))
+        }
+        return messages(in: known.id).count {
+            !$0.isMine && !$0.isDeleted && $0.isInMain && $0.call?.isMissed != false && $0.seq ?? 0 > seq
+        }
+    }
+}
