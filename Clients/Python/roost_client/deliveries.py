@@ -1,17 +1,22 @@
 """What has arrived and was not handled yet."""
 
 import asyncio
+import logging
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from typing import TypeVar
 
-from .errors import Disconnected
-from .events import Change, ConversationChanged, ConversationLeft, Growing, Signal, Skipped
-from .gone import Gone
+from .errors import Disconnected, RoostError
+from .events import Change, Growing, Signal
 from .records import Message
 
+log = logging.getLogger("roost_client")
+
 MAX_SIGNALS = 1_024
+
+Answer = TypeVar("Answer")
 
 
 @dataclass(eq=False, slots=True)
@@ -22,8 +27,6 @@ class Delivery:
     again: bool
     """It came before, and may be different now."""
     is_forgotten: bool = False
-    is_gone: bool = False
-    """Nothing is left of it to show. It only has to be acknowledged."""
 
     @property
     def place(self) -> tuple[str, int]:
@@ -33,14 +36,11 @@ class Delivery:
 class Deliveries:
     """Hands events to the loops of the application. Each conversation keeps its order, with one event at a time.
 
-    There are never many: a node sends at most `window` messages before the first of them is acknowledged. What is
-    edited away, deleted, cleared or expires while it waits here is not handed out. `now` tells the cluster's time.
+    There are never many: a node sends at most `window` messages before the first of them is acknowledged.
     """
 
-    def __init__(self, on_handled: Callable[[Message | Change], None], now: Callable[[], float] = lambda: 0) -> None:
+    def __init__(self, on_handled: Callable[[Message | Change], None]) -> None:
         self._on_handled = on_handled
-        self._now = now
-        self.gone = Gone()
         self._waiting: list[Delivery] = []
         self._taken: dict[str, Delivery] = {}
         """What the application is handling, by conversation."""
@@ -54,19 +54,9 @@ class Deliveries:
     def unhandled(self) -> list[Message | Change]:
         return [delivery.event for delivery in (*self._taken.values(), *self._waiting)]
 
-    @property
-    def contents(self) -> dict[str, set[int]]:
-        """The messages of which a content is not handled yet, by conversation and `seq`."""
-        seqs: dict[str, set[int]] = {}
-        for event in self.unhandled:
-            if seq := (event.seq if isinstance(event, Message) else event.kind == "edit" and event.target):
-                seqs.setdefault(event.conversation_id, set()).add(seq)
-        return seqs
-
     # From the connection
 
     def add(self, event: Message | Change, again: bool) -> None:
-        self.gone.learn(event)
         if isinstance(event, Message) and not event.streaming:
             self._drop_growing(event.conversation_id, event.seq)
         elif isinstance(event, Change) and event.kind in ("edit", "delete"):
@@ -79,13 +69,8 @@ class Deliveries:
 
     def add_signal(self, signal: Signal) -> None:
         """The oldest are dropped if nobody takes them."""
-        match signal:
-            case ConversationChanged(known) | ConversationLeft(_, known) if known:
-                self.gone.clear(known.id, known.cleared_to)
-            case Skipped(conversation, _, last):
-                self.gone.clear(conversation, last)
-            case Growing(conversation, seq):
-                self._drop_growing(conversation, seq)
+        if isinstance(signal, Growing):
+            self._drop_growing(signal.conversation_id, signal.seq)
         if len(self._signals) == MAX_SIGNALS:
             self._next_signal()
         if isinstance(signal, Growing):
@@ -101,7 +86,6 @@ class Deliveries:
     def forget(self) -> None:
         """The cluster was restored. It delivers again what it still has."""
         self._waiting.clear()
-        self.gone = Gone()
         for delivery in self._taken.values():
             delivery.is_forgotten = True
 
@@ -123,13 +107,21 @@ class Deliveries:
             if delivery := self._take():
                 return delivery
             await self._wait()
-        signal = self._next_signal()
-        if isinstance(signal, ConversationChanged):
-            return ConversationChanged(self.gone.conversation(signal.conversation, self._now()))
-        return signal
+        return self._next_signal()
 
-    def left_of(self, message: Message) -> Message | Change | None:
-        return self.gone.left_of(message, self._now())
+    async def patiently(self, call: Callable[[], Awaitable[Answer]]) -> Answer | None:
+        """Asks about a conversation until a node answers, or the client ends. None if the user cannot read it."""
+        while True:
+            try:
+                return await call()
+            except Disconnected:
+                raise
+            except RoostError as error:
+                if error.code in ("not_member", "unknown_conversation"):
+                    return None
+                log.info("asking again: %s", error)
+                await asyncio.sleep(error.retry_after or 0.5)
+            self.check()
 
     def check(self) -> None:
         """Raises if nothing more will come."""
@@ -169,8 +161,6 @@ class Deliveries:
         for index, delivery in enumerate(self._waiting):
             if delivery.event.conversation_id not in self._taken:
                 self._taken[delivery.event.conversation_id] = delivery
-                left = self.gone.left_of(delivery.event, self._now())
-                delivery.event, delivery.is_gone = left or delivery.event, left is None
                 return self._waiting.pop(index)
         return None
 

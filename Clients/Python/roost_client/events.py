@@ -31,12 +31,11 @@ class Change(Record):
     counts: dict[str, int] = field(default_factory=dict)
     users: list[dict[str, Any]] = field(default_factory=list)
     emoji: list[str] = field(default_factory=list)
-    """Of `react`, which is what the user chose themselves on this device."""
+    """Like `options`, it is empty in a node's changes: `users` tells who has chosen what."""
     option_counts: list[int] = field(default_factory=list)
     """Of `poll`: how many users have chosen each option. `users` has the `options` of those who have just voted."""
     closed: bool = False
     options: list[int] = field(default_factory=list)
-    """Of `vote`, which is what the user chose themselves on this device."""
     preview: Preview | None = None
     """Of `edit`: the preview, if the message keeps it."""
     thread: int | None = None
@@ -92,7 +91,7 @@ class Skipped:
 
 @dataclass(frozen=True)
 class ConversationChanged:
-    """A conversation is new, or its name, members or settings have changed."""
+    """A conversation is new, was read on another device, or has other members, settings or `thread_unread`."""
 
     conversation: Conversation
 

@@ -10,7 +10,6 @@ from .records import Message, Reaction, Receipt, Vote
 from .threads import Thread
 
 PAGE = 100
-MAX_SEQS = 50
 
 
 class History:

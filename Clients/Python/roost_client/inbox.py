@@ -48,6 +48,10 @@ class Inbox:
         self._open.append((delivery["n"], conversation, seq))
         return is_new
 
+    def receive_copy(self, n: int, conversation: str) -> None:
+        """An `updated` frame is only kept in memory, so it waits for nothing but the deliveries before it."""
+        self._open.append((n, conversation, 0))
+
     def stored(self, conversation: str, seq: int) -> None:
         """Everything up to `seq` is safe."""
         progress = self._touch(conversation)

@@ -46,6 +46,7 @@ class User(Record):
     bot: bool = False
     """An operator or an API key has marked the account as that of a program."""
     deleted: bool = False
+    revision: int = field(default=0, compare=False)
 
     @property
     def display_name(self) -> str:
@@ -178,7 +179,7 @@ class Message(Record):
     """How often each emoji was chosen, by all users together."""
     my_reactions: list[str] = field(default_factory=list)
     counted: list[str] | None = field(default=None, repr=False)
-    """Own reactions that the server's last counts include, if these are not `my_reactions`."""
+    """Like `counted_votes`, it is always None: a node's counts include the user's own choice."""
     thread: int | None = None
     """The `seq` of its thread's root, if it is a reply."""
     also_in_main: bool = False
@@ -188,7 +189,6 @@ class Message(Record):
     my_votes: list[int] = field(default_factory=list)
     """The indexes of the options that the user has chosen."""
     counted_votes: list[int] | None = field(default=None, repr=False)
-    """The user's choice as the server's last counts include it, if that may not be `my_votes`."""
     preview: Preview | None = None
     call: Call | None = None
     """None unless it is the message of a call. Its `text` says the same in English."""
@@ -196,6 +196,8 @@ class Message(Record):
     """The `seq` of the newest change of each kind that is in here."""
     excerpt: list[str] = field(default_factory=list, compare=False)
     """From `history.search`: the passage around the first match, in pieces. Those at odd indexes are the matches."""
+    revision: int = field(default=0, compare=False)
+    """Of two copies, the one with the higher revision is right. It is 0 unless a node of 1.3 has given this one."""
 
     @classmethod
     def of(cls, frame: Frame) -> Self:
@@ -223,6 +225,13 @@ class Message(Record):
     def text(self) -> str:
         """The content if it is a text, otherwise ''."""
         return self.content if isinstance(self.content, str) else ""
+
+
+def tombstone(message: Message) -> Message:
+    """What is left of a deleted message."""
+    names = "id", "conversation_id", "seq", "sender_id", "sent_at", "number", "thread", "also_in_main", "replies"
+    kept = {name: getattr(message, name) for name in (*names, "revision")}
+    return Message(**kept, type="deleted", deleted=True, reply_to=message.reply_to if message.thread else None)
 
 
 Stream: TypeAlias = Callable[..., Awaitable[Message]]
@@ -280,17 +289,23 @@ class Conversation(Record, Streamable):
     mentions: int = 0
     thread_unread: int = 0
     """Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line."""
+    thread_mentions: int = 0
+    total_unread: int = 0
+    """The main line and the followed threads together, with each message counted once."""
     last_message: Message | None = None
     active_at: float | None = None
     """Its place in the list: when the last message was sent, even if that has expired or was cleared since."""
     left: bool = False
     """From `conversations.update_own`: the user is no longer a member, so only `id` and their settings are known."""
+    revision: int = field(default=0, compare=False)
 
     @classmethod
     def of(cls, frame: Frame) -> Self:
         last = frame.get("last_message")
         return super().of(
-            frame
+            # Nodes before version 1.3 give no total.
+            {"total_unread": frame.get("unread", 0) + frame.get("thread_unread", 0)}
+            | frame
             | {
                 "members": [Member.of(member) for member in frame.get("members", [])],
                 "last_message": Message.of(last) if last else None,
@@ -308,6 +323,7 @@ class ConversationSettings(Record):
     archived: bool = False
     pinned: bool = False
     cleared_to: int = 0
+    revision: int = field(default=0, compare=False)
 
 
 @dataclass(frozen=True, kw_only=True)

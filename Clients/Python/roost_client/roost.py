@@ -7,7 +7,7 @@ import random
 import time
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator
 from contextlib import asynccontextmanager, closing
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from itertools import dropwhile, groupby
 from pathlib import Path
 from typing import Any, TypedDict, Unpack
@@ -19,27 +19,28 @@ from .actions import Status
 from .api import Api
 from .cluster_time import Bookmark, Clock, Start
 from .connection import Connection
+from .conversation_news import ConversationNews
 from .conversations import Conversations
+from .copies import Copies
 from .deliveries import Deliveries, Delivery
 from .emoji import distinct
-from .endings import Endings, patiently
+from .endings import Endings
 from .errors import Closed, Replaced, RoostError, SignedOut
 from .events import Change, ConversationChanged, Event, Growing, StatusChanged, signal_of
 from .files import Files
 from .frames import Frame, Json, repaired
 from .growing import GrowingTexts
-from .history import MAX_SEQS, PAGE, History
+from .history import PAGE, History
 from .http_calls import Http
 from .ids import answer_id, new_id
 from .invites import Invites
-from .message_changes import changed
 from .nodes import Nodes
 from .operations import Operations
 from .outbox import is_slow_mode
 from .people import People
 from .previews import preview_of
 from .read_marks import ReadMarks
-from .records import Attachment, Message, Poll, Preview
+from .records import Attachment, Conversation, Message, Poll, Preview, tombstone
 from .session import Session
 from .sign_in import Function, GetToken, Password, SignIn
 from .store import Store
@@ -131,18 +132,20 @@ class Roost:
     ) -> None:
         self.api = Api(http, sign_in)
         self.account = Account(self.api, sign_in)
-        self.conversations = Conversations(self.api, self._cleared, self.stream)
         self.files = Files(self.api, http)
         self.history = History(self.api)
+        self._deliveries = Deliveries(self._handled)
+        self._copies = Copies(self.history, self._deliveries, lambda: self._clock.at(_uptime()))
+        self.conversations = Conversations(self.api, self._copies.clear, self.stream)
         self.invites = Invites(self.api, nodes.home, self.stream)
         self.people = People(self.api)
-        self.threads = Threads(self.api, lambda reply: self._mark(reply, reply.thread))
+        self.threads = Threads(self.api, store, lambda reply: self._mark(reply, reply.thread))
         self.status: Status = "idle"
         self._sign_in = sign_in
         self._store = store
         self._clock = Clock()
-        self._deliveries = Deliveries(self._handled, lambda: self._clock.at(_uptime()))
-        self._endings = Endings(store, self.history, self._deliveries)
+        self._endings = Endings(store, self._copies)
+        self._news = ConversationNews()
         self._growing = GrowingTexts()
         self._marks = ReadMarks(store)
         since, newest = (float(text) if (text := store.get(name)) else None for name in ("since", "newest"))
@@ -201,14 +204,22 @@ class Roost:
                     for message in self._endings.cut_off(event, self.user_id):
                         yield message
                     told, is_end = await self._endings.event_of(event)
-                    if told:
+                    if told and not await self._endings.is_outdated(told):
                         yield told
                     if is_end:
                         self._endings.handled(event)
             elif isinstance(event, ConversationChanged):
-                yield ConversationChanged(event.conversation.of_client(self.stream))
+                if conversation := await self._whole(event.conversation):
+                    yield ConversationChanged(conversation.of_client(self.stream))
             else:
                 yield event
+
+    async def _whole(self, told: Conversation) -> Conversation | None:
+        """A frame about counts has no members, and the last message may have changed while the frame waited."""
+        if not told.members:
+            return await self._deliveries.patiently(lambda: self.conversations.get(told.id))
+        last = told.last_message
+        return replace(told, last_message=last and await self._copies.latest(told.id, last.seq))
 
     def _is_news(self, message: Message) -> bool:
         return not message.deleted and message.sender_id != self.user_id
@@ -264,7 +275,7 @@ class Roost:
         self, id: str, conversation_id: str, pieces: AsyncIterable[str], extras: Extras
     ) -> Message | None:
         path = f"/conversations/{conversation_id}/messages"
-        newest = await patiently(lambda: self.api.get(path, size=PAGE), self._deliveries) or []
+        newest = await self._deliveries.patiently(lambda: self.api.get(path, size=PAGE)) or []
         earlier = next((Message.of(each) for each in newest if each["id"] == id), None)
         if earlier and not (earlier.streaming or earlier.interrupted):
             return None
@@ -276,8 +287,8 @@ class Roost:
         """This message after up to `size` earlier ones, as the `messages` of a chat completion.
 
         The user's own texts have the role `assistant`. Many models insist that `user` begins and that the two take
-        turns, so texts in a row are joined. A reply has its root and its thread before it, and any other message has the
-        main line.
+        turns, so texts in a row are joined. A reply has its root and its thread before it, and any other message has
+        the main line.
         """
         path = f"/conversations/{message.conversation_id}/messages"
         line: dict[str, str | int] = {"thread": message.thread} if message.thread else {"main": "true"}
@@ -326,7 +337,11 @@ class Roost:
         accepted = await self._operations.perform("send", id, conversation_id, fields)
         if "ttl" in extras:
             fields["expires_at"] = accepted["sent_at"] + extras["ttl"]
-        return Message.of({**fields, **accepted, "sender_id": self.user_id})
+        sent = Message.of({**fields, **accepted, "sender_id": self.user_id})
+        if sent.thread is None:
+            self._news.read(conversation_id, sent.seq)
+        # The node finds the root of a reply and the site of a preview, and `accepted` has neither.
+        return await self._copy_after(sent, accepted) if (sent.thread or preview) and not sent.streaming else sent
 
     async def edit(
         self, message: Message, content: Json, *, type: str | None = None, mentions: list[str] | None = None
@@ -347,7 +362,7 @@ class Roost:
         """On all of the user's devices. The other members keep the message."""
         path = f"/conversations/{message.conversation_id}/messages/{message.seq}"
         await self.api.call("DELETE", path, query={"for": "me"})
-        self._deliveries.gone.hide(message.conversation_id, message.seq)
+        self._copies.hide(message.conversation_id, message.seq)
 
     async def react(self, message: Message, *emoji: str) -> Message:
         """Replaces all of the user's reactions to the message."""
@@ -370,22 +385,32 @@ class Roost:
     async def _change(self, message: Message, op: str, **fields: Any) -> Message:
         target = repaired({"seq": message.seq, **fields})
         accepted = await self._operations.perform(op, new_id(), message.conversation_id, target)
-        change = Change.of({**target, **accepted, "kind": op, "target": message.seq})
-        # The cluster does not tell a device of its own changes.
-        self._deliveries.gone.learn(change)
-        return changed(message, change, self.user_id)
+        return await self._copy_after(message, accepted)
+
+    async def _copy_after(self, message: Message, accepted: Frame) -> Message:
+        """The message as a node gives it once it has accepted this operation."""
+        self._copies.expect(message.conversation_id, message.seq, accepted["seq"])
+        copy = await self._copies.latest(message.conversation_id, message.seq)
+        return copy or replace(tombstone(message), hidden=True)
 
     # Signals: told now or never, without an answer
 
-    def mark_read(self, message: Message, *, threads: bool = False) -> None:
+    def mark_read(self, message: Message, *, threads: bool | None = None) -> None:
         """The user has read the main line up to this message, and with `threads` all threads as well.
+
+        A program that never uses `roost.threads` has its replies among the messages. So unless you pass `threads`, it
+        reads the threads too when it marks a reply that is not in the main line.
 
         The mark stays before an answer that is still being written, and catches up when that is marked too.
         """
+        if threads is None:
+            threads = not (message.in_main or self.threads.are_used)
         self._mark(message, None, **({"threads": True} if threads else {}))
 
     def _mark(self, message: Message, thread: int | None, **flags: bool) -> None:
-        if seq := self._marks.after(message, self.user_id, self.now(), thread):
+        if seq := self._marks.after(message, self.user_id, self.now(), thread, **flags):
+            if not thread:
+                self._news.read(message.conversation_id, seq)
             line = {"thread": thread} if thread else flags
             self._tell({"op": "read", "conversation_id": message.conversation_id, "seq": seq, **line})
 
@@ -419,6 +444,7 @@ class Roost:
     def _received(self, frame: Frame, again: bool) -> None:
         self._clock.received(frame, _uptime())
         self._bookmark.received(frame)
+        self._copies.received(frame)
         if growing := self._growing.received(frame):
             self._deliveries.add_signal(growing)
         if frame["op"] in ("welcome", "restored", "resend", "stop", "changed"):
@@ -427,7 +453,8 @@ class Roost:
             case "error" if "seq" in frame and "id" not in frame:
                 self._streams.received(frame)
             case "message":
-                self._deliveries.add(Message.of(frame), again)
+                self._copies.add(message := Message.of(frame))
+                self._deliveries.add(message, again)
                 self.threads.are_known |= "thread" in frame
                 if frame["sender_id"] in self._refused:
                     # Who has written may be watched.
@@ -444,20 +471,18 @@ class Roost:
                 self._store.forget_handled()
                 self._deliveries.forget()
                 self._marks.seen.clear()
+                self._news = ConversationNews()
             case "welcome":
                 self._keep_bookmark()
                 self._store.set("cluster", frame.get("cluster_id", ""))
-                self._connection.start(self._ask_what_is_gone(self._deliveries.contents))
             case "caught_up":
                 self._keep_bookmark()
             case "subscribed":
                 self._refused = frame.get("refused", [])
             case _:
-                if signal := signal_of(frame):
+                signal = signal_of(frame)
+                if signal and (not isinstance(signal, ConversationChanged) or self._news.is_news(signal.conversation)):
                     self._deliveries.add_signal(signal)
-                if isinstance(signal, ConversationChanged) and signal.conversation.type == "direct":
-                    id = signal.conversation.id
-                    self._connection.start(self._ask_what_is_gone({id: self._deliveries.contents.get(id, set())}))
 
     def _handled(self, event: Message | Change) -> None:
         self._store.handle(event.conversation_id, event.seq)
@@ -471,23 +496,6 @@ class Roost:
         for name, value in ("since", self._bookmark.since), ("newest", self._bookmark.newest):
             if value is not None:
                 self._store.set(name, str(value))
-
-    async def _ask_what_is_gone(self, contents: dict[str, set[int]]) -> None:
-        """No frame tells what the user has cleared while there was no session, or deleted where they block somebody."""
-        gone = self._deliveries.gone
-        try:
-            for conversation, waiting in sorted(contents.items()):
-                seqs = sorted(waiting)
-                for start in range(0, len(seqs), MAX_SEQS):
-                    asked = seqs[start : start + MAX_SEQS]
-                    there = {each.seq for each in await self.history.get(conversation, asked)}
-                    for seq in set(asked) - there:
-                        gone.hide(conversation, seq)
-        except RoostError as error:
-            log.info("cannot find out what is gone: %s", error)
-
-    def _cleared(self, conversation_id: str, to: int) -> None:
-        self._deliveries.gone.clear(conversation_id, to)
 
     def _status_changed(self, status: Status, why: SignedOut | None) -> None:
         self.status = status

@@ -226,6 +226,9 @@ class Session:
                 if is_new:
                     self.outbox.follow(frame)
                 self._actions.append(Deliver(frame, again=not is_new))
+            case "updated":
+                self.inbox.receive_copy(frame["n"], frame["message"]["conversation_id"])
+                self._actions.append(Deliver(frame))
             case "error" if self._phase == "dialing":
                 self._told_to_wait = frame.get("retry_after_ms", 0) / 1_000
             case "error" if "seq" in frame and "id" not in frame:

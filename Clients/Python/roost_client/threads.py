@@ -9,6 +9,7 @@ from .api import Api
 from .errors import RoostError
 from .frames import Frame
 from .records import Message, Record, Replies
+from .store import Store
 
 MAX_ADDED = 32
 MAX_USERS = 5
@@ -47,37 +48,50 @@ class Threads:
     Nodes before version 1.2 have no threads, so the calls raise `unsupported`.
     """
 
-    def __init__(self, api: Api, mark_read: Callable[[Message], None]) -> None:
+    def __init__(self, api: Api, store: Store, mark_read: Callable[[Message], None]) -> None:
         self._api = api
+        self._store = store
         self._mark_read = mark_read
         self.are_known = False
         """A node has shown that it knows threads and polls."""
 
+    @property
+    def are_used(self) -> bool:
+        """The program has asked for a thread or marked one, in this run or an earlier one with the same store."""
+        return self._store.get("threads") is not None
+
+    @contextmanager
+    def _used(self) -> Iterator[None]:
+        self._store.set("threads", "used")
+        with _explained():
+            yield
+
     async def all(self, *, unread: bool = False) -> AsyncIterator[Thread]:
         """The threads that the user follows, latest reply first. With `unread`, only those with unread replies."""
-        with _explained():
+        with self._used():
             async for thread in self._api.pages("/threads", "threads", limit=50, unread=str(unread).lower()):
                 yield Thread.of(thread)
 
     async def get(self, thread: Message | Thread) -> Thread:
         """It works for a message without replies too."""
-        with _explained():
+        with self._used():
             return Thread.of(await self._api.get(_path(thread)))
 
     async def follow(self, thread: Message | Thread, following: bool = True) -> Thread:
         """Followers are pushed its replies, and have them counted. Who begins to follow has nothing unread."""
-        with _explained():
+        with self._used():
             return Thread.of(await self._api.put(f"{_path(thread)}/me", following=following))
 
     def mark_read(self, reply: Message) -> None:
         """The user has read its thread up to this reply. It is a signal like `Roost.mark_read`."""
         if reply.thread is None:
             raise RoostError("invalid_field", "this message is not in a thread: call roost.mark_read")
-        self._mark_read(reply)
+        with self._used():
+            self._mark_read(reply)
 
     async def mark_all_read(self) -> None:
         """Marks all threads of all conversations as read."""
-        with _explained():
+        with self._used():
             await self._api.post("/threads/read")
 
     async def require(self) -> None:

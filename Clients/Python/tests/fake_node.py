@@ -10,6 +10,12 @@ from aiohttp import web
 from aiohttp.test_utils import TestServer
 
 
+def copy_of(seq: int, **fields: Any) -> dict[str, Any]:
+    """A message of the conversation `c`."""
+    usual = {"id": f"m{seq}", "conversation_id": "c", "sender_id": "bob", "content": f"text {seq}", "sent_at": 1000}
+    return usual | {"seq": seq} | fields
+
+
 @dataclass
 class FakeSession:
     start: str
@@ -20,8 +26,10 @@ class FakeSession:
         await self.socket.send_json({"op": op, **fields})
 
     async def message(self, seq: int, **fields: Any) -> None:
-        usual = {"id": f"m{seq}", "conversation_id": "c", "sender_id": "bob", "content": f"text {seq}", "sent_at": 1000}
-        await self.say("message", n=seq, seq=seq, **(usual | fields))
+        await self.say("message", n=seq, **copy_of(seq, **fields))
+
+    async def update(self, n: int, seq: int, **fields: Any) -> None:
+        await self.say("updated", n=n, message=copy_of(seq, **fields))
 
     async def accept(self) -> dict[str, Any]:
         """The next operation."""
@@ -40,16 +48,19 @@ class FakeNode:
         self.url = ""
         self.answers: dict[str, Any] = {"/api/me": {"user_id": "ann"}}
         """What `GET` gives, by path."""
+        self.asked: list[str] = []
+        """The paths that it has answered."""
         self._sessions: asyncio.Queue[FakeSession] = asyncio.Queue()
 
     async def session(self, **welcome: Any) -> FakeSession:
-        """Welcomes the next client."""
+        """Welcomes the next client. The cluster offers `state` unless `features` says otherwise."""
         session = await self._sessions.get()
-        await session.say("welcome", **welcome)
+        await session.say("welcome", **({"features": ["state"]} | welcome))
         return session
 
     async def serve(self, request: web.Request) -> web.StreamResponse:
         if request.path in self.answers:
+            self.asked.append(request.path)
             return web.json_response(self.answers[request.path])
         if not request.path.startswith("/api/ws/"):
             raise web.HTTPNotFound

@@ -316,7 +316,7 @@ def test_what_is_deleted_for_the_user_in_a_blocked_conversation_is_not_handed_ou
                     await asyncio.sleep(0.01)
                 await bob.people.block(ann.user_id)
                 await bob.delete_for_me(secret)
-                while other._deliveries.gone.left_of(secret, other.now()):
+                while await other._copies.latest(chat.id, secret.seq):
                     await asyncio.sleep(0.01)
                 async for message in other.messages():
                     assert message.text != "secret"

@@ -66,8 +66,12 @@ def test_a_loop_gets_nothing_that_went_while_it_was_busy() -> None:
             await session.message(5, expires_at=4600)
             await session.say("conversation", conversation={"id": "c", "type": "group", "cleared_to": 1})
             await session.say("changed", n=6, conversation_id="c", seq=6, sent_at=1000, kind="delete", target=3)
+            await session.update(7, 3, content=None, deleted=True, revision=6)
             own = Message(id="m4", conversation_id="c", seq=4, sender_id="bob", sent_at=1000)
-            await asyncio.gather(roost.delete(own), session.accept())
+            deleting = asyncio.create_task(roost.delete(own))
+            await session.accept()
+            await session.update(8, 4, content=None, deleted=True, revision=99)
+            assert (await deleting).deleted
             assert (await anext(roost.messages())).text == "text 5"
             assert (await session.hear("ack"))["n"] == 4
             assert 1000 <= roost.now() < 1030
@@ -85,7 +89,6 @@ def test_what_was_cleared_during_a_lost_connection_is_asked_for() -> None:
             node.answers["/api/conversations/c/messages"] = [left]
             await session.socket.close(code=1012)
             await round_trip(roost, await node.session())
-            await asyncio.gather(*roost._connection._tasks)
             assert (await anext(roost.messages())).seq == 2
 
     asyncio.run(test())
@@ -183,6 +186,7 @@ def test_the_read_mark_waits_before_an_answer_but_not_for_ever(ends: bool) -> No
             if ends:
                 end = {"kind": "edit", "target": 2, "content": "whole", "done": True, "sent_at": 1000}
                 await session.say("changed", n=4, seq=4, conversation_id="c", sender_id="bob", **end)
+                await session.update(5, 2, content="whole", done=True, edited_at=1000, revision=4)
             else:
                 await session.message(4, sent_at=1601)
             roost.mark_read(await anext(messages))
@@ -203,6 +207,7 @@ def test_a_source_whose_own_work_is_cancelled_interrupts_its_answer() -> None:
             session, streaming = await node.session(), asyncio.create_task(roost.stream("c", pieces()))
             await session.accept()
             end = await session.accept()
+            await session.update(1, 99, content="Half", revision=99)
             assert (end["content"], end.get("interrupted")) == ("Half", True)
             with pytest.raises(asyncio.CancelledError):
                 await streaming

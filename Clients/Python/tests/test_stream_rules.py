@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from roost_client import Change, Conversation, Message, Roost, RoostError, changed, connect
+from roost_client import Conversation, Message, Roost, RoostError, connect
 from roost_client.frames import MAX_FRAME, encode
 from roost_client.growing import GrowingTexts
 from roost_client.writer import MAX_CONTENT, Writer
@@ -55,14 +55,26 @@ def test_reading(steps: list[dict[str, Any]]) -> None:
             so_far = growing.text
         if frame["op"] == "message":
             message = Message.of(frame)
-        if frame["op"] == "changed" and message:
-            message = changed(message, Change.of(frame), "ann")
+        if frame["op"] == "updated":
+            message = Message.of(frame["message"])
         if "text" in step:
             assert message and (so_far if message.streaming else message.text) == step["text"], step
 
 
+def with_copies(steps: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Joins each `updated` frame to the change before it, which holds up the loop until the copy is there."""
+    joined: list[dict[str, Any]] = []
+    for step in steps:
+        if step.get("receive", {}).get("op") == "updated":
+            joined[-1] = joined[-1] | {"copy": step["receive"]["message"], "then": step.get("then", [])}
+        else:
+            joined.append(step)
+    return joined
+
+
 @cases("listener")
-def test_listening(steps: list[dict[str, Any]], tmp_path: Path) -> None:
+@pytest.mark.parametrize("features", [["state"], []])
+def test_listening(steps: list[dict[str, Any]], features: list[str], tmp_path: Path) -> None:
     async def listen(roost: Roost, handed: asyncio.Queue[Message]) -> None:
         async for message in roost.messages():
             handed.put_nowait(message)
@@ -70,20 +82,22 @@ def test_listening(steps: list[dict[str, Any]], tmp_path: Path) -> None:
     async def test() -> None:
         store, handed = tmp_path / "db", asyncio.Queue[Message]()
         async with fake_node() as node, AsyncExitStack() as run:
-            for n, step in enumerate([{"restart": "blank"}, *steps]):
+            for n, step in enumerate([{"restart": "blank"}, *with_copies(steps)]):
                 if "restart" in step:
                     await run.aclose()
                     store = store if step["restart"] == "store" else tmp_path / f"db{n}"
                     roost = await run.enter_async_context(connect(node.url, get_token=token, store=store))
                     run.callback(asyncio.create_task(listen(roost, handed)).cancel)
-                    session = await node.session(time=1000)
-                if "history" in step:
-                    node.answers["/api/conversations/c/messages"] = step["history"]
+                    session = await node.session(time=1000, features=features)
+                if "copy" in step and not features:
+                    node.answers["/api/conversations/c/messages"] = [step["copy"] | {"revision": 0}]
                 if "receive" in step:
-                    await session.say(**step["receive"], n=2 * n)
+                    await session.say(**step["receive"], n=3 * n)
+                if "copy" in step and features:
+                    await session.say("updated", n=3 * n + 1, message=step["copy"])
                 # The one loop gets this after all that came before.
                 await session.say(
-                    "message", n=2 * n + 1, seq=n + 1, id="", conversation_id="d", sender_id="bob", sent_at=1
+                    "message", n=3 * n + 2, seq=n + 1, id="", conversation_id="d", sender_id="bob", sent_at=1
                 )
                 did = []
                 while (message := await handed.get()).conversation_id == "c":
@@ -133,6 +147,7 @@ def test_a_cancelled_stream_ends_as_interrupted_and_closes_its_source() -> None:
             await session.hear("append")
             streaming.cancel()
             assert {"content": "so far", "interrupted": True}.items() <= (await session.accept()).items()
+            await session.update(1, 99, content="so far", revision=99)
             await closed.wait()
             with pytest.raises(asyncio.CancelledError):
                 await streaming

@@ -1,82 +1,19 @@
-"""Threads, polls and link previews: the shared vectors, a node that a test plays, and real nodes."""
+"""Threads, polls and link previews: with a node that a test plays, and with real nodes."""
 
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 
-from roost_client import Change, Message, Poll, Preview, RoostError, changed, connect, with_reply
-from roost_client.previews import kept_preview
+from roost_client import Change, Message, Poll, Preview, RoostError, changed, connect
 
 from .cluster import Cluster
-from .fake_node import fake_node
+from .fake_node import copy_of, fake_node
 from .test_agreement import token
 from .test_cluster import first, run, sign_in, somebody
+from .test_fake_node import round_trip
 from .test_joining import every
-from .vectors import vectors
-
-EXPECTED = {"replies", "quotes", "polls", "previews"}
-FOR_A_STORE = {"ask", "found", "pending", "clock"}
-"""This client returns a change only once it is accepted, and leaves keeping messages to the program."""
-
-CASES = [
-    case
-    for case in vectors("threads") + vectors("polls")
-    if any(EXPECTED & set(step.get("expect", {})) for step in case["steps"])
-    and not any(FOR_A_STORE & set(step) for step in case["steps"])
-]
-
-
-def frames_of(step: dict[str, Any]) -> list[dict[str, Any]]:
-    if operation := step.get("accepted"):
-        op = operation["op"]
-        own = {"sender_id": "ann"} if op == "send" else {"kind": op, "target": operation["seq"]}
-        return [operation | own | {"seq": step["seq"], "sent_at": 1000}]
-    return [step["receive"]] if "receive" in step else step.get("page", [])
-
-
-@pytest.mark.parametrize("case", CASES, ids=lambda it: it["name"])
-def test_vector(case: dict[str, Any]) -> None:
-    kept: dict[int | None, Message] = {}
-    for step in case["steps"]:
-        for frame in frames_of(step):
-            if "kind" not in frame:
-                message = kept[frame["seq"]] = Message.of(frame)
-                if message.thread in kept:
-                    kept[message.thread] = with_reply(kept[message.thread], message)
-            elif frame["target"] in kept:
-                kept[frame["target"]] = changed(kept[frame["target"]], Change.of(frame), "ann")
-        seen = {
-            "quotes": {str(seq): each.reply_to for seq, each in kept.items() if each.reply_to},
-            "replies": {
-                str(seq): {name: getattr(each.replies, name) for name in ("count", "last_seq", "user_ids")}
-                for seq, each in kept.items()
-                if each.replies
-            },
-            "polls": {
-                str(seq): {"counts": each.poll.counts, "mine": each.my_votes, "closed": each.poll.closed}
-                for seq, each in kept.items()
-                if each.poll
-            },
-            "previews": [seq for seq, each in kept.items() if each.preview],
-        }
-        for key in EXPECTED & set(step.get("expect", {})):
-            assert seen[key] == step["expect"][key], step
-
-
-@pytest.mark.parametrize(
-    ("text", "stays"),
-    [
-        ("see example.org/a.", True),
-        ("これはhttp://example.org/a/です", True),
-        ("https://example.org/a/b", False),
-        ("https://not-example.org/a", False),
-    ],
-)
-def test_an_edit_keeps_the_preview_of_its_own_link(text: str, stays: bool) -> None:
-    assert bool(kept_preview(Preview(url="https://example.org/a"), text)) == stays
 
 
 def test_a_node_of_1_1_gets_no_reply_and_no_poll() -> None:
@@ -133,6 +70,28 @@ def test_an_open_answer_holds_back_only_the_mark_of_its_thread() -> None:
     asyncio.run(test())
 
 
+def test_a_reply_reads_all_threads_only_in_a_program_that_uses_none(tmp_path: Path) -> None:
+    reply = Message.of(copy_of(2, thread=1))
+
+    async def test() -> None:
+        async with fake_node() as node:
+            async with connect(node.url, get_token=token, store=tmp_path / "store") as roost:
+                session = await node.session()
+                await round_trip(roost, session)
+                roost.mark_read(reply)
+                roost.mark_read(reply, threads=False)
+                roost.mark_read(Message.of(copy_of(3)))
+                assert [(await session.hear("read")).get("threads") for _ in range(3)] == [True, None, None]
+                roost.threads.mark_read(reply)
+            async with connect(node.url, get_token=token, store=tmp_path / "store") as roost:
+                session = await node.session()
+                await round_trip(roost, session)
+                roost.mark_read(reply)
+                assert "threads" not in await session.hear("read")
+
+    asyncio.run(test())
+
+
 def test_a_bot_answers_in_the_thread_that_it_was_asked_in(cluster: Cluster) -> None:
     async def pieces() -> AsyncIterator[str]:
         yield "七時"
@@ -153,6 +112,7 @@ def test_a_bot_answers_in_the_thread_that_it_was_asked_in(cluster: Cluster) -> N
             assert [each.text async for each in ann.history.main_line(group.id)] == ["Something else", "Tea today"]
             chat, [thread] = await ann.conversations.get(group.id), await every(ann.threads.all(unread=True))
             assert (chat.unread, chat.thread_unread, thread.seq, thread.unread) == (0, 1, root.seq, 1)
+            assert chat.total_unread == 1
             assert thread.replies and thread.replies.user_ids == [bot.user_id, ann.user_id]
             await ann.threads.mark_all_read()
             assert (await ann.threads.get(root)).unread == 0
