@@ -1,4 +1,4 @@
-// Plays random histories against a node, and compares what the SDKs show with what the node says.
+// Plays random histories against a node, and compares what the SDKs and a plain client show with what the node says.
 //
 //   node Tests/Agreement/compare.mjs http://127.0.0.1:8001
 //
@@ -10,6 +10,7 @@ import process from 'node:process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { drive } from './javascript-driver.mjs'
+import { drive as drivePlainClient } from './plain-client.mjs'
 import { Play } from './play.mjs'
 
 const SIDE_BY_SIDE = 10
@@ -51,6 +52,7 @@ const env = { ...process.env, PYTHONPATH: path('../../Clients/Python') }
 const python = spawn('python3', [path('python_driver.py')], { env, stdio: ['pipe', 'pipe', 'inherit'] })
 const drivers = Object.fromEntries(Object.entries({
   javascript: drive,
+  plain: drivePlainClient,
   python: remote('Python', python.stdin, python.stdout),
   ...(flag === '--swift' && { swift: remote('Swift', process.stdout, process.stdin) }),
 }).map(([sdk, driver]) => [sdk, limited(driver, 2 * patience)]))

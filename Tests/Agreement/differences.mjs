@@ -4,12 +4,13 @@ import { isDeepStrictEqual } from 'node:util'
 export function contradictions({ chats, followed }) {
   return Object.entries(chats).flatMap(([id, { summary, byHistory, left, messages, ...more }]) => [
     ...(summary ? fields(`${id}, by its history`, summary, byHistory) : []),
+    ...(more.isLiftedWrongly ? [`${id} is lifted by a reply in a thread that is not followed`] : []),
     ...(summary ? ofThreads(id, summary, more, followed.filter(({ chat }) => chat === id)) : []),
     ...(left && messages.some(({ streaming }) => streaming) ? [`${id} is left, and still streams`] : []),
   ])
 }
 
-function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory }, followed) {
+function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory, places, placesByHistory }, followed) {
   const unreadOf = some => Object.fromEntries(some.map(({ seq, unread }) => [seq, unread]))
   const each = Object.entries(threads).map(([seq, thread]) => ({ seq, ...thread }))
   const byThreads = {
@@ -19,6 +20,8 @@ function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory }, fol
   return [
     ...fields(`${id}, by its threads`, { threadUnread, followed: unreadOf(followed) }, byThreads),
     ...fields(`${id}, pages by its history`, pages, pagesByHistory),
+    ...Object.entries(places)
+      .flatMap(([seq, place]) => fields(`${id}, thread ${seq}, by its history`, place, placesByHistory[seq])),
     ...each.flatMap(({ seq, replies, messages }) => {
       const live = messages.filter(({ deleted }) => !deleted).reverse()
       const userIds = [...new Set(live.map(({ sender }) => sender))]
@@ -31,15 +34,16 @@ function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory }, fol
 
 /**
  * Where a device shows something else than the node says. Drivers leave out the fields that their SDK does not have.
- * @param {boolean} keepsCopies the device may have messages from before the user left, which no change has reached
+ * @param {boolean} keepsCopies the device may have loaded messages before their text was replaced for a former member
  */
 export function differences({ conversations, chats, followed }, shown, keepsCopies) {
-  const found = [...(shown.pending ? [`${shown.pending} operations wait`] : []), ...order(conversations, shown.list)]
+  const found = shown.pending ? [`${shown.pending} operations wait`] : []
+  if (shown.list) found.push(...order(conversations, shown.list))
   found.push(...fields('the list of threads', { followed }, shown))
   for (const [id, whole] of Object.entries(chats)) {
     const chat = shown.chats[id]
     const expected = chat?.isMainLine ? { ...whole, messages: whole.mainLine } : whole
-    if (expected.summary) found.push(...listed(id, expected, chat), ...threads(id, expected, chat))
+    if (expected.summary) found.push(...listed(id, expected, chat, shown), ...threads(id, expected, chat))
     else if (expected.left && keepsCopies) found.push(...former(id, expected, chat))
     else if (chat || expected.messages.length > 0) found.push(...timeline(id, expected.messages, chat?.messages ?? []))
   }
@@ -55,10 +59,11 @@ function order(conversations, list) {
   return [`the list is [${list}], and at the node [${expected.map(({ id }) => id)}]`]
 }
 
-function listed(id, { summary, messages }, chat) {
+function listed(id, { summary, messages }, chat, { showsCountsAsTold }) {
   if (!chat?.summary) return [`${id} is missing`]
   // What the user has seen of an answer that goes on is not shown as unread.
-  const counts = messages.some(({ streaming }) => streaming) && { unread: undefined, mentions: undefined }
+  const mayBeLower = !showsCountsAsTold && messages.some(({ streaming }) => streaming)
+  const counts = mayBeLower && { unread: undefined, mentions: undefined, totalUnread: undefined }
   return [...fields(id, { ...summary, ...counts }, chat.summary), ...timeline(id, messages, chat.messages)]
 }
 
@@ -70,19 +75,28 @@ function threads(id, expected, chat) {
   })
 }
 
-function former(id, { clearedTo, expired }, chat) {
+/**
+ * No frame tells a former member of a later edit, deletion or expiry. History then shows the message as deleted, and no
+ * longer counts it in its root. An expired root loses its placeholder with its last reply.
+ */
+function former(id, { clearedTo, rootsOfDeleted, messages }, chat) {
   if (!chat) return []
-  const isWrong = ({ seq, streaming, deleted }) => streaming || seq <= clearedTo || (expired.includes(seq) && !deleted)
-  return [
-    ...fields(id, { unread: 0, mentions: 0, clearedTo }, chat.summary ?? {}),
-    ...chat.messages.filter(isWrong).map(message => `${id} is left, and shows ${JSON.stringify(message)}`),
-  ]
+  const expected = messages.map(message => (message.deleted ? { seq: message.seq, streaming: false } : message))
+    .map(message => (rootsOfDeleted.includes(message.seq) ? { ...message, replies: undefined } : message))
+  const shown = chat.messages.filter(({ seq, deleted }) =>
+    !(deleted && seq > clearedTo && rootsOfDeleted.includes(seq)) || messages.some(each => each.seq === seq))
+  const counts = { unread: 0, mentions: 0, threadUnread: 0, threadMentions: 0, totalUnread: 0 }
+  return [...fields(id, { ...counts, clearedTo }, chat.summary ?? {}), ...timeline(id, expected, shown)]
 }
 
 function timeline(id, expected, shown) {
   const [ours, theirs] = [shown, expected].map(messages => messages.map(({ seq }) => seq).join())
   if (ours !== theirs) return [`${id} has the messages [${ours}], and at the node [${theirs}]`]
-  return expected.flatMap((message, index) => fields(`${id}, message ${message.seq}`, message, shown[index]))
+  return expected.flatMap(({ revision, ...message }, index) => [
+    ...fields(`${id}, message ${message.seq}`, message, shown[index]),
+    // A revision may rise although nothing that is shown changes, but it never falls.
+    ...(shown[index].revision > revision ? [`${id}, message ${message.seq}: the revision fell to ${revision}`] : []),
+  ])
 }
 
 function fields(what, expected, shown) {

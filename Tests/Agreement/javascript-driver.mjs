@@ -201,7 +201,8 @@ class Device {
 const summaryOf = ({ type, title, lastMessage, ttl, history, unread, mentions, clearedTo, ...own }, { members }) => ({
   name: type === 'direct' ? null : title, ttl, history, unread, mentions, clearedTo,
   last: lastMessage?.seq ?? null, lastText: lastMessage?.text ?? null,
-  muted: own.muted, archived: own.archived, pinned: own.pinned, threadUnread: own.threadUnread,
+  muted: own.muted, archived: own.archived, pinned: own.pinned,
+  threadUnread: own.threadUnread, threadMentions: own.threadMentions, totalUnread: own.totalUnread,
   members: Object.fromEntries(members.map(({ id, role }) => [id, role])),
 })
 

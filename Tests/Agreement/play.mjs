@@ -64,6 +64,7 @@ export class Play {
     }
     const sdks = name => ['javascript', 'swift', ...(name === USERS[this.seed % 3] ? ['python'] : [])]
     await Promise.all(USERS.flatMap(name => sdks(name).map(sdk => this.#start(name, sdk))))
+    await Promise.all(USERS.map(name => this.#start(name, 'plain')))
   }
 
   /** Where the Swift driver is missing, a second JavaScript device takes its place. */
@@ -120,11 +121,15 @@ export class Play {
       case 'history': return this.#call(user, 'PUT', step.chat, '', { history: step.history })
     }
     const streams = step.op === 'stream' || step.op === 'finish'
-    const own = this.#devices.filter(({ name }) => name === step.user)
+    const own = this.#devices.filter(({ name, sdk }) => name === step.user && sdk !== 'plain')
     const device = own[streams ? 0 : Math.floor(step.device * own.length)]
     const mentions = step.mentions?.map(name => this.#users[name]?.id ?? name)
     const request = { ...step, chat: this.#chats[step.chat], other: other.id, text, mentions }
     note(`on ${device.label}`)
+    if (step.op === 'online' || (step.op === 'offline' && step.message < 0.6)) {
+      note('and on the plain one')
+      await this.#devices.find(({ name, sdk }) => name === step.user && sdk === 'plain').ask(request)
+    }
     if (step.op in TARGETS) {
       const history = await user.history(request.chat) ?? []
       const fitting = history.filter(each => !each.deleted && TARGETS[step.op](each, user))
@@ -134,6 +139,7 @@ export class Play {
       if (!target) return
       // `thread` is the root of the thread that the message is in, or that it would begin.
       Object.assign(request, { seq: target.seq, thread: target.thread ?? target.seq })
+      for (const each of Object.values(this.#users)) each.noteStep(request, each === user)
       if (step.op === 'vote' && !target.poll.multiple) request.options = step.options.slice(0, 1)
       if (step.op === 'read' && this.#streamed.has(step.chat)) this.#heldReads.push([device, request])
     }

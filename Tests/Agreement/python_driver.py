@@ -112,7 +112,8 @@ async def show(roost: Roost, ids: list[str], roots: dict[str, list[int]], has_th
         {"chat": each.conversation_id, "seq": each.seq, "unread": each.unread, "mentions": each.mentions}
         async for each in roost.threads.all()
     ]
-    return {"list": pinned + [id for id in listed if id not in pinned], "chats": chats, "followed": followed}
+    order = pinned + [id for id in listed if id not in pinned]
+    return {"list": order, "chats": chats, "followed": followed, "showsCountsAsTold": True}
 
 
 async def thread_of(roost: Roost, reply: Message) -> Any:
@@ -136,6 +137,8 @@ def summary_of(chat: Conversation, now: float) -> Any:
     return {
         **{name: getattr(chat, name) for name in names},
         "threadUnread": chat.thread_unread,
+        "threadMentions": chat.thread_mentions,
+        "totalUnread": chat.total_unread,
         "clearedTo": chat.cleared_to,
         "last": last and last.seq,
         "lastText": last and last.text,

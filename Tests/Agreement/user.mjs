@@ -1,14 +1,31 @@
+import { attentionOf } from './attention.mjs'
+
 export const PASSWORD = 'correct horse battery'
 
 export const isInMain = ({ thread, also_in_main }) => !thread || Boolean(also_in_main)
 
 /** An account that asks the node itself, without any SDK. */
 export class User {
+  /** By conversation and root: what the steps may have done to this user's place in a thread. */
+  #inThreads = {}
+
   static async register(url, username) {
+    await Object.assign(new User(), { url }).call('POST', '/register', { username, password: PASSWORD })
+    return User.logIn(url, username)
+  }
+
+  static async logIn(url, username) {
     const user = Object.assign(new User(), { url, username })
-    await user.call('POST', '/register', { username, password: PASSWORD })
     const { access_token: token, user_id: id } = await user.call('POST', '/login', { username, password: PASSWORD })
     return Object.assign(user, { token, id })
+  }
+
+  /** Call it for each step of anybody that is about a message. */
+  noteStep({ op, chat, thread, mentions = [], on }, isOwn) {
+    const steps = ((this.#inThreads[chat] ??= {})[thread] ??= {})
+    steps.mayHaveRead ||= isOwn && (op === 'readThread' || op === 'reply')
+    steps.mayHaveUnfollowed ||= isOwn && op === 'follow' && !on
+    steps.mayHaveJumped ||= isOwn ? op === 'follow' : mentions.includes(this.id) || mentions.includes('all')
   }
 
   async call(method, path, body) {
@@ -39,26 +56,38 @@ export class User {
       // An expired root is a placeholder in the main line.
       chats[id].mainLine = history.filter(each => isInMain(each) && (there.includes(each) || each.replies))
         .map(each => chats[id].messages.find(({ seq }) => seq === each.seq) ?? this.#message(each, blocked))
-      if (told) Object.assign(chats[id], await this.#threads(id, history, chats[id].messages))
+      if (!told) continue
+      const threads = await this.#threads(id, history, chats[id].messages)
+      Object.assign(chats[id], threads, attentionOf(this.id, told, chats[id].messages, history, threads.places))
     }
     return { conversations, chats, followed }
   }
 
-  /** The threads that have replies, by root, and the seqs of the node's filtered pages beside those of its history. */
+  /**
+   * The threads that have replies, by root, and the seqs of the node's filtered pages beside those of its history.
+   * `places` has the user's place in each thread. It is unknown if neither its root nor a reply can be read.
+   */
   async #threads(id, history, messages) {
     const seqs = some => some.map(({ seq }) => seq)
     const pages = { main: seqs(await this.history(id, '&main=true')) }
     const pagesByHistory = { main: seqs(history.filter(isInMain)) }
-    const threads = {}
-    for (const seq of new Set(history.flatMap(({ thread, deleted }) => (thread && !deleted ? thread : [])))) {
-      const { root, following, unread } = await this.call('GET', `/conversations/${id}/threads/${seq}`)
+    const [threads, places] = [{}, {}]
+    for (const seq of new Set(history.flatMap(({ thread }) => thread ?? []))) {
+      const hasReplies = history.some(({ thread, deleted }) => thread === seq && !deleted)
+      const told = await this.call('GET', `/conversations/${id}/threads/${seq}`).catch(error => {
+        if (hasReplies || error.code !== 'unknown_message') throw error
+        return {}
+      })
+      const { root, following, unread, mentions, read_seq: readSeq } = told
+      places[seq] = { following, unread, mentions, readSeq, ...this.#inThreads[id]?.[seq] }
+      if (!hasReplies) continue
       const replies = messages.filter(({ thread }) => thread === seq)
-      const rootText = root.unavailable ? null : this.#message(root, []).text
+      const rootText = root.unavailable ? null : messageOf(root).text
       threads[seq] = { following, unread, rootText, replies: repliesOf(root), messages: replies }
       pages[seq] = seqs(await this.history(id, `&thread=${seq}`))
       pagesByHistory[seq] = seqs(history.filter(({ thread }) => thread === seq))
     }
-    return { threads, pages, pagesByHistory }
+    return { threads, places, pages, pagesByHistory }
   }
 
   async #listed(told, there, blocked) {
@@ -67,19 +96,11 @@ export class User {
       const state = await this.#delivery(told, message.seq)
       message.state = state === 'read' && message.thread && !message.alsoInMain ? 'delivered' : state
     }
-    const counted = messages.filter(({ seq, sender, deleted }) => seq > told.read_seq && sender !== this.id && !deleted)
-      .filter(({ thread, alsoInMain }) => !thread || alsoInMain)
     return {
       summary: {
-        name: told.name, ttl: told.ttl, history: told.history, last: told.last_message?.seq ?? null,
-        lastText: told.last_message ? this.#message(told.last_message, blocked).text : null,
-        unread: told.unread, mentions: told.mentions, threadUnread: told.thread_unread, clearedTo: told.cleared_to,
+        ...countsOf(told), name: told.name, ttl: told.ttl, history: told.history, clearedTo: told.cleared_to,
         muted: told.muted_until > Date.now() / 1_000, archived: told.archived, pinned: told.pinned,
         members: Object.fromEntries(told.members.map(({ user_id, role }) => [user_id, role])),
-      },
-      byHistory: {
-        last: there.at(-1)?.seq ?? null, unread: counted.length,
-        mentions: counted.filter(({ mentionsMe }) => mentionsMe).length,
       },
       messages,
     }
@@ -87,20 +108,13 @@ export class User {
 
   async #unlisted(id, history, there, blocked) {
     const { left, cleared_to: clearedTo } = await this.call('GET', `/conversations/${id}/me`)
-    const expired = history.filter(message => !there.includes(message)).map(({ seq }) => seq)
-    return { left, clearedTo, expired, messages: there.map(message => this.#message(message, blocked)) }
+    const rootsOfDeleted = history.flatMap(({ thread, deleted }) => (thread && deleted ? thread : []))
+    return { left, clearedTo, rootsOfDeleted, messages: there.map(message => this.#message(message, blocked)) }
   }
 
-  #message({ seq, sender_id: sender, content, deleted = false, streaming = false, ...more }, blocked) {
-    const isNamed = more.mentions?.some(name => name === this.id || name === 'all') ?? false
-    return {
-      seq, sender, deleted, streaming, interrupted: more.interrupted ?? false, reactions: more.reactions ?? {},
-      // Only devices have the pieces of an answer whose end has not reached the user.
-      text: streaming || (more.interrupted && !more.edited_at) ? undefined : content ?? '',
-      mentionsMe: isNamed && !blocked.includes(sender),
-      thread: more.thread ?? null, alsoInMain: more.also_in_main ?? false, replies: repliesOf(more),
-      poll: more.poll ? { counts: more.poll.counts, closed: more.poll.closed, myVotes: more.my_votes } : null,
-    }
+  #message(message, blocked) {
+    const isNamed = message.mentions?.some(name => name === this.id || name === 'all') ?? false
+    return { ...messageOf(message), mentionsMe: isNamed && !blocked.includes(message.sender_id) }
   }
 
   async #delivery({ id, members }, seq) {
@@ -112,6 +126,22 @@ export class User {
     return others.every(({ read }) => read) ? 'read' : 'delivered'
   }
 }
+
+/** The counts and the last message of a node's conversation, in the form in which drivers show them. */
+export const countsOf = ({ last_message: last, unread, mentions, ...more }) => ({
+  last: last?.seq ?? null, lastText: last ? messageOf(last).text : null, unread, mentions,
+  threadUnread: more.thread_unread, threadMentions: more.thread_mentions, totalUnread: more.total_unread,
+})
+
+/** A node's message, in the form in which drivers show it. */
+export const messageOf = ({ seq, sender_id: sender, content, deleted = false, streaming = false, ...more }) => ({
+  seq, sender, deleted, streaming, interrupted: more.interrupted ?? false, revision: more.revision,
+  // Only devices have the pieces of an answer whose end has not reached the user.
+  text: streaming || (more.interrupted && !more.edited_at) ? undefined : content ?? '',
+  reactions: more.reactions ?? {}, myReactions: more.my_reactions ?? [],
+  thread: more.thread ?? null, alsoInMain: more.also_in_main ?? false, replies: repliesOf(more),
+  poll: more.poll ? { counts: more.poll.counts, closed: more.poll.closed, myVotes: more.my_votes ?? [] } : null,
+})
 
 const repliesOf = ({ replies }) =>
   (replies ? { count: replies.count, lastSeq: replies.last_seq, userIds: replies.user_ids } : null)
