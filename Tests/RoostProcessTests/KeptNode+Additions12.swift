@@ -57,7 +57,8 @@ extension KeptNode {
                 .map { $0["call"]["outcome"].string }
         }
         try await oli.act("end", on: Call(id: #require(old["id"].string), conversation: direct), until: "ended")
-        try await eventually("the old call's message") { try await outcomes() == ["answered"] }
+        // The conversation exists only once that message is stored.
+        try await eventually("the old call's message") { (try? await outcomes()) == ["answered"] }
         try await oli.act("end", on: oli.ring("pam", video: false), until: "ended")
         try await eventually("the new call's message") { try await outcomes() == ["missed", "answered"] }
     }

@@ -72,8 +72,23 @@ extension ProcessSuite {
             for old in kept["answers"].array {
                 let path = try #require(old["path"].string)
                 let now = try await node.call("GET", path, as: old["as"].string).json
-                #expect(old["answer"].losses(in: now, at: path) == [])
+                let corrected = try await correctedFields(of: old, at: path, node)
+                #expect(
+                    old["answer"].losses(in: now, at: path).filter { !corrected.contains(where: $0.hasPrefix) } == [])
             }
+        }
+
+        /// A release may have listed a conversation with a reply in a thread that the user does not follow.
+        private func correctedFields(of old: JSON, at path: String, _ node: KeptNode) async throws -> [String] {
+            var fields: [String] = []
+            for (place, listed) in old["answer"]["conversations"].array.enumerated() {
+                guard let root = listed["last_message"]["thread"].int, let id = listed["id"].string else { continue }
+                let thread = try await node.call(
+                    "GET", "/api/conversations/\(id)/threads/\(root)", as: old["as"].string)
+                guard thread.json["following"] == .bool(false) else { continue }
+                fields += ["last_message", "active_at"].map { "\(path).conversations[\(place)].\($0)" }
+            }
+            return fields
         }
 
         /// Into the place that has the release's backup.
