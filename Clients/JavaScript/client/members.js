@@ -16,8 +16,8 @@ export class Members {
   /** The first 100, or all once they were asked for, as long as there are as many. */
   get shown() {
     const conversation = this.#core.state.conversations.get(this.#id)
-    const { members = [], member_count } = conversation ?? {}
-    const isCurrent = this.#everybody.length === member_count && members.length < member_count
+    const [members, count] = [conversation?.members ?? [], conversation?.member_count]
+    const isCurrent = this.#everybody.length === count && members.length < count
     return this.#core.views.members(isCurrent ? this.#everybody : members)
   }
 
