@@ -92,7 +92,7 @@ package struct HeldCopies: Sendable {
             var conversation: Conversation = conversations[id] ?? Conversation()
             guard try number("revision") >= conversation.revision else { return }
             var last: UInt64 = 0
-            if let message: ByteBuffer = try json.optional("last_message") {
+            if let message: ByteBuffer = try json.optional("last_message"), String(buffer: message) != "null" {
                 last = try JSONObject.read(message) { json throws(FrameError) in try json.required("seq") }
             }
             (conversation.revision, conversation.lastSeq) = try (number("revision"), number("last_seq"))
