@@ -5,9 +5,9 @@ internal import RoostProtocol
 
 /// These tell which of many readers of one conversation need lookups of their own.
 package protocol RevisionStore {
-    /// Those who have reacted to the message or voted in it.
+    /// Returns the readers who have reacted to the message or voted in it.
     func choosers(for seq: UInt64, among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
-    /// Those whose counts depend on more than their read mark, because they are mentioned or take part in a thread.
+    /// Returns the readers who are mentioned or take part in a thread. Their counts depend on more than a read mark.
     func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
 }
 

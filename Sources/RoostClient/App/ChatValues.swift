@@ -118,7 +118,7 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     public let mentions: Int
     /// Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line.
     public let threadUnread: Int
-    /// Those of the unread replies that mention the user.
+    /// How many of the unread replies in followed threads mention the user or everybody.
     public let threadMentions: Int
     /// The unread messages of the main line and of the followed threads, each counted once.
     public let totalUnread: Int

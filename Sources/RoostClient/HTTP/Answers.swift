@@ -77,7 +77,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var mentions: Int
     /// Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line.
     @OrEmpty public var threadUnread: Int
-    /// Those of the unread replies that mention the user.
+    /// How many of the unread replies in followed threads mention the user or everybody.
     @OrEmpty public var threadMentions: Int
     /// Of two copies, the one with the higher revision is newer. It is 0 until all nodes have version 1.3.
     @OrEmpty public var revision: UInt64

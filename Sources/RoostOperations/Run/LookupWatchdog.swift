@@ -21,6 +21,7 @@ struct LookupWatchdog: Sendable {
 
     /// It runs until the process ends.
     func start() {
+        // It sleeps on a thread of its own, because no timer fires on an event loop that a read holds up.
         let thread = Thread {
             while true {
                 Thread.sleep(forTimeInterval: Self.interval)
