@@ -10,6 +10,9 @@ import { isEvent } from './timeline.js'
 /** The pause between two fetches of a conversation doubles up to the maximum for as long as it is asked for. */
 const MIN_PAUSE = 250
 const MAX_PAUSE = 4_000
+/** Nodes give no more messages at once. */
+const MAX_SEQS = 50
+const RETRY_AFTER = 500
 
 /** Asks nodes about conversations and their messages, and takes the answers in. */
 export class Catalog {
@@ -134,4 +137,24 @@ export class Catalog {
     }
     this.#due.delete(id)
   }
+}
+
+/**
+ * Asks until a node answers or refuses for good.
+ * @param {import('./core.js').Core} core @param {string} id @param {number[]} seqs
+ * @returns {Promise<import('./wire').MessageRecord[]>}
+ */
+export async function fetchMessages(core, id, seqs) {
+  const found = []
+  for (let done = 0; done < seqs.length;) {
+    try {
+      const query = { seqs: seqs.slice(done, done + MAX_SEQS).join() }
+      found.push(...await core.http.get(`/conversations/${id}/messages`, query))
+      done += MAX_SEQS
+    } catch (error) {
+      if (!(/** @type {any} */ (error).retryable) || !core.isWanted) throw error
+      await core.environment.pause(RETRY_AFTER)
+    }
+  }
+  return found
 }

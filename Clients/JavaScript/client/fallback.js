@@ -1,3 +1,4 @@
+import { fetchMessages } from './catalog.js'
 import { isCutOff } from './conversation-copies.js'
 import { isEvent } from './timeline.js'
 
@@ -7,10 +8,6 @@ import { isEvent } from './timeline.js'
  * @typedef {import('./wire').Frame} Frame
  * @typedef {import('./core.js').Core} Core
  */
-
-/** Nodes give no more messages at once. */
-const MAX_SEQS = 50
-const RETRY_AFTER = 500
 
 /**
  * Returns what a frame beside the conversations' logs has outdated, as frames for `fetchUpdates`.
@@ -59,23 +56,4 @@ async function copies(core, id, seqs) {
     ...seqs.filter(seq => !found.some(each => each.seq === seq))
       .map(seq => ({ op: 'skipped', conversation_id: id, from: seq, to: seq })),
   ]
-}
-
-/**
- * Asks until a node answers or refuses for good.
- * @param {Core} core @param {string} id @param {number[]} seqs @returns {Promise<import('./wire').MessageRecord[]>}
- */
-export async function fetchMessages(core, id, seqs) {
-  const found = []
-  for (let done = 0; done < seqs.length;) {
-    try {
-      const query = { seqs: seqs.slice(done, done + MAX_SEQS).join() }
-      found.push(...await core.http.get(`/conversations/${id}/messages`, query))
-      done += MAX_SEQS
-    } catch (error) {
-      if (!(/** @type {any} */ (error).retryable) || !core.isWanted) throw error
-      await core.environment.pause(RETRY_AFTER)
-    }
-  }
-  return found
 }

@@ -1,4 +1,4 @@
-import { fetchMessages } from './fallback.js'
+import { fetchMessages } from './catalog.js'
 
 /**
  * @typedef {import('./wire').Frame} Frame

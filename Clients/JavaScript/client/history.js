@@ -75,12 +75,11 @@ export class History {
   async loadOlder(count) {
     const before = this.#timeline.first?.seq ?? null
     const size = Math.min(count, MAX_PAGE)
-    const keep = this.#keeper(before)
     const page = (await this.#page({ before, size })).reverse()
     // After a jump the page does not connect any more.
     if (before !== null && !this.#timeline.covers(before)) return
     this.#timeline.prepend(page, page.length === size)
-    keep(page)
+    this.#keep(page, before)
     if (count > size && this.#timeline.hasOlder) await this.loadOlder(count - size)
   }
 
@@ -94,13 +93,18 @@ export class History {
     if (count > size && this.#timeline.hasNewer) await this.loadNewer(count - size)
   }
 
-  /** @param {number} seq */
+  /** @param {number} seq @returns {Promise<void>} */
   async jumpTo(seq) {
-    if (this.#timeline.covers(seq)) return
+    // A search or a notification may know of a message that the session has yet to bring.
+    const reaches = (newest = 0) => this.#timeline.covers(seq) && newest <= (this.#timeline.last?.seq ?? 0)
+    if (reaches(seq)) return
     const { state } = this.#core
-    const asked = state.recent.heard
-    const older = (await this.#page({ before: seq + 1, size: PAGE / 2 })).reverse()
+    const [asked, epoch] = [state.recent.heard, this.#epoch]
+    const older = await this.#page({ before: seq + 1, size: PAGE / 2 })
+      .then(page => page.reverse(), error => (this.#timeline.covers(seq) ? [] : Promise.reject(error)))
+    if (reaches(older.at(-1)?.seq)) return
     const newer = await this.#page({ after: seq, size: PAGE / 2 })
+    if (epoch !== this.#epoch) return this.jumpTo(seq)
     this.#timeline.reset()
     this.#timeline.prepend(state.upToDate(older, asked), older.length === PAGE / 2)
     this.#timeline.append(newer, newer.length === PAGE / 2)
@@ -123,12 +127,14 @@ export class History {
     this.#isFinding = true
     try {
       if (this.#owed) await this.#fill(this.#owed)
-      for (let asked = '', seqs = missing(); this.#isStale() || (seqs[0] && seqs.join() !== asked); seqs = missing()) {
-        if (this.#isStale()) await this.#reload()
-        asked = missing().join()
-        await this.#find(missing())
+      let asked = ''
+      while (true) {
+        for (; this.#isStale(); asked = '') await this.#reload()
+        const seqs = missing()
+        if (seqs.length === 0 || seqs.join() === asked) return true
+        asked = seqs.join()
+        await this.#find(seqs)
       }
-      return true
     } catch {
       return false // with the next change, then
     } finally {
@@ -146,7 +152,6 @@ export class History {
 
   /** @param {number[]} seqs */
   async #find(seqs) {
-    if (seqs.length === 0) return
     const { catalog, state } = this.#core
     const found = state.upToDate(await catalog.messages(this.id, { seqs: seqs.join() }))
     for (const seq of seqs) {
@@ -162,8 +167,7 @@ export class History {
     const { first, last } = timeline
     timeline.isStale = false
     const before = timeline.hasNewer && last ? last.seq + 1 : null
-    const keep = this.#keeper(before)
-    const asked = state.recent.heard
+    const [asked, epoch] = [state.recent.heard, this.#epoch]
     /** @type {MessageRecord[]} */
     const loaded = []
     let hasOlder
@@ -178,23 +182,36 @@ export class History {
       throw error
     }
     // After a jump it does not connect any more.
-    if (last && !timeline.covers(last.seq)) return
+    if (last ? !timeline.covers(last.seq) : timeline.last && timeline.hasNewer) return
     timeline.replace(state.upToDate(loaded, asked), Math.max(last?.seq ?? 0, loaded.at(-1)?.seq ?? 0), hasOlder)
-    keep([...timeline.messages])
+    if (epoch === this.#epoch) this.#keep([...timeline.messages], before)
   }
 
   /**
-   * Stores a page that is about to be asked for, unless a `reload` comes first, or it is a thread's.
-   * @param {number | null} before @returns {(page: MessageRecord[]) => void}
+   * Stores a page that was loaded after the last `reload`, unless it is a thread's.
+   * @param {MessageRecord[]} page @param {number | null} before
    */
-  #keeper(before) {
-    const { state, tabs } = this.#core
-    const conversation = !this.#timeline.root && state.conversations.get(this.id)
-    return page => conversation && tabs.ask('keepPage', this.id, before, page, conversation.epoch, this.#isMainLine)
+  #keep(page, before) {
+    if (!this.#timeline.root) this.#core.tabs.ask('keepPage', this.id, before, page, this.#epoch, this.#isMainLine)
+  }
+
+  /** It changes with each `reload` of the conversation. */
+  get #epoch() {
+    return this.#core.state.conversations.get(this.id)?.epoch
+  }
+
+  /**
+   * Asks again if a `reload` comes before the answer.
+   * @param {Record<string, number | string | null>} range @returns {Promise<MessageRecord[]>}
+   */
+  async #page(range) {
+    const epoch = this.#epoch
+    const page = await this.#fetchPage(range)
+    return epoch === this.#epoch ? page : this.#page(range)
   }
 
   /** @param {Record<string, number | string | null>} range @returns {Promise<MessageRecord[]>} */
-  async #page(range) {
+  async #fetchPage(range) {
     const { catalog, state } = this.#core
     const { root: thread } = this.#timeline
     const query = { ...range, ...(thread && { thread }), ...(this.#isMainLine && { main: 'true' }) }

@@ -54,7 +54,7 @@ async function scene(context, count) {
     }
     await eventually(async () => (await store.read('heard', id, id)).length > 0)
   }
-  return { roost, id, store, holdBack, deliverDeleted }
+  return { roost, id, log, cluster, store, holdBack, deliverDeleted }
 }
 
 suite('an answer that was read before a message arrived deleted', () => {
@@ -114,5 +114,37 @@ suite('an answer that was read before a message arrived deleted', () => {
     await loading
     assert.equal(list.get(id).lastMessage.deleted, true)
     await until(list, () => list.get(id).unread === 0)
+  })
+})
+
+suite('a jump', () => {
+  test('reaches a message that the session has yet to bring', async context => {
+    const { roost, id, log } = await scene(context, 2)
+    const chat = await roost.open(id)
+    log.push({ ...log[1], id: 'm3', seq: 3, content: 'on its way' })
+    await chat.jumpTo(3)
+    assert.deepEqual(texts(chat), ['secret', 'text 2', 'on its way'])
+  })
+
+  test('behind the last message keeps all that is loaded, also without a connection', async context => {
+    const { roost, id, cluster } = await scene(context, 40)
+    const chat = await roost.open(id)
+    for (cluster.isUp of [true, false]) {
+      await chat.jumpTo(41)
+      assert.equal(chat.messages.length, 40)
+    }
+  })
+
+  test('shows no page from before a reload', async context => {
+    const { roost, id, log, cluster, holdBack } = await scene(context, 200)
+    const chat = await roost.open(id, { history: 1 })
+    const [held, jumping] = [holdBack(/after=/), chat.jumpTo(1)]
+    const release = await held
+    log[0].content = 'replaced'
+    for (const session of cluster.sessions) session.tell({ op: 'reload', conversation_id: id })
+    await until(chat, () => chat.messages.length > 1)
+    release()
+    await jumping
+    assert.equal(texts(chat)[0], 'replaced')
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { File } from 'node:buffer'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { Key, isPhone } from './support/browser.js'
 import { gif } from './support/pictures.js'
@@ -11,6 +11,8 @@ describe('reading', { skip, timeout: 600_000 }, () => {
 
   before(async () => ({ page, ann, bob } = scene = await Scene.start(22_930)))
   after(() => scene?.stop())
+  // The results of a test that has failed would cover the list for all later ones.
+  afterEach(() => page.run(() => $('roost-results').close?.()))
 
   const sendMany = (chat, word, count) =>
     Promise.all(Array.from({ length: count }, (_, index) => chat.send(`${word} ${index + 1}.`)))
@@ -74,13 +76,18 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     const sent = await sendMany(chat, `${'and so on '.repeat(30)}苹果 quince`, 45)
     while ((await ann.search('quince', { limit: 50 })).length < 45);
     await scene.search('quinc')
-    const mark = await page.see('.result mark', 'quinc')
-    const fits = mark => mark.getBoundingClientRect().right <= mark.parentNode.getBoundingClientRect().right
-    assert.ok(await page.run(fits, mark))
+    await page.see('.result mark', 'quinc')
+    // The line is drawn again when its sender's new name arrives.
+    assert.ok(await page.run(() => {
+      const mark = $('.result mark')
+      return mark.getBoundingClientRect().right <= mark.parentNode.getBoundingClientRect().right
+    }))
     await page.click('roost-results .more')
     await page.until(() => $$('.result').length === 45)
     await page.click('.result', 'quince 40.')
     await page.see('roost-message:focus', 'quince 40.')
+    // The search may have been quicker than the page's session.
+    await page.until(() => $('roost-messages').chat.conversation.unread === 45)
     await scene.settle()
     const { seqs, unread } = await page.run(inView)
     assert.deepEqual([seqs.includes(sent[39].seq), unread], [true, 45])
