@@ -40,7 +40,7 @@ extension ProcessSuite {
                 try RoostProgram.path(),
                 [
                     "torture", "--abuse", "--attacks", "calls,silence", "--seconds", "2", "--rate", "50", "--directory",
-                    directory,
+                    directory, "--busy-machine",
                 ], log: log)
             _ = try await child.exited(within: .seconds(240))
             let rows = child.output.split(separator: "\n").map {

@@ -35,6 +35,8 @@ struct AbuseResult: Sendable, Equatable {
     var failures: [String] = []
     /// Operator requests that nodes did not answer.
     var silences = 0
+    /// Whether any call or connection of the attacker has come to an end.
+    var hasTakenPlace: Bool = true
 
     var ratio: Double { alone.p99 > 0 ? attacked.p99 / alone.p99 : 0 }
 
@@ -46,6 +48,9 @@ struct AbuseResult: Sendable, Equatable {
             lines.append(
                 "the p99 of other users' messages is \(number(attacked.p99)) ms, \(number(ratio)) times the normal value"
             )
+        }
+        if !hasTakenPlace {
+            lines.append("the attack did not take place: use an idle machine, or pass --busy-machine")
         }
         if deaths > 0 { lines.append("live nodes were declared dead \(deaths) times") }
         if grownMegabytes > rule.megabytes {

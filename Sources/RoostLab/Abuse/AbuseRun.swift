@@ -23,6 +23,8 @@ struct AbuseRun {
     let rate: Double
     /// Of each turn without the attack, and of each with it.
     let seconds: Double
+    /// Whether the attacker has the same priority as the nodes.
+    let attackerCompetes: Bool
     let rule: AbuseRule
     let seed: UInt64
     let directory: String
@@ -52,7 +54,8 @@ struct AbuseRun {
             let load = BenchLoad(
                 settings: try await TortureRun.load(nodes.local, seed: seed, rate: rate))
             let attacker = Attacker(
-                nodes: nodes.local.nodes, others: load.settings.users.compactMap { UserID($0.userID) })
+                nodes: nodes.local.nodes, others: load.settings.users.compactMap { UserID($0.userID) },
+                competes: attackerCompetes)
             let shutDown = {
                 await attacker.shutDown()
                 await load.shutDown()
@@ -101,6 +104,7 @@ struct AbuseRun {
                 try nodes.local.checkAlive()
             }
             say("  \(attacker.outcome)")
+            result.hasTakenPlace = !attacker.outcome.isEmpty
             try await load.stopSending()
             _ = try await load.answered(within: Self.drainSeconds)
             let drained = try await load.drain(within: Self.drainSeconds)

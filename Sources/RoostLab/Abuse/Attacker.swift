@@ -25,11 +25,12 @@ final class Attacker: Sendable {
     private let accounts = Atomic<Int>(0)
     private let outcomes = Mutex<[String: Int]>([:])
 
-    init(nodes: [LocalCluster.Node], others: [UserID]) {
+    init(nodes: [LocalCluster.Node], others: [UserID], competes: Bool) {
         self.nodes = nodes
         self.others = others
         thread = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         thread.next().execute {
+            guard !competes else { return }
             // SCHED_IDLE, which Glibc's module does not name: it runs where nobody else wants to.
             var parameter = sched_param()
             _ = sched_setscheduler(0, 5, &parameter)

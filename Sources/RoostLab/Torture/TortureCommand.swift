@@ -60,6 +60,9 @@ struct TortureCommand: AsyncParsableCommand {
     @Option(help: "With --abuse: the factor by which the p99 of other users' messages may grow.")
     var factor = AbuseRule().factor
 
+    @Flag(help: "With --abuse: let the attacker compete for the processor, instead of using only idle time.")
+    var busyMachine: Bool = false
+
     func run() async throws {
         let upgrade = try upgradePlan()
         if abuse { return try await runAbuse() }
@@ -136,8 +139,9 @@ struct TortureCommand: AsyncParsableCommand {
         let path = try newDirectory(seed)
         ProcessSetup.raiseFileLimit()
         let run = AbuseRun(
-            attacks: chosen ?? Attack.all, nodeCount: nodes, rate: rate, seconds: seconds, rule: .init(factor: factor),
-            seed: seed, directory: path
+            attacks: chosen ?? Attack.all, nodeCount: nodes, rate: rate, seconds: seconds,
+            attackerCompetes: busyMachine,
+            rule: .init(factor: factor), seed: seed, directory: path
         ) { Console.out($0) }
         guard try await run.run() else {
             Console.out("data and logs of the failed runs are in \(path)")
