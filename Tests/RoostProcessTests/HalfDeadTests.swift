@@ -46,6 +46,12 @@ extension ProcessSuite {
                 }
                 let reader = try await cluster.live(bob, "phone", at: 0)
                 #expect(reader.messages.count == groups.count * senders.count)
+                let upload = try await cluster.announce(4, by: alice).url
+                let target = String(upload.trimmingPrefix(/http:..[^\/]+/))
+                let refusal = try await HTTP.call(
+                    port: cluster.nodes[0].clientPort, "PUT", target, body: "file", timeout: 90)
+                #expect(refusal.status == 503)
+                #expect(try await cluster.transfer(1, "PUT", upload, body: "file").status == 200)
 
                 disk.end()
                 try await cluster.ready()

@@ -67,6 +67,13 @@ import Testing
         #expect(health.copies == "2 of 2 partitions have only 2 of 3 copies available.")
     }
 
+    @Test func aCopyOnAHungDiskIsNotAvailable() throws {
+        var cluster = Cluster()
+        cluster.reports[1].cluster?.storage.stalled = true
+        #expect(try cluster.said() == ["critical: The disk of node-2 hangs or is very slow"])
+        #expect(try cluster.health().copies == "2 of 2 partitions have only 2 of 3 copies available.")
+    }
+
     @Test func aNodeWithoutAMajorityDoesNotAdviseRemovingTheOthers() throws {
         var cluster = Cluster(dead: ["node-2", "node-3"], leaderless: [0, 1])
         cluster.reports[0].links?[0].lastError = "bad certificate"

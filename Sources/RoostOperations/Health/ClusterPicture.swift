@@ -67,7 +67,9 @@ package struct ClusterPicture {
     var gone: [Member] { members.filter { !$0.isUp } }
 
     /// For each partition, its voters that are up, and how many of them make a majority.
-    var votes: [(up: Int, needed: Int)] {
+    var votes: [(up: Int, needed: Int)] { votes(of: members) }
+
+    func votes(of members: [Member]) -> [(up: Int, needed: Int)] {
         let up = Set(members.filter(\.isUp).map(\.id))
         return (0..<max(0, own.ring.partitions)).compactMap { id in
             if let voters = voters[id] { return (voters.count(where: up.contains), voters.count / 2 + 1) }

@@ -55,7 +55,7 @@ extension ClusterPicture {
     var copies: String {
         guard isFounded else { return "There are no copies yet." }
         let wanted = own.ring.replication
-        let short = votes.map(\.up).filter { $0 < wanted }
+        let short = votes(of: members.filter { $0.says?.storage.stalled != true }).map(\.up).filter { $0 < wanted }
         guard let fewest = short.min() else {
             if own.unfilledReplicasEverywhere > 0 { return "Some copies are not complete yet." }
             return "Every partition has \(Words.several(wanted, "complete copy", "complete copies"))."

@@ -1,4 +1,3 @@
-internal import Dispatch
 internal import Foundation
 package import NIOCore
 internal import RoostCore
@@ -34,8 +33,8 @@ package final class FileDirectory: Sendable {
     private let root: String
     private let partitions: Int
     private let minFreeBytes: Int
-    private let reader = DispatchQueue(label: "roost.files.read", qos: .background)
-    private let writer = DispatchQueue(label: "roost.files.write", qos: .background)
+    private let reader = DiskQueue(label: "roost.files.read")
+    private let writer = DiskQueue(label: "roost.files.write")
 
     package init(_ root: String, partitions: Int, minFreeBytes: Int) {
         self.root = root
@@ -44,6 +43,12 @@ package final class FileDirectory: Sendable {
     }
 
     static func blocks(in size: Int) -> Int { (size + blockSize - 1) / blockSize }
+
+    /// Whether a write hangs. A copy may then have its name without being synced.
+    var isWriteHung: Bool { writer.isHung }
+
+    /// A node calls this once a second. Without it, callers wait for a hung disk for ever.
+    func watchDisk() { for queue in [reader, writer] { queue.tick() } }
 
     private var drafts: String { "\(root)/incoming" }
     private func folder(of file: FileID) -> String { "\(root)/\(PartitionID(of: file.uuid, count: partitions))" }
@@ -118,10 +123,10 @@ package final class FileDirectory: Sendable {
     }
 
     /// Does nothing to a draft that was kept.
-    func discard(_ draft: Draft) { writer.async { unlink(draft.path) } }
+    func discard(_ draft: Draft) { writer.enqueue { unlink(draft.path) } }
 
     /// Of a process that ended in the middle of them.
-    func discardDrafts() { writer.async { try? FileManager.default.removeItem(atPath: self.drafts) } }
+    func discardDrafts() { writer.enqueue { try? FileManager.default.removeItem(atPath: self.drafts) } }
 
     func delete(_ file: FileID) async throws {
         let path = path(of: file)
@@ -164,13 +169,5 @@ package final class FileDirectory: Sendable {
         }
         guard bytes.readableBytes == count else { throw Disk.Failure.damaged }
         return bytes
-    }
-}
-
-extension DispatchQueue {
-    fileprivate func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
-        try await withCheckedThrowingContinuation { continuation in
-            self.async { continuation.resume(with: Result(catching: body)) }
-        }
     }
 }

@@ -71,6 +71,7 @@ extension FileStore {
     func holds(_ record: FileRecord) async -> Bool {
         guard let copy = try? await directory.copy(of: record.id), copy.size == record.size else { return false }
         return state.withLockedValue { !$0.damaged.contains(record.id) && $0.fetches[record.id] == nil }
+            && !directory.isWriteHung
     }
 
     /// Starts a fetch, or returns the one under way. Nil if the user has too many.

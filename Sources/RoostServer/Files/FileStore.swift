@@ -26,6 +26,7 @@ final class FileStore: Sendable {
         var agenda = FileAgenda()
         var counts = FileCounts()
         var upkeep: Task<Void, Never>?
+        var diskWatch: RepeatedTask?
     }
 
     /// Of other nodes, being answered at once.
@@ -72,11 +73,16 @@ final class FileStore: Sendable {
     func start() {
         directory.discardDrafts()
         state.withLockedValue { $0.upkeep = Task { await self.keepUp() } }
+        let watch: RepeatedTask = core.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) {
+            [directory] _ in directory.watchDisk()
+        }
+        state.withLockedValue { $0.diskWatch = watch }
     }
 
     /// While the node still runs: what waits for it needs its event loop in order to end.
     func stop() {
         state.withLockedValue { $0.upkeep.take() }?.cancel()
+        state.withLockedValue { $0.diskWatch.take() }?.cancel()
         for fetch in state.withLockedValue({ $0.fetches.values }) { fetch.cancel() }
     }
 
