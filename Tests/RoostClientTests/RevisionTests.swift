@@ -47,7 +47,7 @@ import Testing
     ) async throws {
         let server = try await TestServer(
             answering: "[]",
-            route: { $0.contains("seqs=") ? messages : $0.contains("limit=") ? #"{"conversations":[]}"# : nil })
+            route: { $0.contains("/messages") ? messages : $0.contains("limit=") ? #"{"conversations":[]}"# : nil })
         let messenger = try await Messenger(servers: [server.url], store: nil)
         messenger.reset(for: me)
         messenger.tokens.current = AccessToken(token: "t.o.k", userID: me, expiresIn: 60)
@@ -89,6 +89,18 @@ import Testing
             node.write(ByteBuffer(string: #"{"op":"message","n":2,\#(Self.fields(2, "second"))}"#))
             #expect(await node.nextAck() == 2)
             #expect(try await storedTexts(messenger) == ["second"])
+        }
+    }
+
+    @Test func aClosedChatIsStoredAgainAfterAReload() async throws {
+        let page: String = "[{\(Self.fields(1, "edited", #","revision":2"#))}]"
+        try await withSession(features: ["state"], messages: page) { messenger, node throws in
+            node.write(ReloadFrame(id).text)
+            node.write(ByteBuffer(string: #"{"op":"message","n":2,\#(Self.fields(2, "second"))}"#))
+            #expect(await node.nextAck() == 2)
+            await messenger.jobs[.refill(id)]?.task.value
+            await messenger.saved()
+            #expect(try await storedTexts(messenger) == ["edited", "second"])
         }
     }
 

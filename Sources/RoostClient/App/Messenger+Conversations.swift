@@ -127,6 +127,7 @@ extension Messenger {
         let threadNews: Set<ConversationID> = effects.threadNews.union(effects.toReload)
         if !threadNews.isEmpty { askAboutThreads(in: threadNews) }
         for id in link.toFetch { start(.fetch(id)) { try await $0.fetchWhileWanted(id) } }
+        for id in effects.toReload { refillStore(of: id) }
         for id in effects.changed {
             for loader in chats[id]?.loaders ?? [] where loader.isIncomplete {
                 start(.load(id, root: loader.root)) { _ in try await loader.complete() }

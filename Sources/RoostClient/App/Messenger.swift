@@ -162,7 +162,7 @@ public final class Messenger {
 
     enum Job: Hashable {
         case save, session, send, withdraw, upload, progress, refresh, people, blocks, expiry, watch, threads
-        case fetch(ConversationID), load(ConversationID, root: UInt64?), typing(ConversationID)
+        case fetch(ConversationID), load(ConversationID, root: UInt64?), typing(ConversationID), refill(ConversationID)
 
         /// The others end with the session.
         var isLocal: Bool { self == .save || self == .expiry }
