@@ -129,8 +129,8 @@ struct MessageReader {
         let sentAt: Int64 = try row.integer(3)
         let expiresAt = send.change == nil ? try expiry(of: seq) : nil
         var ttl: UInt32? = try changes[.delete].flatMap { try lifetime(of: send, sentAt: sentAt, endedBy: $0.seq) }
+        let allChanges: Changes = changes
         if query.changesEnd < .max { changes = Self.changes(changes, through: query.changesEnd) }
-        let lastChange: UInt64 = changes.values.reduce(0) { max($0, $1.seq) }
         if let expiresAt, expiresAt <= query.time || changes[.delete] == nil {
             ttl = UInt32(clamping: (expiresAt - sentAt) / 1_000_000)
             if expiresAt <= query.time { changes[.delete] = (seq, ByteBuffer()) }
@@ -158,7 +158,7 @@ struct MessageReader {
             message.details = details
         }
         if query.asksExtensions, send.change == nil { for rows in extensions { try rows.add(to: &message, query) } }
-        let revision: UInt64 = min(max(lastChange, message.revisedAt), query.maxRevision)
+        let revision: UInt64 = try revision(of: message, after: allChanges, query)
         message.revisedAt = revision > seq ? revision : 0
         return LoggedMessage(index: index, message: message)
     }

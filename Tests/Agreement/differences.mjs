@@ -34,9 +34,9 @@ function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory, place
 
 /**
  * Where a device shows something else than the node says. Drivers leave out the fields that their SDK does not have.
- * @param {boolean} keepsCopies the device may have loaded messages before their text was replaced for a former member
+ * @param {boolean} wasMember the device was there before the user left any conversation
  */
-export function differences({ conversations, chats, followed }, shown, keepsCopies) {
+export function differences({ conversations, chats, followed }, shown, wasMember) {
   const found = shown.pending ? [`${shown.pending} operations wait`] : []
   if (shown.list) found.push(...order(conversations, shown.list))
   found.push(...fields('the list of threads', { followed }, shown))
@@ -44,7 +44,7 @@ export function differences({ conversations, chats, followed }, shown, keepsCopi
     const chat = shown.chats[id]
     const expected = chat?.isMainLine ? { ...whole, messages: whole.mainLine } : whole
     if (expected.summary) found.push(...listed(id, expected, chat, shown), ...threads(id, expected, chat))
-    else if (expected.left && keepsCopies) found.push(...former(id, expected, chat))
+    else if (expected.left && wasMember) found.push(...former(id, expected, chat))
     else if (chat || expected.messages.length > 0) found.push(...timeline(id, expected.messages, chat?.messages ?? []))
   }
   return found
@@ -75,18 +75,10 @@ function threads(id, expected, chat) {
   })
 }
 
-/**
- * No frame tells a former member of a later edit, deletion or expiry. History then shows the message as deleted, and no
- * longer counts it in its root. An expired root loses its placeholder with its last reply.
- */
-function former(id, { clearedTo, rootsOfDeleted, messages }, chat) {
+function former(id, { clearedTo, messages }, chat) {
   if (!chat) return []
-  const expected = messages.map(message => (message.deleted ? { seq: message.seq, streaming: false } : message))
-    .map(message => (rootsOfDeleted.includes(message.seq) ? { ...message, replies: undefined } : message))
-  const shown = chat.messages.filter(({ seq, deleted }) =>
-    !(deleted && seq > clearedTo && rootsOfDeleted.includes(seq)) || messages.some(each => each.seq === seq))
   const counts = { unread: 0, mentions: 0, threadUnread: 0, threadMentions: 0, totalUnread: 0 }
-  return [...fields(id, { ...counts, clearedTo }, chat.summary ?? {}), ...timeline(id, expected, shown)]
+  return [...fields(id, { ...counts, clearedTo }, chat.summary ?? {}), ...timeline(id, messages, chat.messages)]
 }
 
 function timeline(id, expected, shown) {

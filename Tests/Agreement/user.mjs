@@ -52,7 +52,7 @@ export class User {
       const [told, history] = [conversations.find(each => each.id === id), await this.history(id)]
       if (!history) continue
       const there = history.filter(({ deleted, expires_at }) => !(deleted && expires_at))
-      chats[id] = await (told ? this.#listed(told, there, blocked) : this.#unlisted(id, history, there, blocked))
+      chats[id] = await (told ? this.#listed(told, there, blocked) : this.#unlisted(id, there, blocked))
       // An expired root is a placeholder in the main line.
       chats[id].mainLine = history.filter(each => isInMain(each) && (there.includes(each) || each.replies))
         .map(each => chats[id].messages.find(({ seq }) => seq === each.seq) ?? this.#message(each, blocked))
@@ -106,10 +106,9 @@ export class User {
     }
   }
 
-  async #unlisted(id, history, there, blocked) {
+  async #unlisted(id, there, blocked) {
     const { left, cleared_to: clearedTo } = await this.call('GET', `/conversations/${id}/me`)
-    const rootsOfDeleted = history.flatMap(({ thread, deleted }) => (thread && deleted ? thread : []))
-    return { left, clearedTo, rootsOfDeleted, messages: there.map(message => this.#message(message, blocked)) }
+    return { left, clearedTo, messages: there.map(message => this.#message(message, blocked)) }
   }
 
   #message(message, blocked) {

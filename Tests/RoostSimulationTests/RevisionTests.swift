@@ -14,6 +14,7 @@ import Testing
     private final class Client {
         var held: HeldCopies
         var reloads: Int = 0
+        var updates: Int = 0
         var device: SimulationDevice?
 
         init(_ name: String, _ world: World, isDeaf: Bool = false) throws {
@@ -23,6 +24,7 @@ import Testing
                 device.onText = { [weak self] text in
                     let frame: StateFrame? = try? StateFrame(parsing: text)
                     if case .reload? = frame { self?.reloads += 1 }
+                    if case .updated? = frame { self?.updates += 1 }
                     if frame == nil || !isDeaf { self?.held.take(text) }
                 }
             }
@@ -82,6 +84,56 @@ import Testing
         try world.change(group, by: "ada", .add, "bob")
         world.run(1_000)
         #expect(bob.reloads == 2 && bob.held.row(of: group)?.hasLeft == false)
+    }
+
+    @Test func aFormerMembersRevisionRisesWithEachLossAndHidesHowFarTheGroupHasCome() throws {
+        let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
+        var details = MessageDetails()
+        details.thread = ThreadReply(root: 1)
+        ada.send(to: group, "root")
+        world.run(1_000)
+        for _ in 2...3 {
+            _ = ada.send(ClientSend(id: nil, conversation: group, content: ByteBuffer(string: "1"), details: details))
+        }
+        world.run(1_000)
+        ada.change(group, 1, .react(["👍"]))
+        world.run(2_000)
+        try world.change(group, by: "ada", .remove, "bob")
+        for _ in 0..<40 { ada.send(to: group, "later") }
+        world.run(2_000)
+
+        var revisions: [UInt64] = []
+        for (seq, kind) in [(UInt64(1), ClientChange.Kind.react(["🎉"])), (2, .delete), (3, .delete), (1, .delete)] {
+            ada.change(group, seq, kind)
+            world.run(2_000)
+            revisions.append(try #require(bob.message(1, in: group)).revision)
+        }
+        #expect(revisions == [7, 8, 9, 25])
+        #expect((1...3).allSatisfy { bob.message($0, in: group)?.state?.isDeleted == true })
+    }
+
+    @Test func aFormerMemberWhoWasAwayGetsTheNewCopiesOnce() throws {
+        let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
+        let seqs: ClosedRange<UInt64> = 1...UInt64(DeliveryWindow.readLimit + 6)
+        for _ in seqs { ada.send(to: group, "secret") }
+        world.run(3_000)
+        try world.change(group, by: "ada", .remove, "bob")
+        world.run(6_000)
+        bob.device?.reconnects = false
+        bob.device?.disconnect()
+        ada.send(to: group, "later")
+        world.run(1_000)
+        for seq in seqs + [seqs.upperBound + 2] { ada.change(group, seq, .delete) }
+        world.run(6_000)
+
+        for _ in 1...2 {
+            bob.device?.connect()
+            world.run(8_000)
+            #expect(seqs.allSatisfy { bob.message($0, in: group)?.state?.isDeleted == true })
+            #expect(bob.updates == seqs.count && bob.reloads == 1)
+            bob.device?.disconnect()
+            world.run(1_000)
+        }
     }
 
     @Test func aClientThatLosesUpdatesIsNoticed() throws {

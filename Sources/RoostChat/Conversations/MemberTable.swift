@@ -137,6 +137,12 @@ struct MemberTable: Sendable {
         }
     }
 
+    /// The former members who left at this seq or later, sorted.
+    func former(leavingSince seq: UInt64) -> [UserID] {
+        guard seq <= pastEnd else { return [] }
+        return past.compactMap { $0.ranges.last?.through ?? 0 >= seq && !isCurrent($0.user) ? $0.user : nil }
+    }
+
     /// Sorted by user, former ones too.
     var everyone: [UserID] { page(since: 0, after: nil, limit: .max) }
 

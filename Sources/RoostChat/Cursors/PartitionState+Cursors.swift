@@ -49,14 +49,18 @@ extension PartitionState {
     /// Conversations with something above the device's cursor that the user may read, or could before it was removed;
     /// sorted by id. `initialCursor` tells where a device begins that never acknowledged; it is asked only where the user
     /// could read anything at all.
+    /// - Parameter includesWithheld: the events after the user has left count too, while they can read any message.
     package func unread(
-        user: UserID, device: DeviceID, initialCursor: (ConversationID) -> UInt64
+        user: UserID, device: DeviceID, includesWithheld: Bool = false, initialCursor: (ConversationID) -> UInt64
     ) -> [Unread] {
         var unread: [Unread] = []
         forEachConversation(of: user) { conversation in
             // Most conversations have nothing new, which shows without a look at their members.
             let stored: UInt64? = conversation.cursors.seq(user: user, device: device)
-            guard stored ?? 0 < conversation.lastSeq, let head = conversation.lastReadable(by: user) else { return }
+            guard stored ?? 0 < conversation.lastSeq, var head = conversation.lastReadable(by: user) else { return }
+            if includesWithheld, !conversation.isDirect, head > conversation.retention.floor {
+                head = conversation.lastSeq
+            }
             let cursor = stored ?? initialCursor(conversation.id)
             guard cursor < head else { return }
             unread.append(

@@ -33,13 +33,19 @@ extension StreamOutput {
     private mutating func tellWithheld(_ event: Message, _ state: PartitionState) {
         guard let change = event.change, let position = state.position(of: event.conversation) else { return }
         let conversation: ConversationState = state.conversations[position]
-        let users: [UserID] =
-            change.kind == .hide ? [event.sender] : conversation.isDirect ? Array(conversation.members.users) : []
-        for user in users where !state.isDelivered(event.seq, of: conversation.id, to: user) {
-            guard change.kind == .hide || conversation.canRead(user, change.target) else { continue }
-            let root: UInt64 = event.details?.thread?.root ?? 0
-            tell([user], that: .message(seq: change.target, root: root), in: conversation.id)
+        let candidates: [UserID] =
+            if change.kind == .hide {
+                [event.sender]
+            } else if conversation.isDirect {
+                Array(conversation.members.users)
+            } else {
+                conversation.members.former(leavingSince: change.target)
+            }
+        let users: [UserID] = candidates.filter { user in
+            !subscriptions.subscribers(of: user).isEmpty && !conversation.members.canRead(user, event.seq)
+                && (change.kind == .hide || conversation.canRead(user, change.target))
         }
+        tell(users, that: .message(seq: change.target, root: event.details?.thread?.root ?? 0), in: conversation.id)
     }
 }
 
@@ -63,11 +69,11 @@ extension PartitionState {
 }
 
 extension ConversationState {
-    /// Whether messages that the device may have stored have changed without an event for it.
+    /// Whether messages that the device may have stored have changed during a block. A former member finds that out
+    /// with an `UpdatingBacklogRead`.
     fileprivate func hasWithheldChanges(from user: UserID, on device: DeviceID) -> Bool {
-        let settings: MemberSettings = members.settings(of: user)
-        guard isDirect else { return !settings.hidden.isEmpty && !members.isCurrent(user) }
-        if let end = settings.hiddenAbove { return end > 0 && lastSeq > end }
+        guard isDirect else { return false }
+        if let end = members.settings(of: user).hiddenAbove { return end > 0 && lastSeq > end }
         // A block that has ended leaves a gap between two memberships.
         let ranges: [SeqRange] = members.ranges(of: user)
         return ranges.count > 1 && cursors.seq(user: user, device: device) ?? 0 <= ranges.last?.after ?? 0

@@ -86,11 +86,17 @@ package struct OwedUpdates: Sendable {
 
     /// Returns whether the client must load the conversation again.
     package mutating func note(_ outdated: Outdated, in conversation: ConversationID) -> Bool {
-        var owed = Owed(needsConversation: true)
-        if case .message(let seq, let root) = outdated {
-            for seq in [seq, root] where seq > 0 { owed.add(seq, cause: Self.noEvent) }
+        guard case .message(let seq, let root) = outdated else {
+            return add(Owed(needsConversation: true), in: conversation) || outdated == .messages
         }
-        return add(owed, in: conversation) || outdated == .messages
+        return note(WithheldChange(seq: Self.noEvent, target: seq, root: root), in: conversation)
+    }
+
+    /// Returns whether the client must load the conversation again.
+    package mutating func note(_ change: WithheldChange, in conversation: ConversationID) -> Bool {
+        var owed = Owed(touches: [UpdateRequest.Touch(seq: change.target, root: change.root, isInMainLine: true)])
+        for seq in [change.target, change.root] where seq > 0 { owed.add(seq, cause: change.seq) }
+        return add(owed, in: conversation)
     }
 
     private mutating func add(_ owed: Owed, in conversation: ConversationID) -> Bool {

@@ -11,7 +11,9 @@ package enum Revisions {
 }
 
 enum RevisionsFeature: Feature {
-    static let reads: [any DeclaredRead.Type] = [UpdatesRead.self, LeftConversationRead.self, BlockersRead.self]
+    static let reads: [any DeclaredRead.Type] = [
+        UpdatesRead.self, LeftConversationRead.self, BlockersRead.self, UpdatingBacklogRead.self,
+    ]
 }
 
 /// What a leader tells a session with `features=state` is out of date, where no event reaches that session.

@@ -3,12 +3,15 @@ internal import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// These tell which of many readers of one conversation need lookups of their own.
+/// These lookups tell which readers of a conversation need copies of their own.
 package protocol RevisionStore {
     /// Returns the readers who have reacted to the message or voted in it.
     func choosers(for seq: UInt64, among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
     /// Returns the readers who are mentioned or take part in a thread. Their counts depend on more than a read mark.
     func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
+    /// Returns the first events of a range that have changed a message of a former member.
+    func changes(withheldFrom reader: ConversationReader, after: UInt64, through: UInt64, limit: Int)
+        throws(StoreError) -> [WithheldChange]
 }
 
 /// An `UpdateRequest` with what the state says about its user.
@@ -39,6 +42,9 @@ struct UpdatesBuilder {
         var seq: UInt64
         var changesEnd: UInt64
     }
+
+    /// No revision that a former member is shown is this far above the seq at which they left.
+    private static let maxStepsAfterLeaving: UInt64 = 16_384
 
     private let lookups: [UpdateLookup]
     private let store: any ChatStore
@@ -112,7 +118,8 @@ struct UpdatesBuilder {
     private mutating func copy(of seq: UInt64, for lookup: UpdateLookup) throws -> UInt32? {
         let reader: ConversationReader = lookup.reader
         guard !reader.hidden.contains(seq) else {
-            let revision: UInt64 = min(lookup.reading.conversation.lastSeq, reader.maxRevision)
+            let revision: UInt64 =
+                lookup.isMember ? lookup.reading.conversation.lastSeq : reader.changesEnd + Self.maxStepsAfterLeaving
             return add(.hidden(reader.conversation, seq: seq, revision: revision), bytes: 32)
         }
         // A reader of the last range can read all of a root's replies.
@@ -121,7 +128,10 @@ struct UpdatesBuilder {
             && reader.history.last?.contains(seq) == true && !hasChosen(reader.user, for: seq)
         let viewpoint = Viewpoint(seq: seq, changesEnd: reader.changesEnd)
         if isOrdinary, let place = places[viewpoint] { return place }
-        let place: UInt32? = try store.message(seq, for: reader).map { add(.shown($0), bytes: 256 + $0.payloadBytes) }
+        let message: Message? = try store.message(seq, for: reader)
+        // Some withheld events change nothing for a former member, such as the end of an answer.
+        guard lookup.isMember || message?.revision ?? 0 > reader.changesEnd else { return nil }
+        let place: UInt32? = message.map { add(.shown($0), bytes: 256 + $0.payloadBytes) }
         if isOrdinary { places[viewpoint] = place }
         return place
     }

@@ -169,7 +169,12 @@ package struct LeaderStreams: Sendable {
     ) {
         var moved: OrderedDictionary<ConversationID, Set<UserID>> = [:]
         for case .cursor(let cursor) in changes {
-            moved[cursor.conversation, default: []].insert(cursor.user)
+            // A former member's cursor passes later events, which are not delivered.
+            if state.isMember(cursor.user, of: cursor.conversation)
+                || state.isDelivered(cursor.seq, of: cursor.conversation, to: cursor.user)
+            {
+                moved[cursor.conversation, default: []].insert(cursor.user)
+            }
             if cursor.device == .reader { tellOwnDevices(of: cursor, state, into: &output) }
         }
         for (conversation, users) in moved {

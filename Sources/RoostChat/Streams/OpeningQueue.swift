@@ -131,7 +131,7 @@ extension PartitionState {
     fileprivate func unread(of session: SubscribedSession, _ pending: PendingCursors) -> [UnreadConversation] {
         var unsure: Set<ConversationID> = []
         let found = unread(
-            user: session.user, device: session.device,
+            user: session.user, device: session.device, includesWithheld: session.untoldMilliseconds != nil,
             initialCursor: { conversation in
                 let start = initialCursor(of: conversation, for: session.user, startAt: session.startAt)
                 if start == nil { unsure.insert(conversation) }

@@ -107,8 +107,9 @@ extension Device {
         let head = window.head(of: conversation)
         chargeBacklog(min(limit, Int(clamping: head - min(head, after))))
         let read = BacklogRead(of: conversation, for: user.id, after: after, since: startAt, limit: UInt32(limit))
+        guard !wantsState else { return readBacklogWithUpdates(read, head: head) }
         node.onCore {
-            $0.backlog(read, head: head) { [weak self] backlog in
+            $0.backlog(read, of: conversation, head: head) { [weak self] backlog in
                 self?.onCore { $0.backlogRead(conversation, after: after, backlog) }
             }
         }
@@ -118,7 +119,7 @@ extension Device {
         user.onCore { $0.charge(.backlog, deliveries, now: $0.context.clock.now()) }
     }
 
-    private func backlogRead(_ conversation: ConversationID, after: UInt64, _ backlog: Backlog?) {
+    func backlogRead(_ conversation: ConversationID, after: UInt64, _ backlog: Backlog?) {
         guard socket != nil else { return }
         guard let backlog, backlog.through > after || !backlog.messages.isEmpty || backlog.lost != nil else {
             // No leader, busy storage or a lagging replica. Try again later.

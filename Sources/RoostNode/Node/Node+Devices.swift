@@ -66,8 +66,11 @@ extension Node {
 
     /// Reads from the local replica if it has everything up to `head`, otherwise from the leader: a lagging replica
     /// would show outdated messages. Nil if neither can be read right now.
-    func backlog(_ read: BacklogRead, head: UInt64, _ completion: @escaping @Sendable (Backlog?) -> Void) {
-        let (conversation, partition) = (read.conversation, context.partition(of: read.conversation))
+    func backlog<Read: PartitionRead>(
+        _ read: Read, of conversation: ConversationID, head: UInt64,
+        _ completion: @escaping @Sendable (Read.Answer?) -> Void
+    ) {
+        let partition = context.partition(of: conversation)
         let askLeader = leaders.callback { $0.ask(read) { completion(try? $0.get()) } }
         guard let replica = replicas[partition], !repairs.isRepairing(partition), !disk.isStalled,
             replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })

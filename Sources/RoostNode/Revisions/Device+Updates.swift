@@ -39,6 +39,23 @@ extension Device {
         askForUpdates(of: conversation)
     }
 
+    func readBacklogWithUpdates(_ read: BacklogRead, head: UInt64) {
+        node.onCore {
+            $0.backlog(UpdatingBacklogRead(read), of: read.conversation, head: head) { [weak self] page in
+                self?.onCore {
+                    $0.note(withheld: page?.withheld ?? [], in: read.conversation)
+                    $0.backlogRead(read.conversation, after: read.after, page?.backlog)
+                }
+            }
+        }
+    }
+
+    private func note(withheld changes: [WithheldChange], in conversation: ConversationID) {
+        guard socket != nil, !changes.isEmpty else { return }
+        for change in changes where updates.note(change, in: conversation) { write(ReloadFrame(conversation)) }
+        askForUpdates(of: conversation)
+    }
+
     private func askForUpdates(of conversation: ConversationID) {
         guard socket != nil, updates.isWaiting(for: conversation) else { return }
         node.onCore { $0.features.updates.add(self.slot, to: conversation) }

@@ -109,9 +109,7 @@ package struct HeldCopies: Sendable {
     /// Where it differs from a client that has just loaded everything. Messages that only one of them holds do not count.
     package func differences(from fresh: HeldCopies) -> [String] {
         fresh.conversations.sorted { $0.key < $1.key }.flatMap { id, loaded in
-            // A former member is told of no changes.
-            let compared: [UInt64: MessageUpdate] = loaded.row?.hasLeft == true ? [:] : loaded.copies
-            let wrong: [String] = compared.sorted { $0.key < $1.key }.compactMap { seq, right in
+            let wrong: [String] = loaded.copies.sorted { $0.key < $1.key }.compactMap { seq, right in
                 guard let held = copy(of: seq, in: id), held != right else { return nil }
                 return "\(id): holds \(held), not \(right)"
             }

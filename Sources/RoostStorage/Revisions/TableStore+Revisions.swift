@@ -24,6 +24,33 @@ extension TableStore {
         }
     }
 
+    package func changes(withheldFrom reader: ConversationReader, after: UInt64, through: UInt64, limit: Int)
+        throws(StoreError) -> [WithheldChange]
+    {
+        let sql: String = """
+            SELECT m.seq, m.target,
+            coalesce((SELECT root FROM thread_replies WHERE conversation = ?1 AND seq = m.target), 0),
+            EXISTS (SELECT 1 FROM message_changes WHERE conversation = ?1 AND target = m.target AND seq >= m.seq)
+            FROM messages m WHERE m.conversation = ?1 AND m.seq > ?2 AND m.seq <= ?3 AND m.target BETWEEN 1 AND ?4
+            ORDER BY m.seq
+            """
+        return try readState(of: reader.partition) { state in
+            let id = ConversationKey(partition: reader.partition, id: reader.conversation)
+            guard let key = try ConversationKeys.select(id, state.db), let last = reader.history.last?.through else {
+                return []
+            }
+            var found: [WithheldChange] = []
+            let rows: RowCursor = try state.db.rows(sql, key, after, through, last)
+            while found.count < limit, let row = try rows.next() {
+                let change = try WithheldChange(seq: row.bits(0), target: row.bits(1), root: row.bits(2))
+                // An event that has left no row is somebody's deletion for themselves.
+                guard try row.integer(3) != 0 || reader.hidden.contains(change.target) else { continue }
+                if reader.history.contains(where: { $0.contains(change.target) }) { found.append(change) }
+            }
+            return found
+        }
+    }
+
     /// Tests the readers of one conversation in one transaction.
     private func users(
         among readers: [ConversationReader], _ test: (MessageReader) throws -> (ConversationReader) throws -> Bool

@@ -74,6 +74,16 @@ struct ReplyRows: StoredExtension {
         return found
     }
 
+    /// Counts the replies up to the end of what the query's reader can read, including those that are gone.
+    func countEver(of root: UInt64, _ query: MessageQuery) throws -> Int {
+        let sql: String = """
+            SELECT count(*) FROM (
+                SELECT 1 FROM thread_replies INDEXED BY thread_replies_by_root
+                WHERE conversation = ? AND root = ? AND seq <= ? LIMIT ?)
+            """
+        return Int(try db.firstInteger(sql, key, root, Self.end(of: query), Self.maxCounted) ?? 0)
+    }
+
     func add(to message: inout Message, _ query: MessageQuery) throws {
         guard message.details?.thread == nil else { return }
         let summary: ThreadSummary? = try summary(of: message.seq, query)
