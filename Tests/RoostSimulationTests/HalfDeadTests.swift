@@ -170,6 +170,26 @@ private struct Office {
         world.expectWhole()
     }
 
+    @Test func aRelayThatNoLongerHearsThisNodeIsReplaced() throws {
+        let world = try World(seed: 1, nodes: 4, partitions: 1)
+        let (one, two) = (world.node(1), world.node(2))
+        func relay() throws -> NodeID {
+            var used: NodeID?
+            world.cluster.network.onSend = { from, to, frames in
+                for case .relayed in frames where from == one { used = to }
+            }
+            _ = world.cluster.onNode(one) { $0.links.send(control: .detour, to: two) }
+            world.run(10)
+            return try #require(used)
+        }
+        world.run(1_000)
+        world.cluster.network.cut(one, two)
+        world.run(1_000)
+        let former = try relay()
+        _ = world.cluster.onNode(one) { $0.links.received(Reach([two]), from: former) }
+        #expect(try relay() != former)
+    }
+
     /// With five nodes, some senders are at a node without a replica.
     @Test(arguments: [3, 5], World.seeds(5)) func aSleepingLeaderStandsStill(nodes: Int, seed: UInt64) throws {
         let office = try Office(seed: seed, nodes: nodes)

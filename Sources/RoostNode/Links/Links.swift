@@ -265,9 +265,12 @@ final class Links: NodePart {
     }
 
     private func relay(to node: NodeID, preferring former: NodeID?) -> NodeID? {
-        let relays: [NodeID] = reaches.compactMap { relay, reached in
+        let possible: [NodeID] = reaches.compactMap { relay, reached in
             reached.contains(node) && isUp(relay) && !isOverdue(relay) ? relay : nil
         }
+        // If this node is slow, a relay notices sooner than it does that their own link has failed.
+        let listening: [NodeID] = possible.filter { reaches[$0]?.contains(me) == true }
+        let relays: [NodeID] = listening.isEmpty ? possible : listening
         return relays.first { $0 == former } ?? relays.filter(isTrusted).min() ?? relays.min()
     }
 

@@ -42,6 +42,8 @@ extension Node {
     }
     package var replicasWithVote: Int { replicas.all.count { $0.onCore { $0.isFilled } } }
 
+    package var awaitsSnapshot: Bool { !keeper.refills.partitions.isEmpty }
+
     /// Whether the node serves, its disk is quick, and all its replicas vote and have applied up to these indexes.
     package func hasCaughtUp(with committed: [PartitionID: UInt64]) -> Bool {
         isServing && !disk.isStalled && mover.unfilled == 0

@@ -61,6 +61,8 @@ struct AvailabilityWatch {
         let absent: Set<NodeID> = harm.absent.union(still)
         impaired = harm.impaired.union(impaired.intersection(lagging))
         recovering = recovering.filter { !hasCaughtUp($0) }.union(harm.nodes).union(absent).union(lagging)
+        // A fault of a link names one of its ends, but the other may be the one that has to be filled afterwards.
+        recovering.formUnion(cluster.nodeIDs.filter { cluster.onNode($0) { $0.awaitsSnapshot } == true })
         if recovering.count > harm.tolerable { excusedAt = now }
         for node in cluster.nodeIDs {
             let views: [PartitionID: Node.ReplicaView] = cluster.onNode(node) { $0.replicaViews() } ?? [:]
