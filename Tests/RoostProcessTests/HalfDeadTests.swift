@@ -44,6 +44,11 @@ extension ProcessSuite {
                 try await eventually("health names it") {
                     try await "\(cluster.admin(1, "/admin/health").json)".contains("The disk of node-1 hangs")
                 }
+                try await eventually("so does the status of another node") {
+                    let arguments = ["status", "--admin", "http://127.0.0.1:\(cluster.nodes[1].adminPort)"]
+                    return try await RoostProgram.run(arguments, in: cluster.directory).output
+                        .contains("PROBLEM: The disk of node-1 hangs")
+                }
                 let reader = try await cluster.live(bob, "phone", at: 0)
                 #expect(reader.messages.count == groups.count * senders.count)
                 let upload = try await cluster.announce(4, by: alice).url

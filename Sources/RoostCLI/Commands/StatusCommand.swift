@@ -25,7 +25,20 @@ struct StatusCommand: AsyncParsableCommand {
                 Console.out(Console.json(all, isPretty: true))
             } else {
                 for line in view.lines { Console.out(line) }
+                // The table is of use by itself, also if the node is too old or too busy to judge the others.
+                let health: JSONValue? = try? await client.get("/admin/health")
+                for line in Self.problems(in: health, besides: StatusChanges.node(view)) { Console.out(line) }
             }
+        }
+    }
+
+    /// A node whose disk fails looks alive to the others, so the table does not show it.
+    private static func problems(in health: JSONValue?, besides asked: String) -> [String] {
+        (health?["findings"]?.arrayValue ?? []).compactMap { finding in
+            guard finding["level"]?.stringValue == "critical", finding["node"]?.stringValue ?? asked != asked else {
+                return nil
+            }
+            return finding["what"]?.stringValue.map { "PROBLEM: \($0). `roost doctor` says what to do" }
         }
     }
 }

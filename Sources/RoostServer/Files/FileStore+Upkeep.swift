@@ -132,6 +132,7 @@ extension FileStore {
             if await holds(record) { return }
             let outcome = await fetch(record, from: nil, for: FilePace.upkeep)?.value
             if outcome == .diskFull { throw Disk.Failure.full }
+            if outcome != .held, directory.isWriteHung { throw DiskQueue.hung }
             if outcome != .held { throw Self.noCopy }
         case (.handOver, let record?): try await handOver(record, placement)
         case (.scrub, let record?):

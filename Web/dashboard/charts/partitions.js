@@ -59,6 +59,7 @@ function stateOf(partition, replica, node, isLeaderless) {
   if (isDown(node)) return { state: 'lost', words: `${node.id} is down` }
   if (isLeaderless) return { state: 'leaderless', words: 'nobody leads' }
   if (partition.leader === node.id) return { state: 'leads', words: `${node.id} leads` }
+  if (node.says?.cluster?.storage?.stalled) return { state: 'lost', words: `the disk of ${node.id} hangs` }
   if (replica.role === 'learner')
     return { state: 'fills', words: `being filled, lacks ${count(missing)} entries`, part }
   if (missing > underWay) return { state: 'fills', words: `behind by ${count(missing)} entries`, part }
