@@ -18,6 +18,8 @@ export class History {
   #isFinding = false
   /** How many messages the chat was opened with, for as long as a node has failed to give them. */
   #owed = 0
+  /** Counts the jumps, so that a late answer does not undo a later one. */
+  #jumps = 0
 
   /** @param {import('./core.js').Core} core @param {string} id @param {import('./timeline.js').Timeline} timeline */
   constructor(core, id, timeline) {
@@ -95,6 +97,7 @@ export class History {
 
   /** @param {number} seq @returns {Promise<void>} */
   async jumpTo(seq) {
+    const jump = ++this.#jumps
     // A search or a notification may know of a message that the session has yet to bring.
     const reaches = (newest = 0) => this.#timeline.covers(seq) && newest <= (this.#timeline.last?.seq ?? 0)
     if (reaches(seq)) return
@@ -104,6 +107,7 @@ export class History {
       .then(page => page.reverse(), error => (this.#timeline.covers(seq) ? [] : Promise.reject(error)))
     if (reaches(older.at(-1)?.seq)) return
     const newer = await this.#page({ after: seq, size: PAGE / 2 })
+    if (jump !== this.#jumps) return
     if (epoch !== this.#epoch) return this.jumpTo(seq)
     this.#timeline.reset()
     this.#timeline.prepend(state.upToDate(older, asked), older.length === PAGE / 2)
@@ -111,8 +115,10 @@ export class History {
   }
 
   async jumpToLatest() {
+    const jump = ++this.#jumps
     if (!this.#timeline.hasNewer) return
     const page = (await this.#page({ size: PAGE })).reverse()
+    if (jump !== this.#jumps) return
     this.#timeline.reset()
     this.#timeline.prepend(page, page.length === PAGE)
     this.#timeline.append([], false)

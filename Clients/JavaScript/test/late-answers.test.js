@@ -135,6 +135,17 @@ suite('a jump', () => {
     }
   })
 
+  test('whose answer is late does not undo a later one', async context => {
+    const { roost, id, holdBack } = await scene(context, 200)
+    const chat = await roost.open(id)
+    const [held, jumping] = [holdBack(/after=/), chat.jumpTo(10)]
+    const release = await held
+    await chat.jumpTo(100)
+    release()
+    await jumping
+    assert.ok(texts(chat).includes('text 100'))
+  })
+
   test('shows no page from before a reload', async context => {
     const { roost, id, log, cluster, holdBack } = await scene(context, 200)
     const chat = await roost.open(id, { history: 1 })

@@ -46,6 +46,8 @@ export class MessageList extends Follower {
   #mentions
   /** The read mark when the first mention was noticed, until that button is there. */
   #mentionedAfter
+  /** Counts the jumps. Only the last one moves the view. */
+  #jumps = 0
   #leave
   #frame
   #loading
@@ -114,13 +116,16 @@ export class MessageList extends Follower {
   /** Shows a message, loaded or not, and marks it for a moment. One that is not sent yet has only its id. */
   async jumpTo(seq, id) {
     const { chat } = this
+    const jump = ++this.#jumps
     const find = () => chat.messages.find(message => seq ? message.seq === seq : message.id === id)
     try {
-      if (!find()) await chat.jumpTo(seq)
+      // The chat is told even of a jump that loads nothing, because that ends an earlier one.
+      const loading = seq && chat.jumpTo(seq)
+      if (!find()) await loading
     } finally {
       if (chat === this.chat) this.#readMark.show(chat)
     }
-    if (chat !== this.chat) return
+    if (chat !== this.chat || jump !== this.#jumps) return
     this.#missed = null
     const message = find()
     if (!message) return show('../threads/locate', this, seq)
@@ -135,8 +140,10 @@ export class MessageList extends Follower {
 
   async toLatest() {
     const { chat } = this
-    if (chat.hasNewer) await attempt(chat.jumpToLatest())
-    if (chat !== this.chat) return
+    const jump = ++this.#jumps
+    const loading = attempt(chat.jumpToLatest())
+    if (chat.hasNewer) await loading
+    if (chat !== this.chat || jump !== this.#jumps) return
     this.#missed = null
     this.#readMark.maySkip = true
     this.#window.latest(this.#timeline)
