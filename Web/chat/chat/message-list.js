@@ -119,9 +119,9 @@ export class MessageList extends Follower {
     const jump = ++this.#jumps
     const find = () => chat.messages.find(message => seq ? message.seq === seq : message.id === id)
     try {
-      // The chat is told even of a jump that loads nothing, because that ends an earlier one.
-      const loading = seq && chat.jumpTo(seq)
-      if (!find()) await loading
+      if (!find()) await chat.jumpTo(seq)
+      // The chat is told even of a jump that needs nothing loaded, because that ends an earlier one.
+      else if (seq) chat.jumpTo(seq).catch(() => {})
     } finally {
       if (chat === this.chat) this.#readMark.show(chat)
     }
