@@ -206,10 +206,13 @@ package struct SimulationRun {
 
     private mutating func reachesTheFeatures() {
         for feature in features {
-            for _ in 0..<type(of: feature).patienceSeconds where !feature.missing(of: workload.devices).isEmpty {
+            // A look takes time, and retention goes on meanwhile, so a later one could fail without being waited for.
+            var missing: [Breach] = feature.missing(of: workload.devices)
+            for _ in 0..<type(of: feature).patienceSeconds where !missing.isEmpty {
                 cluster.run(milliseconds: 1_000)
+                missing = feature.missing(of: workload.devices)
             }
-            breaches += feature.missing(of: workload.devices)
+            breaches += missing
         }
     }
 
