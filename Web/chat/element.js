@@ -13,6 +13,7 @@ import { CHOSEN_THEME, loadStyles, sheetOf } from './styles.js'
  */
 
 const PROPERTIES = ['getToken', 'client', 'conversation', 'with']
+const RETRY_MS = 2000
 
 /** Holds the element's place in the page while the other styles load. */
 const BOX = new CSSStyleSheet()
@@ -107,7 +108,7 @@ export class RoostChat extends HTMLElement {
     if (this.#showing) return
     const { signal } = this.#showing = new AbortController()
     try {
-      await Promise.all([loadMarkup(this.lang), loadStyles()]).catch(() => Promise.reject({ code: 'unreachable' }))
+      await this.#load(signal)
       signal.throwIfAborted()
       this.#dress()
       listen(window, 'storage', () => this.#dress(), { signal })
@@ -120,6 +121,19 @@ export class RoostChat extends HTMLElement {
       this.dispatchEvent(new Event('ready'))
     } catch (error) {
       if (!signal.aborted) this.#fail(error)
+    }
+  }
+
+  /**
+   * Loads the markup and the styles, and tries again until they come.
+   * @param {AbortSignal} signal
+   */
+  async #load(signal) {
+    let status
+    while (!await Promise.all([loadMarkup(this.lang), loadStyles()]).catch(() => null)) {
+      signal.throwIfAborted()
+      status ??= this.#say(explain({ code: 'unreachable' }))
+      await new Promise(resolve => setTimeout(resolve, RETRY_MS))
     }
   }
 

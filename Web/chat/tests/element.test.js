@@ -233,6 +233,15 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     assert.equal(await page.run(() => $('textarea').value), '')
   })
 
+  test('styles that could not be loaded are asked for again', async () => {
+    await page.reload()
+    const unblock = await page.block(`${cluster.urls[0]}/styles/frame.css`)
+    await show(tokens.bob, { conversation: team.id })
+    await page.see('#waiting', 'No connection')
+    await unblock()
+    await page.see('.mine', 'welcome')
+  })
+
   test('a dialog that could not be loaded opens at the next try', async () => {
     const unblock = await page.block(`${cluster.urls[0]}/dialogs/selection.js`)
     const looks = [() => page.seeNote('No connection').then(unblock), () => page.see('dialog', 'Nothing is pinned')]

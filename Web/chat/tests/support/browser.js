@@ -138,7 +138,9 @@ export class Browser {
     try {
       return await this.until(find, selector, text)
     } catch (error) {
-      throw new Error(`there is no ${selector} with "${text}": ${error.message}`)
+      const shown = await this.run(() => $$('body, #frame').map(root => root.innerText).join(' ')).catch(() => '')
+      const beginning = JSON.stringify(shown.slice(0, 500))
+      throw new Error(`there is no ${selector} with "${text}": ${error.message}. The page shows ${beginning}`)
     }
   }
 
