@@ -43,8 +43,6 @@ export function attentionOf(me, told, messages, history, places) {
  * which reads nothing. The node does not tell the two apart, so this is undefined if the steps allow both.
  */
 function isSeenInThread({ seq, thread }, place, me, history) {
-  // The node reports no mark for a thread that the user has never followed, so only the steps know of one.
-  if (place?.readSeq === 0 && seq <= place.mayHaveReadTo) return undefined
   if (!place?.mayHaveRead || seq > place.readSeq) return false
   const hasReplied = history.some(each => each.thread === thread && each.seq > seq && each.sender_id === me)
   return hasReplied || !place.mayHaveJumped ? true : undefined

@@ -21,10 +21,9 @@ export class User {
   }
 
   /** Call it for each step of anybody that is about a message. */
-  noteStep({ op, chat, thread, seq, isAll, mentions = [], on }, isOwn) {
+  noteStep({ op, chat, thread, mentions = [], on }, isOwn) {
     const steps = ((this.#inThreads[chat] ??= {})[thread] ??= {})
     steps.mayHaveRead ||= isOwn && (op === 'readThread' || op === 'reply')
-    if (isOwn && op === 'readThread') steps.mayHaveReadTo = Math.max(steps.mayHaveReadTo ?? 0, isAll ? Infinity : seq)
     steps.mayHaveUnfollowed ||= isOwn && op === 'follow' && !on
     steps.mayHaveJumped ||= isOwn ? op === 'follow' : mentions.includes(this.id) || mentions.includes('all')
   }

@@ -74,7 +74,7 @@ struct MemberThreads {
 
     private static func selectUnread(from join: String, and condition: String = "1") -> String {
         """
-        SELECT r.root, r.seq, r.sender, r.is_aside, f.read,
+        SELECT r.root, r.seq, r.sender, r.is_aside, max(f.read, \(ReplyRows.sighted(by: "?2", in: "r.root"))),
         EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1 AND user IN (?2, ?6) AND seq = r.seq)
         FROM \(join) WHERE r.seq > max(f.read, ?3) AND r.seq <= ?4 AND r.gone_at > ?5 AND \(condition)
         ORDER BY r.seq DESC LIMIT \(ReplyRows.maxCounted)
@@ -110,8 +110,12 @@ struct MemberThreads {
     func thread(_ root: UInt64, blocked: [UserID]) throws -> MemberThread {
         var thread = MemberThread(conversation: reader.conversation, seq: root)
         if !reader.history.isEmpty { thread.replies = try replies.summary(of: root, query) }
+        // What the member has read without following is only in their sighting.
+        thread.readSeq =
+            try replies.db.row(ThreadSighting.table, of: replies.partition, key: replies.key, reader.user, root)?
+            .bits(3) ?? 0
         guard let follow = try Self.follow(root, reader, replies) else { return thread }
-        (thread.isFollowing, thread.readSeq) = (follow.isFollowing, max(follow.read, floor))
+        (thread.isFollowing, thread.readSeq) = (follow.isFollowing, max(follow.read, floor, thread.readSeq))
         let unread: UnreadCount = try counts(of: root, blocked: blocked)[root]?.unread ?? UnreadCount()
         (thread.unread, thread.mentions) = (unread.messages, unread.mentions)
         return thread

@@ -150,12 +150,16 @@ struct ReplyRows: StoredExtension {
     /// those that the user follows.
     static func seen(by user: String, in root: String) -> String {
         """
-        max(coalesce((SELECT seen FROM thread_sightings WHERE conversation = ?1 AND user = \(user) AND root = \(root)), 0),
-        coalesce((
+        max(\(sighted(by: user, in: root)), coalesce((
             SELECT every.read FROM thread_follows every, thread_follows one
             WHERE every.conversation = ?1 AND every.user = \(user) AND every.root = \(ThreadFollow.allThreads)
             AND one.conversation = ?1 AND one.user = \(user) AND one.root = \(root) AND one.is_following), 0))
         """
+    }
+
+    /// An SQL expression for the last seq that the user has read or written in the thread itself.
+    static func sighted(by user: String, in root: String) -> String {
+        "coalesce((SELECT seen FROM thread_sightings WHERE conversation = ?1 AND user = \(user) AND root = \(root)), 0)"
     }
 
     /// A thread's followers are forgotten once its root and all its replies are gone.

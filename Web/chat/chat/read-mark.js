@@ -58,7 +58,7 @@ export class ReadMark {
     const sent = [...this.#items.children].filter(item => item.message?.seq)
     const begins = item => item.querySelector('.bubble').getBoundingClientRect().top
     const seen = sent.findLast(item => begins(item) + SEEN_PIXELS <= Math.min(bottom, innerHeight))
-    if (!seen || seen.message.seq <= chat.conversation.readSeq) return
+    if (!seen || seen.message.seq <= (chat.readSeq ?? chat.conversation.readSeq)) return
     if (!this.maySkip) {
       const topmost = sent.find(item => item.getBoundingClientRect().bottom > top) ?? seen
       if (firstUnread(chat)?.seq < topmost.message.seq || (chat.conversation.unread && hasEarlierUnread(chat))) return

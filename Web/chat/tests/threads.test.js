@@ -181,6 +181,24 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await page.until(() => $('textarea').value === 'my words')
   })
 
+  test('a reply that is also in the chat is read in a thread that one does not follow', async () => {
+    const chat = await scene.openGroup('Onlooker')
+    const root = await chat.send('Who drives?')
+    await page.press('Who drives?', 'Reply in thread')
+    await page.see(FIELD)
+    await until(ann.conversations(), list => list.get(chat.id)?.readSeq === root.seq)
+    // On a phone the thread covers the chat, so nothing is read there.
+    await page.resize(PHONE)
+    const { seq } = await chat.send({ text: 'Я поведу', thread: root.seq, alsoInMain: true })
+    await page.see('roost-thread roost-message', 'Я поведу')
+    await until(ann.conversations(), list => list.get(chat.id).lastMessage?.seq === seq && !list.get(chat.id).unread)
+    const thread = await (await ann.open(chat.id)).thread(root.seq)
+    assert.deepEqual([thread.following, thread.readSeq], [false, seq])
+    thread.close()
+    await page.resize({ width: 1280, height: 800 })
+    await page.type(FIELD, Key.Escape)
+  })
+
   test("a channel's members read and follow a thread, with no barriers", { skip: noAxe }, async () => {
     const channel = await bob.createGroup({ name: 'News', people: [ann.me.id], type: 'channel' })
     const root = await channel.send('We are open')

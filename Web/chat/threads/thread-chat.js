@@ -10,6 +10,7 @@
  * - `id` is the thread's key, under which its draft is kept.
  * - `messages` begin with the root, once the first reply is loaded.
  * - `conversation` has the thread's read mark and unread count.
+ * - `readSeq` is the mark even if the user does not follow, since it also reads the replies that are in the chat too.
  * - `rootSeq` tells it from a chat.
  * - What a thread cannot do, such as silencing a member, is done in its chat.
  * @param {Chat} chat @param {Thread} thread @returns {Chat & { rootSeq: number }}
@@ -36,6 +37,7 @@ function chatState(state, rootSeq) {
   const { root, hasOlder, following, unread } = state
   const messages = root && !hasOlder ? [root, ...state.messages] : state.messages
   // The root is read in the chat, and nothing is unread in a thread that the user does not follow.
-  const readSeq = following ? Math.max(state.readSeq, rootSeq) : Infinity
-  return { ...state, rootSeq, messages, timeline: messages, conversation: { ...state.conversation, readSeq, unread } }
+  const readSeq = Math.max(state.readSeq, rootSeq)
+  const conversation = { ...state.conversation, readSeq: following ? readSeq : Infinity, unread }
+  return { ...state, readSeq, rootSeq, messages, timeline: messages, conversation }
 }
