@@ -22,10 +22,11 @@ from meters import Counts, Failure, InstructionMeter, Meter, NativeMeter, nodes
 
 VISITS = ("list", "since", "page", "connect")
 MESSAGES = {
-    "window-16": MessageLoad(total=8192, window=16),
-    "window-1": MessageLoad(total=3200, window=1),
-    "rate-1000": MessageLoad(total=2000, window=16, rate=1000),
-    "groups": MessageLoad(total=1024, window=4, is_in_groups=True),
+    "people": MessageLoad(total=16_384, window=16, rate=1000, among="people"),
+    "window-16": MessageLoad(total=32_768, window=16),
+    "window-1": MessageLoad(total=16_384, window=1),
+    "rate-1000": MessageLoad(total=8192, window=16, rate=1000),
+    "groups": MessageLoad(total=4096, window=4, among="groups"),
 }
 OPERATIONS = (*VISITS, *MESSAGES)
 COLUMNS = ("instructions", "allocations", "system calls", "wake-ups", "packets", "frames", "statements")
@@ -33,7 +34,7 @@ COLUMNS = ("instructions", "allocations", "system calls", "wake-ups", "packets",
 VISITS_A_SECOND = 40
 # A write causes work for this long: acknowledgements are stored, the search index follows, logs are compacted and
 # partitions hibernate.
-AFTERMATH_SECONDS = 6
+AFTERMATH_SECONDS = 8
 # This is the period of the indexer, and so of all that an idle node does often.
 IDLE_SECONDS = 4
 LIMITS = {
@@ -45,7 +46,7 @@ LIMITS = {
 # With the defaults, compaction and the scrub would fall into the counts of some later operation.
 DURABILITY = {"compaction_ms": 1000, "scrub_days": 0}
 # Nodes are much slower in callgrind. They get less to do, and must not mistake each other for dead.
-SLOW_SHARE = 8
+SLOW_SHARE = 2
 SLOW_VISITORS = 20
 SLOW_TIMING = {
     "election_ms": 4000,
@@ -120,6 +121,8 @@ def count(program: Path, options: argparse.Namespace, profiles: Path | None) -> 
         with nodes(program, directory, meter):
             phones = Phones() if set(names) & set(VISITS) else None
             chatters = Chatters() if set(names) & set(MESSAGES) else None
+            if chatters and "people" in names:
+                chatters.add_people()
             rows = measure(meter, warm_up(names, phones, chatters, is_slow=False))
         if options.instructions:
             meter = InstructionMeter(directory, profiles)

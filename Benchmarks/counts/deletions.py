@@ -26,14 +26,10 @@ from meters import Counts, NativeMeter, nodes
 ROUNDS, EACH, PAUSE_SECONDS = 2, 10, 1
 
 
-class Member(Device):
-    features = "changes,signals,streams,polls,state"
-
-
 class Group:
     def __init__(self, size: int) -> None:
         with ThreadPoolExecutor(8) as pool:
-            self.owner, *others = pool.map(Member, range(size))
+            self.owner, *others = pool.map(Device, range(size))
         wanted = {"type": "group", "name": "Counted", "user_ids": [other.name for other in others]}
         self.id: str = call(self.owner.port, "/api/conversations", wanted, self.owner.token)["id"]
         self.seqs: list[int] = []

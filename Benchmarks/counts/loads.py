@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import random
 import selectors
 import time
 import uuid
@@ -9,7 +10,8 @@ import warnings
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import Any
+from itertools import accumulate
+from typing import Any, Literal
 
 from harness import PORT, Frame, Session, call
 from meters import Failure
@@ -18,10 +20,22 @@ PHONES, CONVERSATIONS, PAGE = 80, 20, 30
 PAIRS, GROUPS, GROUP_SIZE = 32, 8, 50
 GREETING = "Hello, shall we meet at the station at 7?"
 CONTENT = (GREETING + " ") * 6
+# In the load of people, each pair of users shares so many conversations.
+CHATS_A_PAIR = 62
+
+
+def texts(count: int, alphabet: str) -> list[str]:
+    """Makes texts of about 100 characters, as JSON. As in real ones, a few words are common and most are rare."""
+    chance = random.Random(1)
+    words = ["".join(chance.choices(alphabet, k=chance.randint(2, 9))) for _ in range(20_000)]
+    weights = list(accumulate(1 / rank for rank in range(1, len(words) + 1)))
+    return [f'"{" ".join(chance.choices(words, cum_weights=weights, k=15)).capitalize()}"' for _ in range(count)]
 
 
 class Device(Session):
     """A session that acknowledges all that comes while it waits for a frame."""
+
+    features = "changes,signals,streams,polls,state"
 
     def expect(self, op: str) -> Frame:
         while True:
@@ -132,20 +146,35 @@ class MessageLoad:
     total: int
     window: int
     rate: float | None = None
-    is_in_groups: bool = False
+    # With "people", messages go to thousands of conversations, and their receivers read them.
+    among: Literal["pairs", "groups", "people"] = "pairs"
 
 
 class Chatters:
     """Users who stay connected. They form pairs, and groups that share their receivers, as in `roost bench`."""
 
     def __init__(self) -> None:
+        self.chance = random.Random(2)
+        self.texts = texts(3600, "etaoinshrdlucmfwypvbgk") + texts(400, "оеаинтсрвлкмдпуя")
         with ThreadPoolExecutor(8) as pool:
             self.sessions: list[Session] = list(pool.map(Device, range(2 * PAIRS)))
         # The two users of a pair are at different nodes.
-        pairs = zip(self.sessions[:PAIRS], self.sessions[PAIRS:], strict=True)
-        self.direct = {sender: self.create(sender, "direct", [reader]) for sender, reader in pairs}
+        self.readers = dict(zip(self.sessions[:PAIRS], self.sessions[PAIRS:], strict=True))
         owners, receivers = self.sessions[:GROUPS], self.sessions[1 - GROUP_SIZE :]
-        self.groups = {owner: self.create(owner, "group", receivers, name="Counted") for owner in owners}
+        self.conversations = {
+            "pairs": {sender: [self.create(sender, "direct", [reader])] for sender, reader in self.readers.items()},
+            "groups": {owner: [self.create(owner, "group", receivers, name="Counted")] for owner in owners},
+        }
+
+    def add_people(self) -> None:
+        """Makes the conversations of that load. Each gets a history, so that batches of its messages fall due."""
+
+        def chats(sender: Session) -> list[str]:
+            return [self.create(sender, "group", [self.readers[sender]], name="Chat") for _ in range(CHATS_A_PAIR)]
+
+        with ThreadPoolExecutor(PAIRS) as pool:
+            self.conversations["people"] = dict(zip(self.readers, pool.map(chats, self.readers), strict=True))
+        self.send(MessageLoad(total=32 * PAIRS * CHATS_A_PAIR, window=64, among="people"))
 
     @staticmethod
     def create(owner: Session, kind: str, others: list[Session], **more: str) -> str:
@@ -159,10 +188,10 @@ class Chatters:
 
     def send(self, load: MessageLoad) -> int:
         """Returns the number of messages, once all are accepted and delivered."""
-        senders = self.groups if load.is_in_groups else self.direct
+        senders = self.conversations[load.among]
         turns = list(senders)
         due, under_way = dict.fromkeys(senders, 0), dict.fromkeys(senders, 0)
-        released, awaited = 0, load.total * (GROUP_SIZE if load.is_in_groups else 2)
+        released, awaited = 0, load.total * (GROUP_SIZE if load.among == "groups" else 2)
         with selectors.DefaultSelector() as selector:
             for session in self.sessions:
                 selector.register(session.socket, selectors.EVENT_READ, session)
@@ -172,15 +201,14 @@ class Chatters:
                 while released < load.total and (not load.rate or began + released / load.rate <= now):
                     due[turns[released % len(turns)]] += 1
                     released += 1
-                for sender, conversation in senders.items():
+                for sender, conversations in senders.items():
                     if count := min(due[sender], load.window - under_way[sender]):
-                        frame = {"op": "send", "conversation_id": conversation, "content": CONTENT}
-                        sender.write(*(frame | {"id": str(uuid.uuid4())} for _ in range(count)))
+                        sender.write(*map(self.message, self.chance.choices(conversations, k=count)))
                         due[sender] -= count
                         under_way[sender] += count
                 pause = began + released / load.rate - now if load.rate and released < load.total else 1
                 for key, _ in selector.select(pause):
-                    accepted, delivered = self.receive(key.data)
+                    accepted, delivered = self.receive(key.data, reads=load.among == "people")
                     awaited, heard = awaited - accepted - delivered, now
                     if accepted:
                         under_way[key.data] -= accepted
@@ -188,8 +216,12 @@ class Chatters:
                     raise Failure(f"{awaited} answers and deliveries have not come")
         return load.total
 
+    def message(self, conversation: str) -> str:
+        text = self.chance.choice(self.texts)
+        return f'{{"op":"send","id":"{uuid.uuid4()}","conversation_id":"{conversation}","content":{text}}}'
+
     @staticmethod
-    def receive(session: Session) -> tuple[int, int]:
+    def receive(session: Session, reads: bool) -> tuple[int, int]:
         """Counts the accepted and the delivered messages. It parses few frames, so as to keep up with the nodes."""
         frames = session.read()
         accepted = sum(b'"op":"accepted"' in frame for frame in frames)
@@ -197,5 +229,7 @@ class Chatters:
         if refusal := next((frame for frame in frames if b'"op":"error"' in frame), None):
             raise Failure(f"a node has answered {refusal.decode()}")
         if delivered:
-            session.write({"op": "ack", "n": json.loads(delivered[-1])["n"]})
+            read = map(json.loads, delivered if reads else [])
+            marks = ({"op": "read", "conversation_id": each["conversation_id"], "seq": each["seq"]} for each in read)
+            session.write({"op": "ack", "n": json.loads(delivered[-1])["n"]}, *marks)
         return accepted, len(delivered)

@@ -13,7 +13,7 @@ struct BenchCommand: AsyncParsableCommand {
             Receivers measure the latency and look for messages that are lost, duplicated or out of order. The exit \
             code is 1 if there are any.
 
-            --compare needs no running cluster. It starts one for each program on free ports, runs four standard \
+            --compare needs no running cluster. It starts one for each program on free ports, runs five standard \
             loads twice, and prints a table. Ratios are relative to the first program. Of the other options, only \
             --duration applies (default: 8).
 
@@ -40,6 +40,8 @@ struct BenchCommand: AsyncParsableCommand {
     var groups = 0
     @Option(help: "Members per group, including the sender.")
     var groupSize = 10
+    @Flag(help: "All receivers read every message.")
+    var reading: Bool = false
     @Flag(help: "All receivers read every message and react to it.")
     var reacting = false
     @Option(help: "Idle connections.")
@@ -58,8 +60,10 @@ struct BenchCommand: AsyncParsableCommand {
     var duration: Double?
     @Option(help: "Total number of messages, instead of a duration.")
     var messages: UInt64?
-    @Option(help: "Seconds of load before the measurement (default: 2, or 0 with --messages).")
+    @Option(help: "Seconds of load before the measurement (default: 2, or 0 with --messages or --settle).")
     var warmup: Double?
+    @Option(help: "Seconds after the last delivery that still count as CPU time, for the work that nodes put off.")
+    var settle: Double = 0
     @Option(help: "Seconds to wait at the end for messages that are still on their way.")
     var drainTimeout = 30.0
     @Option(help: "Servers for the senders: node ids of the file, or numbers from 1, separated by commas.")
@@ -118,7 +122,8 @@ struct BenchCommand: AsyncParsableCommand {
             receivers: try pick("--receiver-nodes", receiverNodes, names, all), idleServers: all)
         let load = try await prepare(plan, addresses)
         let report = try await BenchRun(
-            load: load, warmup: warmup ?? (messages == nil ? 2 : 0), duration: duration ?? (messages == nil ? 10 : 600),
+            load: load, warmup: warmup ?? (messages == nil && settle == 0 ? 2 : 0),
+            duration: duration ?? (messages == nil ? 10 : 600), settle: settle,
             drainTimeout: drainTimeout, connectTimeout: 30 + Double(plan.endpoints.count) / 100,
             processes: processes(addresses, names)
         ).run()
@@ -160,6 +165,7 @@ struct BenchCommand: AsyncParsableCommand {
             storm == nil || idle == 0 && messages == nil && !reacting,
             "--storm cannot be combined with --idle, --messages or --reacting")
         try require("--size", size, in: 64...1_000_000)
+        try require((0...3_600).contains(settle), "--settle must be 0 to 3600")
         try require("--window", window, in: 1...10_000)
         try require(messages.map { $0 > 0 && $0 < 1 << 31 } ?? true, "--messages must be above 0")
         try checkPace()
@@ -194,7 +200,7 @@ struct BenchCommand: AsyncParsableCommand {
         settings.window = window
         settings.ratePerSender = rate.map { $0 / Double(senders) }
         settings.messagesPerSender = messages.map { max(1, $0 / UInt64(senders)) }
-        settings.habits = reacting ? .reacting : BenchHabits()
+        settings.habits = reacting ? .reacting : reading ? .reading : BenchHabits()
         return BenchLoad(settings: settings)
     }
 

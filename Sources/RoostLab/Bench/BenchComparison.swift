@@ -7,15 +7,23 @@ internal import RoostCLI
 struct BenchComparison {
     /// Each with its options for `roost bench`.
     private static let loads = [
+        (name: "2,000 chats", options: people),
         (name: "1,000/s", options: "--pairs 32 --rate 1000"),
         (name: "32 pairs, window 1", options: "--pairs 32 --window 1"),
         (name: "32 pairs, window 16", options: "--pairs 32 --window 16"),
         (name: "8 groups of 50", options: "--groups 8 --group-size 50 --window 4"),
     ]
+    /// The load that people make.
+    private static let people: String = "--pairs 2000 --rate 1000 --size 128 --reading"
+    /// It gives those conversations a history first, so that whole batches of their messages fall due for the index.
+    private static let history: String = "--pairs 2000 --messages 64000 --window 4 --size 128"
+    /// Within so many seconds, nodes store acknowledgements, index text and compact their logs.
+    private static let settle: Int = 8
     private static let rounds = 2
     /// Measures the server, not its rate limits.
     private static let unlimited =
         #","limits":{"messages_per_second_user":0,"bytes_per_second_user":0,"deliveries_per_second_user":0}"#
+    private static let promptCompaction: String = #","durability":{"compaction_ms":1000,"scrub_days":0}"#
 
     /// Paths of `roost` programs. The others are compared with the first.
     let programs: [String]
@@ -44,14 +52,19 @@ struct BenchComparison {
     }
 
     private func measure(_ program: String, _ options: String) async throws -> BenchReport {
+        let directory: String = "\(NSTemporaryDirectory())/roost-bench-\(UUID())"
         let cluster = try LocalCluster(
-            name: "bench", directory: "\(NSTemporaryDirectory())/roost-bench-\(UUID())", program: program, nodes: 3,
-            settings: LocalCluster.cheapPasswords + Self.unlimited)
+            name: "bench", directory: directory, program: program, nodes: 3,
+            settings: LocalCluster.cheapPasswords + Self.unlimited + Self.promptCompaction)
         defer { cluster.remove() }
         try await cluster.startAll()
         let servers = cluster.nodes.map { "http://127.0.0.1:\($0.clientPort)" }.joined(separator: ",")
-        let arguments = "\(options) --servers \(servers) --duration \(seconds)".split(separator: " ").map(String.init)
-        return try await BenchCommand.parse(arguments).measure()
+        func run(_ options: String) async throws -> BenchReport {
+            let common: [String] = ["--servers", servers, "--users-file", directory + "/users.json"]
+            return try await BenchCommand.parse(options.split(separator: " ").map(String.init) + common).measure()
+        }
+        if options == Self.people { _ = try await run(Self.history) }
+        return try await run("\(options) --duration \(seconds) --settle \(Self.settle)")
     }
 
     /// Shows every round, so that the noise can be seen.
@@ -61,7 +74,7 @@ struct BenchComparison {
         }
         func cpu(_ reports: [BenchReport]) -> Double { reports.map(\.cpuMicrosecondsPerMessage).reduce(0, +) }
         return [
-            each(0, \.deliveredPerSecond), each(1, \.accept.p50), each(1, \.accept.p99),
+            each(0, \.deliveredPerSecond), each(1, \.delivery.p50), each(1, \.delivery.p99),
             each(0) { Double($0.servers.map(\.memoryBytesAfter).max() ?? 0) / 1_048_576 },
             each(1, \.cpuMicrosecondsPerMessage), BenchReport.number(cpu(reports) / cpu(base), 2),
             reports.allSatisfy(\.isClean) ? "ok" : "FAILED",

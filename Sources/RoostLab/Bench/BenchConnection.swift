@@ -60,7 +60,8 @@ final class BenchConnection: @unchecked Sendable {
         let settings = loop.settings
         let user = settings.users[endpoint.user]
         let server = settings.servers[nextServer()]
-        let features = settings.habits.isNone || endpoint.role == .idle ? "" : "&features=changes,signals"
+        let wanted: String = settings.habits == .reading ? "changes,signals,state" : "changes,signals"
+        let features = settings.habits.isNone || endpoint.role == .idle ? "" : "&features=" + wanted
         let request = DialRequest(
             server: server, tls: settings.tls,
             target: "/api/ws/\(user.userID)?device_id=\(endpoint.device)\(features)",

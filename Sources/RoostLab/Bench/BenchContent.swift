@@ -27,7 +27,7 @@ extension BenchKey {
 }
 
 /// What a message of the load says: who sent it, its number and when it was due. A JSON string without escapes:
-/// `"b:<run>:<sender>:<counter>:<nanoseconds>:xxxx…"`.
+/// `"b:<run>:<sender>:<counter>:<nanoseconds>:<words>"`.
 struct BenchContent: Equatable {
     /// Tells this run's messages from those of an earlier one with the same accounts.
     var run: UInt32
@@ -50,7 +50,7 @@ struct BenchContent: Equatable {
         buffer.writeJSON(number: dueAt)
         buffer.writeInteger(UInt8(ascii: ":"))
         let padding = size - (buffer.writerIndex - start) - 1
-        if padding > 0 { buffer.writeRepeatingByte(UInt8(ascii: "x"), count: padding) }
+        if padding > 0 { BenchWords.write(count: padding, number: counter &+ 1_009 &* UInt64(sender), into: &buffer) }
         buffer.writeInteger(UInt8(ascii: "\""))
     }
 }

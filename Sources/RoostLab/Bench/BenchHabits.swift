@@ -8,6 +8,7 @@ struct BenchHabits: Equatable, Sendable {
     /// reactions too. 0 for none.
     var edits: UInt64 = 0
 
+    static let reading = BenchHabits(reads: 1)
     static let reacting = BenchHabits(reacts: 1, reads: 1)
     static let lively = BenchHabits(reacts: 5, reads: 3, edits: 7)
 

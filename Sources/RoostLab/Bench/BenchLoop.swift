@@ -25,7 +25,7 @@ final class BenchLoop: @unchecked Sendable {
     let eventLoop: any EventLoop
     let settings: BenchSettings
     var connections: [BenchConnection] = []
-    /// The connections with habits, which need ticks.
+    /// The connections that change messages, which need ticks.
     private var chatting: [BenchConnection] = []
     var progress = BenchProgress()
     private(set) var deliveryLatency = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
@@ -58,7 +58,7 @@ final class BenchLoop: @unchecked Sendable {
     func open(_ endpoints: [BenchPlan.Endpoint]) {
         let more = endpoints.map { BenchConnection(endpoint: $0, loop: self) }
         connections += more
-        chatting += more.filter { $0.member != nil }
+        if settings.habits != .reading { chatting += more.filter { $0.member != nil } }
         progress.endpoints = connections.count
         for connection in more { requestDial(connection) }
         guard ticker == nil, !chatting.isEmpty else { return }

@@ -7,6 +7,8 @@ struct BenchRun {
     let warmup: Double
     /// The measurement's length in seconds. With a fixed number of messages it is only a limit.
     let duration: Double
+    /// For how many seconds after the last delivery the servers' CPU time still counts.
+    var settle: Double = 0
     let drainTimeout: Double
     /// The timeout for opening all connections.
     let connectTimeout: Double
@@ -22,6 +24,8 @@ struct BenchRun {
         meters.observe()
         try await load.open(settings.plan.endpoints, within: connectTimeout, show: Console.progress)
 
+        // What the set-up has put off must not count.
+        await sleep(until: BenchLoop.now + UInt64(settle * 1e9))
         let start = BenchLoop.now
         let from = start + UInt64(warmup * 1e9)
         let until = from + UInt64(duration * 1e9)
@@ -36,6 +40,10 @@ struct BenchRun {
         try await load.stopSending()
         try await load.measure(from: from, until: end)
         let drained = try await load.drain(within: drainTimeout, show: Console.progress)
+        if settle > 0 {
+            await sleep(until: BenchLoop.now + UInt64(settle * 1e9))
+            meters.observe()
+        }
         return try await report(seconds: Double(end - from) / 1e9, meters: meters, ownCPU: own, drained: drained)
     }
 
