@@ -6,6 +6,8 @@ struct AbuseRule: Sendable, Equatable {
     var factor = 2.0
     /// How much a node's memory may grow.
     var megabytes = 256.0
+    /// The share of a node's event loop that an attack may take, if it is judged by that and not by the p99.
+    var loopShare: Double = 0.25
 }
 
 /// Ordinary users without an attack and with it, and the nodes meanwhile.
@@ -19,6 +21,8 @@ struct AbuseResult: Sendable, Equatable {
         var callsP99 = 0.0
         /// The worst lag of the core event loop.
         var lateness = 0.0
+        /// The share of the time in which the nodes' event loops ran, on average.
+        var loopLoad: Double = 0
     }
 
     var attack: String
@@ -37,14 +41,21 @@ struct AbuseResult: Sendable, Equatable {
     var silences = 0
     /// Whether any call or connection of the attacker has come to an end.
     var hasTakenPlace: Bool = true
+    var isJudgedByLoopShare: Bool = false
 
+    var loopShare: Double { max(0, attacked.loopLoad - alone.loopLoad) }
     var ratio: Double { alone.p99 > 0 ? attacked.p99 / alone.p99 : 0 }
 
     /// What the attack has broken, one line each.
     func broken(_ rule: AbuseRule) -> [String] {
         var lines: [String] = []
         func number(_ value: Double) -> String { BenchReport.number(value, 1) }
-        if ratio > rule.factor {
+        if isJudgedByLoopShare, loopShare > rule.loopShare {
+            lines.append(
+                "the attack took \(number(100 * loopShare)) % of each event loop, above \(number(100 * rule.loopShare)) %"
+            )
+        }
+        if !isJudgedByLoopShare, ratio > rule.factor {
             lines.append(
                 "the p99 of other users' messages is \(number(attacked.p99)) ms, \(number(ratio)) times the normal value"
             )
@@ -66,8 +77,8 @@ struct AbuseResult: Sendable, Equatable {
     static func table(_ results: [AbuseResult], _ rule: AbuseRule) -> [String] {
         Console.table(
             [
-                "attack", "p50", "p99", "attacked: p50", "p99", "ratio", "calls p99", "loop late", "dead", "grown MB",
-                "lost", "",
+                "attack", "p50", "p99", "attacked: p50", "p99", "ratio", "calls p99", "loop late", "loop %", "dead",
+                "grown MB", "lost", "",
             ],
             results.map { result in
                 func number(_ value: Double) -> String { BenchReport.number(value, 1) }
@@ -75,7 +86,8 @@ struct AbuseResult: Sendable, Equatable {
                     result.attack, number(result.alone.p50), number(result.alone.p99), number(result.attacked.p50),
                     number(result.attacked.p99), number(result.ratio),
                     "\(number(result.alone.callsP99)) > \(number(result.attacked.callsP99))",
-                    "\(number(result.alone.lateness)) > \(number(result.attacked.lateness))", String(result.deaths),
+                    "\(number(result.alone.lateness)) > \(number(result.attacked.lateness))",
+                    number(100 * result.loopShare), String(result.deaths),
                     number(result.grownMegabytes), String(result.losses.count),
                     result.broken(rule).isEmpty ? "ok" : "FAILED",
                 ]

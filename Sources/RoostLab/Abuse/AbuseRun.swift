@@ -83,20 +83,23 @@ struct AbuseRun {
             let step = try await attacker.prepare(attack)
             try await Task.sleep(for: .seconds(Self.settleSeconds))
 
-            var result = AbuseResult(attack: attack.name)
+            var result = AbuseResult(attack: attack.name, isJudgedByLoopShare: attack.isJudgedByLoopShare)
             var calls = (alone: Bystander.Figures(), attacked: Bystander.Figures())
             var before: [UInt64] = []
             _ = (watch.take(), bystander.take())
             for _ in 0..<Self.turns {
                 try await load.begin(phase: "alone", at: BenchLoop.now)
-                try await Task.sleep(for: .seconds(seconds))
+                result.alone.loopLoad +=
+                    try await watch.loopLoad { try await Task.sleep(for: .seconds(seconds)) } / Double(Self.turns)
                 let quiet = watch.take()
                 if before.isEmpty { before = quiet.memoryBytes }
                 result.alone.lateness = max(result.alone.lateness, quiet.lateness * 1_000)
                 calls.alone.add(bystander.take())
 
                 try await load.begin(phase: "attacked", at: BenchLoop.now)
-                await attacker.perform(step, callers: attack.callers, seconds: seconds)
+                result.attacked.loopLoad +=
+                    await watch.loopLoad { await attacker.perform(step, callers: attack.callers, seconds: seconds) }
+                    / Double(Self.turns)
                 try await Task.sleep(for: .seconds(Self.settleSeconds))
                 let busy = watch.take()
                 result.note(busy, before: before)

@@ -8,6 +8,8 @@ struct Attack: Sendable {
     let summary: String
     /// The number of concurrent callers.
     let callers: Int
+    /// Its calls reach all nodes at once, so where those share cores, the p99 shows only that they queue for one.
+    var isJudgedByLoopShare: Bool = false
     /// Makes what the attack needs, before anything is measured.
     let prepare: @Sendable (Attacker) async throws -> Step
 

@@ -39,6 +39,16 @@ final class NodeWatch: Sendable {
         }
     }
 
+    /// The share of the time in which a node's event loop runs during `body`, on average.
+    func loopLoad(during body: () async throws -> Void) async rethrows -> Double {
+        func spent() -> Double {
+            local.nodes.indices.compactMap(local.child).map { ProcessStats.loopSeconds($0.pid) }.reduce(0, +)
+        }
+        let (before, start): (Double, UInt64) = (spent(), BenchLoop.now)
+        try await body()
+        return (spent() - before) / BenchLoop.seconds(since: start) / Double(local.nodes.count)
+    }
+
     private func watch(_ node: Int) async {
         try? await AdminClient.with(urls: ["http://127.0.0.1:\(local.nodes[node].adminPort)"], token: nil) { client in
             while !Task.isCancelled {

@@ -5,7 +5,7 @@ extension Attack {
     static let sync = Attack(
         name: "sync",
         summary: "a user with 9,000 groups of their own syncs one message from all of them, 400 calls at once",
-        callers: 400
+        callers: 400, isJudgedByLoopShare: true
     ) { attacker in
         let account = try await attacker.account()
         // Some are refused: each partition has a part of the limit.
