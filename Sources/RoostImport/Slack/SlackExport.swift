@@ -145,6 +145,8 @@ final class SlackExport {
         if !entry["pinned_to"].items.isEmpty { chat.pinned.insert(time) }
         let written = text(of: entry, in: &draft, at: place)
         var lines = [subtype == "me_message" ? Markup.styled(written, "_") : written]
+        // It stays, because what was written during the huddle is in its thread.
+        if subtype == "huddle_thread", written.isEmpty { lines = ["🎧 " + (entry["room"]["name"].text ?? "Huddle")] }
         let files = entry["files"].items + [entry["file"]] + entry["attachments"].items.flatMap { $0["files"].items }
         for file in files where file != .null {
             history.note("attachments that the export lacks, kept as a name", at: place)

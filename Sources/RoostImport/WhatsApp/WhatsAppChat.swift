@@ -25,6 +25,8 @@ struct WhatsAppChat {
     private let namesWithColon: [String]
     /// Names that look like the beginning of a notice, although the rest of the file shows that they are senders.
     private var oddSenders: Set<String> = []
+    /// iPhones write notices under the group's name. These are the names that have written nothing else.
+    private var noticeNames: Set<String> = []
     private var shape = ""
     private var chat = Chat()
     private var senders: [String: Int] = [:]
@@ -135,7 +137,9 @@ struct WhatsAppChat {
     private func entry(_ text: String, _ stamp: Stamp, line: Int) -> Entry {
         let (sender, body) = split(stamp.rest)
         let isMarked = ["\u{200e}", "\u{200f}"].contains(text.unicodeScalars.first)
-        let isMessage = sender.map { !isNotice(body, of: $0, isMarked: isMarked, isFirst: line == 1) } ?? false
+        let isOfGroup: Bool = nameBeforeMark(in: text, stamp).map(noticeNames.contains) ?? false
+        let isMessage =
+            sender.map { !isOfGroup && !isNotice(body, of: $0, isMarked: isMarked, isFirst: line == 1) } ?? false
         return Entry(line: line, sender: sender, text: sender == nil ? text : body, isMessage: isMessage)
     }
 
@@ -197,6 +201,7 @@ struct WhatsAppChat {
         var (source, spelling) = (try history.archive.read(path), DateSpelling(file: path, options: history.options))
         var (own, others) = (0, [String: (line: Int, count: Int)]())
         var firstTexts: [String: String] = [:]
+        var writers: Set<String> = []
         while let (line, text) = try source.nextLine() {
             guard let stamp = Stamp(text) else {
                 if !shape.isEmpty || text.visible.isEmpty { continue }
@@ -208,6 +213,11 @@ struct WhatsAppChat {
             if stamp.shape == shape {
                 spelling.look(at: stamp, line: line)
                 lookForOddSender(in: stamp.rest, firstTexts: &firstTexts)
+                if let name = nameBeforeMark(in: text, stamp) {
+                    noticeNames.insert(name)
+                } else if let name = splitAtColon(stamp.rest)?.name {
+                    writers.insert(name)
+                }
                 (own, others) = (own + 1, [:])
             } else if others.count < 100 {
                 others[stamp.shape, default: (line, 0)].count += 1
@@ -218,8 +228,24 @@ struct WhatsAppChat {
             throw InputFlaw(
                 "\(path), line \(tail): from here on dates are spelled in another way: split the file there")
         }
+        // A person's own text may have a colon before a mark too, as when it was edited.
+        let title: String = (path + history.archive.name).filter(\.isLetter)
+        noticeNames = noticeNames.subtracting(writers).filter {
+            !writers.contains(String($0.prefix { $0 != ":" })) || title.contains($0.filter(\.isLetter))
+        }
         try spelling.decide()
         return spelling
+    }
+
+    /// The name before words of an iPhone's own, which begin with a mark. Nil for media, places, polls and other text.
+    private func nameBeforeMark(in line: String, _ stamp: Stamp) -> String? {
+        let rest = stamp.rest.unicodeScalars
+        guard shape.hasPrefix("]"), line.unicodeScalars.first == "[",
+            let mark = rest.prefix(120).firstRange(of: ": \u{200e}".unicodeScalars)
+        else { return nil }
+        let text: String = String(rest[mark.upperBound...]).visible
+        return text.hasPrefix("<") || text.hasSuffix(":") || text.contains("://")
+            ? nil : String(rest[..<mark.lowerBound]).visible
     }
 
     /// A notice has no sender. One that quotes a name may have a colon all the same.

@@ -72,12 +72,18 @@ struct FidelityTests {
         (#""text":"a","blocks":[{"type":"call","call_id":"R1"}]"#, "parts of messages"),
         (#""text":"a","attachments":[{"from_url":"https://a.example","text":"b"}]"#, "previews of links"),
         (#""text":"a","reactions":[{"name":"tada","users":["U1"],"count":60}]"#, "reactions of people"),
-        (#""subtype":"huddle_thread","text":"""#, "messages of an unknown kind"),
+        (#""subtype":"tabbed_canvas","text":"""#, "messages of an unknown kind"),
         (#""text":"xoxb-1234-5678-abc""#, "secret tokens"),
         (#""text":"a","edited":{"ts":"1577936800"}"#, "edits after"),
     ])
     func whatASlackMessageLosesIsReported(fields: String, note: String) throws {
         #expect(try slack(fields).notes(note))
+    }
+
+    @Test func aHuddleAndASharedMessageSayWhatTheyAre() throws {
+        let shared = #"{"is_share":true,"from_url":"https://a.example","author_name":"Бо","text":"b"}"#
+        let found = try slack(#""subtype":"huddle_thread","text":"""#, #""text":"a","attachments":[\#(shared)]"#)
+        #expect(found.texts == ["🎧 Huddle", "a\n> Бо\n> b"])
     }
 
     @Test func whatAWorkspaceLosesIsReported() throws {

@@ -213,6 +213,20 @@ struct WhatsAppTests {
             found.texts == ["hi"] && found.messages[0]["attachments"].items.map { $0["type"].text } == ["image/jpeg"])
     }
 
+    @Test(arguments: ["Club", "Club: 2024", "家族"], ["You left", "Вы вышли", "退出しました"])
+    func aGroupIsNoPerson(group: String, notice: String) throws {
+        let found = try chat(
+            """
+            [14.08.2024, 21:01:00] \(group): \u{200e}\(notice)
+            [14.08.2024, 21:02:00] Ann: hi
+            [14.08.2024, 21:03:00] Ann: call: \u{200e}+49 1
+            \u{200e}[14.08.2024, 21:03:30] Bo: \u{200e}image omitted
+            [14.08.2024, 21:04:00] \(group): \u{200e}\(notice)
+            """)
+        #expect(found.history.people.map(\.name) == ["Ann", "Bo"] && found.texts.count == 3)
+        #expect(found.history.notes.contains { $0.hasPrefix("notices, left out: 2") })
+    }
+
     @Test func noticesAreReported() throws {
         let found = try chat(
             """
