@@ -40,6 +40,8 @@ package struct AuthConfig: Sendable, Equatable {
         package var scopes: [String] = ["openid", "profile", "email"]
         /// For each claim of the ID token, the values that make somebody an operator.
         package var operators: [String: [String]] = [:]
+        /// How long a sign-in lasts. Nil stands for the lifetime of other tokens.
+        package var lifetimeSeconds: Int?
 
         package init(label: String, clientID: String) {
             self.label = label

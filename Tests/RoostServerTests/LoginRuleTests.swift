@@ -34,6 +34,11 @@ import Testing
         return try #require(ProviderToken(shop.signer.token(all, without: without)))
     }
 
+    private func firstRequest(for login: AuthConfig.Login, at provider: ProviderMetadata) -> OutboundRequest {
+        let exchange = TokenExchange(login: login, provider: provider, outbound: shop.outbound, timeoutMilliseconds: 1)
+        return exchange.request("c", of: ticket, by: exchange.methods[0])
+    }
+
     /// The code and the text of the failure, or "fine".
     private func outcome(_ work: () throws -> Any) throws -> String {
         do { _ = try work() } catch let failure as LoginFailure { return "\(failure.problem.code): \(failure)" }
@@ -59,7 +64,7 @@ import Testing
         let provider = try metadata(["authorization_endpoint": "https://id.shop.example/authorize?p=staff"])
         let url = ticket.authorizationURL(for: login, at: provider)
         let query = QueryItems(url)
-        let verifier = try #require(ticket.tokenRequest(code: "c", for: login, at: provider).form["code_verifier"])
+        let verifier = try #require(firstRequest(for: login, at: provider).form["code_verifier"])
         #expect(query["code_challenge"] == Base64URL.encode(Array(SHA256.hash(data: Data(verifier.utf8)))))
         #expect(verifier.count == 43 && !url.contains(verifier) && !url.contains(TestLogin.secret))
         let fields = ["p", "response_type", "code_challenge_method", "scope", "redirect_uri"].map { query[$0] }
@@ -93,7 +98,7 @@ import Testing
             login.clientSecret = secret
             let provider = try metadata(["token_endpoint_auth_methods_supported": methods.map { "client_secret_" + $0 }]
             )
-            let request = ticket.tokenRequest(code: "c", for: login, at: provider)
+            let request = firstRequest(for: login, at: provider)
             let basic = request.headers.first(name: "authorization").flatMap {
                 Data(base64Encoded: "\($0.dropFirst(6))")
             }
@@ -110,10 +115,10 @@ import Testing
     @Test(arguments: [
         (400, #"{"error":"invalid_grant"}"#, "code_refused"), (200, #"{"access_token":"a"}"#, "ID token"),
         (401, #"{"error":"invalid_client","error_description":"not sesame"}"#, "login.client_secret"),
-        (400, #"{"error":"sesame"}"#, "answers 400"),
+        (400, #"{"error":"sesame"}"#, "answers 400"), (403, #"{"error":"invalid_code"}"#, "code_refused"),
     ])
     func aRefusedExchangeSaysWhyButQuotesNothing(status: Int, body: String, expected: String) throws {
-        let said = try outcome { try LoginTicket.idToken(in: .json(status, body)) }
+        let said = try outcome { try TokenExchange.tokens(in: .json(status, body)) }
         #expect(said.contains(expected) && !said.contains(TestLogin.secret))
     }
 
@@ -186,6 +191,7 @@ import Testing
         ("https://a", #""label":"A","client_id":"a","client_secret":"""#, "login.client_secret"),
         ("https://a", #""label":"A","client_id":"a","operators":["ann"]"#, "login.operators"),
         ("https://a", #""label":"A","client_id":"a","scope":"a""#, "login.scope"),
+        ("https://a", #""label":"A","client_id":"a","lifetime_seconds":5"#, "login.lifetime_seconds"),
         ("a", #""label":"A","client_id":"a""#, "issuer"),
     ])
     func aWrongLoginIsNamed(issuer: String, fields: String, key: String) {

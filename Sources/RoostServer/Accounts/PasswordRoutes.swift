@@ -1,4 +1,5 @@
 internal import RoostChat
+internal import RoostNode
 internal import RoostProtocol
 
 /// Token renewal, password changes and account deletion.
@@ -16,7 +17,12 @@ struct PasswordRoutes: FeaturePart {
         // Otherwise a token of minutes would buy access that the provider can never end.
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
         guard caller.isRenewable else { throw Problem.forbidden("sign in at your identity provider again") }
-        return try await token(for: services.gate.confirm(caller), caller)
+        let account: AccountRecord = try await services.gate.confirm(caller)
+        // Otherwise whoever had signed in before passwords were turned off would stay in for ever.
+        guard node.configuration.auth.allowsPasswords || account.passwordHash.isEmpty else {
+            throw Problem.forbidden("this server no longer takes passwords: sign in another way")
+        }
+        return try await token(for: account, caller)
     }
 
     private func token(for account: AccountRecord, _ caller: Caller) async throws -> Response {

@@ -50,8 +50,10 @@ final class TokenAuthority: Sendable {
     ///   - device: restricts the token to one device.
     ///   - isRenewable: false if an identity provider must vouch for the user again when the token expires.
     func issue(
-        to account: AccountRecord, role: AccountRole, device: DeviceID? = nil, isRenewable: Bool = true
+        to account: AccountRecord, role: AccountRole, device: DeviceID? = nil, isRenewable: Bool = true,
+        lifetimeSeconds: Int? = nil
     ) async throws -> Issued {
+        let lifetimeSeconds: Int = lifetimeSeconds ?? self.lifetimeSeconds
         await sync(always: true)
         if signingKeyID == nil { _ = await refresh() }
         guard let kid = signingKeyID, let authenticator = authenticator(kid) else {

@@ -69,8 +69,13 @@ enum AuthKeys {
             login.scopes = ["openid"] + scopes.filter { $0 != "openid" }
         }
         if let operators = try section.take("operators")?.section() {
-            for claim in operators.keys { login.operators[claim] = try operators.require(claim).list() }
+            for claim in operators.keys {
+                let value: ConfigValue = try operators.require(claim)
+                let isTrue: Bool = (try? value.bool()) == true
+                login.operators[claim] = isTrue ? ["true"] : try value.list()
+            }
         }
+        login.lifetimeSeconds = try section.take("lifetime_seconds")?.integer(in: 60...31_536_000)
         try section.finish()
         return login
     }

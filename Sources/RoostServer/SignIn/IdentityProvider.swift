@@ -22,6 +22,7 @@ actor IdentityProvider {
     private var isDown = false
     private var fetches = TokenBucket()
     private var fetching: Task<Void, Never>?
+    private var secretMethod: TokenExchange.Method?
 
     init(_ issuer: AuthConfig.Issuer, node: any NodeService, outbound: any OutboundHTTP, logger: Logger) {
         self.issuer = issuer
@@ -29,6 +30,15 @@ actor IdentityProvider {
         self.outbound = outbound
         self.logger = logger
         discovery = ProviderDiscovery(issuer, node: node, outbound: outbound, logger: logger)
+    }
+
+    /// Remembers how the provider takes the client's secret, so that later logins need one attempt.
+    func redeem(_ code: String, of ticket: LoginTicket, by exchange: TokenExchange) async throws(LoginFailure)
+        -> TokenExchange.Tokens
+    {
+        let (tokens, method) = try await exchange.redeem(code, of: ticket, trying: secretMethod)
+        secretMethod = method
+        return tokens
     }
 
     /// - Throws: 401; 503 if the token may be signed with a key that cannot be fetched now.

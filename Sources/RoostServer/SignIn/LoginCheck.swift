@@ -1,6 +1,6 @@
 package import RoostNode
 
-/// Whether the provider of a login answers, and has keys that Roost can use. Nobody is signed in.
+/// Whether the provider of a login answers, has keys that Roost can use, and knows its secret. Nobody is signed in.
 package struct LoginCheck: Sendable {
     package var finding: String
     /// Nil if all is well.
@@ -12,7 +12,7 @@ package struct LoginCheck: Sendable {
         var checks: [LoginCheck] = []
         for issuer in config.auth.issuers where issuer.login != nil {
             do {
-                try await check(issuer, by: outbound, timeoutMilliseconds: config.providerTimeoutMilliseconds)
+                try await check(issuer, in: config, by: outbound)
                 let addresses: String = LoginPage.chatAddresses(in: config).joined(separator: ", ")
                 checks.append(LoginCheck(finding: "\(issuer.name): the provider answers. It must allow \(addresses)"))
             } catch {
@@ -24,12 +24,21 @@ package struct LoginCheck: Sendable {
     }
 
     private static func check(
-        _ issuer: AuthConfig.Issuer, by outbound: any OutboundHTTP, timeoutMilliseconds timeout: Int
+        _ issuer: AuthConfig.Issuer, in config: ClusterConfig, by outbound: any OutboundHTTP
     ) async throws {
+        let timeout: Int = config.providerTimeoutMilliseconds
         let metadata = try await ProviderMetadata.fetch(of: issuer.issuer, by: outbound, timeoutMilliseconds: timeout)
         let keys = try await IdentityProvider.keys(of: issuer, by: outbound, timeoutMilliseconds: timeout) { metadata }
         guard !keys.isEmpty else {
             throw LoginFailure.misconfigured("the provider has no key for \(issuer.algorithms.joined(separator: ", "))")
+        }
+        guard let login = issuer.login, let address = LoginPage.chatAddresses(in: config).first else { return }
+        var generator = SystemRandomNumberGenerator()
+        let ticket = LoginTicket(issuer: issuer.name, returnAddress: address, now: 0, using: &generator)
+        let exchange = TokenExchange(login: login, provider: metadata, outbound: outbound, timeoutMilliseconds: timeout)
+        // A provider looks at the client before the code, so a made-up code shows whether it takes the secret.
+        do throws(LoginFailure) { _ = try await exchange.redeem(ticket.state, of: ticket) } catch {
+            if error == TokenExchange.clientRefused { throw error }
         }
     }
 }

@@ -22,7 +22,8 @@ struct LoginRoutes: FeaturePart {
 
     private func signInUser(_ request: Request) async throws -> Response {
         let device: DeviceID? = try request.json().device()
-        let identity: ProviderToken.Identity = try await chat.finish(request).identity
+        let outcome: ProviderLogin.Outcome = try await chat.finish(request)
+        let identity: ProviderToken.Identity = outcome.identity
         let user: UserID = identity.caller.user
         var account: AccountRecord? = try await node.ask(AccountRead(user))
         if account == nil {
@@ -33,7 +34,9 @@ struct LoginRoutes: FeaturePart {
         guard let account, !account.disabled else {
             throw Problem(.forbidden, "account_disabled", "the account \(identity.username) is disabled or deleted")
         }
-        let issued = try await services.tokens.issue(to: account, role: .user, device: device, isRenewable: false)
+        let issued = try await services.tokens.issue(
+            to: account, role: .user, device: device, isRenewable: false,
+            lifetimeSeconds: outcome.issuer.login?.lifetimeSeconds)
         return .json { $0.token(issued, of: user, username: account.username) }
     }
 
@@ -44,10 +47,11 @@ struct LoginRoutes: FeaturePart {
         guard let token else {
             AuditLog.record(request, by: name, .forbidden, level: .warning)
             let sub: String = outcome.token.texts(of: "sub").first ?? ""
+            let hint: String = ". You have too many groups for the provider to list them: name operators by roles"
             throw Problem(
                 .forbidden, "not_operator",
                 "you are not an operator: login.operators of the issuer \(outcome.issuer.name) lists none of your "
-                    + "claims, such as the sub \"\(sub)\"")
+                    + "claims, such as the sub \"\(sub)\"" + (outcome.token.hasTooManyGroups ? hint : ""))
         }
         let sealed: String = try await node.seal(token, for: .operatorToken)
         AuditLog.record(request, by: name, .ok, level: .notice)

@@ -1,6 +1,3 @@
-internal import Foundation
-internal import NIOCore
-internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -32,12 +29,14 @@ struct LoginTicket: Codable, Equatable, Sendable {
     }
 
     /// Where the browser goes.
-    func authorizationURL(for login: AuthConfig.Login, at provider: ProviderMetadata) -> String {
-        let query: String = Self.form([
+    /// - Parameter prompt: makes the provider ask who is there, even if somebody is signed in with it.
+    func authorizationURL(for login: AuthConfig.Login, at provider: ProviderMetadata, prompt: String? = nil) -> String {
+        var query: String = Self.form([
             ("response_type", "code"), ("client_id", login.clientID), ("redirect_uri", returnAddress),
             ("scope", login.scopes.joined(separator: " ")), ("state", state), ("nonce", nonce),
             ("code_challenge", Base64URL.encode(ConstantTime.digest(verifier))), ("code_challenge_method", "S256"),
         ])
+        if let prompt { query += "&" + Self.form([("prompt", prompt)]) }
         return provider.authorizationURL + (provider.authorizationURL.contains("?") ? "&" : "?") + query
     }
 
@@ -65,52 +64,6 @@ struct LoginTicket: Codable, Equatable, Sendable {
         return code
     }
 
-    /// The call that exchanges the code for tokens.
-    func tokenRequest(code: String, for login: AuthConfig.Login, at provider: ProviderMetadata) -> OutboundRequest {
-        var fields: [(String, String)] = [
-            ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", returnAddress),
-            ("code_verifier", verifier),
-        ]
-        var headers: HTTPHeaders = ["content-type": "application/x-www-form-urlencoded"]
-        if let secret = login.clientSecret, Self.usesBasic(login.clientID, secret, at: provider) {
-            let pair: String = PercentEncoding.encode(login.clientID) + ":" + PercentEncoding.encode(secret)
-            headers.add(name: "authorization", value: "Basic " + Data(pair.utf8).base64EncodedString())
-        } else {
-            fields.append(("client_id", login.clientID))
-            if let secret = login.clientSecret { fields.append(("client_secret", secret)) }
-        }
-        return OutboundRequest(
-            method: .POST, url: provider.tokenURL, headers: headers, body: ByteBuffer(string: Self.form(fields)))
-    }
-
-    /// Basic is the default of a registered client. Providers disagree on whether it is percent-encoded (RFC 6749,
-    /// section 2.3.1), so credentials for which that matters go into the body if the provider allows it.
-    private static func usesBasic(_ id: String, _ secret: String, at provider: ProviderMetadata) -> Bool {
-        guard provider.authenticationMethods.contains("client_secret_post") else { return true }
-        return provider.authenticationMethods.contains("client_secret_basic")
-            && PercentEncoding.encode(id + secret) == id + secret
-    }
-
-    /// The ID token in the answer to `tokenRequest`. A refusal is not quoted, because it may quote the secret.
-    static func idToken(in response: OutboundResponse) throws(LoginFailure) -> ProviderToken {
-        let body: JSONBody = (try? JSONBody(response.body)) ?? JSONBody()
-        let error: String? = body["error"]
-        if error == "invalid_grant" { throw .codeRefused }
-        if error == "invalid_client" || error == "unauthorized_client" || response.status == 401 {
-            throw .misconfigured("the provider refuses the client: check login.client_id and login.client_secret")
-        }
-        guard response.isSuccess else {
-            throw .misconfigured(
-                "the provider answers \(response.status) to the code: register Roost there as a web application")
-        }
-        guard let text: String = body["id_token"], let token = ProviderToken(text) else {
-            throw .misconfigured(
-                "the provider must send a signed, unencrypted ID token of at most \(TokenAuthority.maxTokenLength) bytes"
-            )
-        }
-        return token
-    }
-
     /// Checks everything in the ID token but its signature (OpenID Connect Core 1.0, section 3.1.3.7).
     /// - Parameter now: UNIX seconds.
     func identity(
@@ -132,8 +85,8 @@ struct LoginTicket: Codable, Equatable, Sendable {
         client.audiences = [login.clientID]
         do {
             var identity: ProviderToken.Identity = try token.identity(by: client, now: now)
-            let parts: [String] = token.texts(of: "given_name") + token.texts(of: "family_name")
-            let others: [String] = [parts.joined(separator: " ")] + token.texts(of: "preferred_username")
+            let parts: [String] = token.values(of: "given_name") + token.values(of: "family_name")
+            let others: [String] = [parts.joined(separator: " ")] + token.values(of: "preferred_username")
             identity.name = identity.name ?? others.compactMap(DisplayName.cleaned(_:)).first
             return identity
         } catch {
@@ -144,7 +97,7 @@ struct LoginTicket: Codable, Equatable, Sendable {
         }
     }
 
-    private static func form(_ fields: [(String, String)]) -> String {
+    static func form(_ fields: [(String, String)]) -> String {
         fields.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&")
     }
 }

@@ -20,7 +20,7 @@ struct OperatorToken: Codable, Equatable, Sendable {
         // At many providers, users can enter any address.
         let claims: [String] = operators.keys.sorted().filter { $0 != "email" || token.isEmailVerified == true }
         let held: [(claim: String, value: String)] = claims.flatMap { claim in
-            token.texts(of: claim).map { (claim, $0) }
+            token.values(of: claim).map { (claim, $0) }
         }
         guard let match = held.first(where: { operators[$0.claim]?.contains($0.value) == true }) else { return nil }
         self.username = username

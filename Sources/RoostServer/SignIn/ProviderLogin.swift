@@ -24,10 +24,14 @@ struct ProviderLogin: Sendable {
         let ticket = LoginTicket(
             issuer: provider.issuer.name, returnAddress: try body.required("redirect_uri"),
             now: node.wall() / 1_000_000, using: &generator)
+        let prompt: String? = try body.optional("prompt")
+        guard [nil, "login", "select_account"].contains(prompt) else {
+            throw Problem.invalid("prompt must be login or select_account")
+        }
         let url: String
         do throws(LoginFailure) {
             try page.check(returnAddress: ticket.returnAddress, in: node.configuration)
-            url = ticket.authorizationURL(for: login, at: try await provider.discovery.current())
+            url = ticket.authorizationURL(for: login, at: try await provider.discovery.current(), prompt: prompt)
         } catch {
             throw error.problem
         }
@@ -51,9 +55,11 @@ struct ProviderLogin: Sendable {
         do { metadata = try await provider.discovery.recent() } catch { throw error.problem }
         do throws(LoginFailure) {
             let code: String = try ticket.code(in: url, from: provider.issuer.issuer, metadata)
-            var exchange: OutboundRequest = ticket.tokenRequest(code: code, for: login, at: metadata)
-            exchange.timeoutMilliseconds = node.configuration.providerTimeoutMilliseconds
-            let token: ProviderToken = try LoginTicket.idToken(in: await services.outbound.askProvider(exchange))
+            let exchange = TokenExchange(
+                login: login, provider: metadata, outbound: services.outbound,
+                timeoutMilliseconds: node.configuration.providerTimeoutMilliseconds)
+            let tokens: TokenExchange.Tokens = try await provider.redeem(code, of: ticket, by: exchange)
+            let token: ProviderToken = try await completed(tokens, of: provider.issuer, by: exchange)
             let identity = try ticket.identity(in: token, by: provider.issuer, login, now: Double(node.wall()) / 1e6)
             try await verifySignature(of: token, by: provider)
             return Outcome(issuer: provider.issuer, token: token, identity: identity)
@@ -61,6 +67,22 @@ struct ProviderLogin: Sendable {
             error.log(of: provider.issuer, to: services.logger)
             throw error.problem
         }
+    }
+
+    /// Some providers put only `sub` into the ID token.
+    private func completed(
+        _ tokens: TokenExchange.Tokens, of issuer: AuthConfig.Issuer, by exchange: TokenExchange
+    ) async throws(LoginFailure) -> ProviderToken {
+        var token: ProviderToken = tokens.identity
+        let wanted: [String] = page == .chat ? [issuer.nameClaim] : Array(exchange.login.operators.keys)
+        guard (wanted + [issuer.userClaim]).contains(where: { token.values(of: $0).isEmpty }) else { return token }
+        do {
+            token.userInfo = try await exchange.userInfo(for: tokens) ?? JSONBody()
+        } catch {
+            guard token.has(issuer.userClaim) else { throw error }
+            services.logger.warning("a login with the issuer \(issuer.name) has only its ID token's claims: \(error)")
+        }
+        return token
     }
 
     private func verifySignature(of token: ProviderToken, by provider: IdentityProvider) async throws(LoginFailure) {

@@ -8,6 +8,7 @@ struct ProviderMetadata: Sendable, Equatable {
     let authorizationURL: String
     let tokenURL: String
     let keysURL: String?
+    let userInfoURL: String?
     /// The ways in which a client may present its secret.
     let authenticationMethods: [String]
     /// Whether the provider adds `iss` to the return address (RFC 9207).
@@ -47,6 +48,7 @@ struct ProviderMetadata: Sendable, Equatable {
         authorizationURL = try url("authorization_endpoint")
         tokenURL = try url("token_endpoint")
         keysURL = document.has("jwks_uri") ? try url("jwks_uri") : nil
+        userInfoURL = try? url("userinfo_endpoint")
         authenticationMethods = document["token_endpoint_auth_methods_supported"] ?? ["client_secret_basic"]
         namesItself = document["authorization_response_iss_parameter_supported"] ?? false
     }

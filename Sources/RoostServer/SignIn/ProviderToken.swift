@@ -26,8 +26,35 @@ struct ProviderToken: Sendable {
     var algorithm: String? { header["alg"] }
     /// Only ever compared with the ids in the configured key set. `jku`, `jwk`, `x5u` and `x5c` are never read.
     var keyID: String? { header["kid"] }
+    /// What the provider's UserInfo endpoint says. It fills in the user's claims, but none about the token itself.
+    var userInfo = JSONBody()
+
     /// Nil if the provider does not say. Some write it as a string.
-    var isEmailVerified: Bool? { claims["email_verified"] as Bool? ?? Bool(texts(of: "email_verified").joined()) }
+    var isEmailVerified: Bool? {
+        [claims, userInfo].filter { Self.values(of: "email", in: $0) == values(of: "email") }
+            .compactMap { Bool(Self.values(of: "email_verified", in: $0).joined()) }.first
+    }
+
+    /// Whether Entra ID has left the groups out, because there are too many.
+    var hasTooManyGroups: Bool { !values(of: "_claim_names.groups").isEmpty || values(of: "hasgroups") == ["true"] }
+
+    /// The strings or the boolean of a claim about the user. Dots in its name may lead into objects.
+    func values(of claim: String) -> [String] {
+        let own: [String] = Self.values(of: claim, in: claims)
+        return own.isEmpty ? Self.values(of: claim, in: userInfo) : own
+    }
+
+    private static func values(of claim: String, in object: JSONBody) -> [String] {
+        if let texts: [String] = object[claim] { return texts }
+        if let text = object[claim] as String? ?? (object[claim] as Bool?)?.description { return [text] }
+        // A name may have dots itself, as an address or a client's id does.
+        return claim.indices.filter { claim[$0] == "." }.flatMap { dot in
+            (object[String(claim[..<dot])] as JSONBody?).map { values(of: String(claim[dot...].dropFirst()), in: $0) }
+                ?? []
+        }
+    }
+
+    func has(_ claim: String) -> Bool { claims.has(claim) }
 
     /// The value of a claim that is a string or an array of strings. Empty for any other.
     func texts(of claim: String) -> [String] {
@@ -35,8 +62,8 @@ struct ProviderToken: Sendable {
     }
 
     /// Nil for anything but three parts of canonical Base64, the first two strict JSON without duplicate fields.
-    init?(_ text: String) {
-        guard text.utf8.count <= TokenAuthority.maxTokenLength else { return nil }
+    init?(_ text: String, maxBytes: Int = TokenAuthority.maxTokenLength) {
+        guard text.utf8.count <= maxBytes else { return nil }
         let bytes = Array(text.utf8)
         let parts = bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3, let header = Self.json(parts[0]), let claims = Self.json(parts[1]),
@@ -77,7 +104,7 @@ struct ProviderToken: Sendable {
         let (issued, notBefore) = (try time("iat") ?? now, try time("nbf") ?? now)
         guard max(issued, notBefore) <= now + Self.maxAhead else { throw Self.notValidYet }
 
-        let subject: String? = integer(issuer.userClaim).map { String($0) } ?? claims[issuer.userClaim]
+        let subject: String? = integer(issuer.userClaim).map { String($0) } ?? text(issuer.userClaim)
         let username = "\(issuer.name):\(subject ?? "")"
         guard let user = UsernameRules.userID(of: username) else {
             throw .unauthorized("the token's \(issuer.userClaim) must be a whole number or a short, printable string")
@@ -90,8 +117,10 @@ struct ProviderToken: Sendable {
             expires: Int64(min(expires, now + Self.maxLifetime).rounded(.up)))
         return Identity(
             caller: Caller(user: user, role: .user, device: nil, token: stamp, issued: issued, credential: .provider),
-            username: username, name: claims[issuer.nameClaim].flatMap(DisplayName.cleaned(_:)))
+            username: username, name: text(issuer.nameClaim).flatMap(DisplayName.cleaned(_:)))
     }
+
+    private func text(_ claim: String) -> String? { claims[claim] ?? userInfo[claim] }
 
     /// Nil for a number with a fraction or an exponent.
     private func integer(_ claim: String) -> Int? { claims[claim].flatMap { Int(String(buffer: $0)) } }

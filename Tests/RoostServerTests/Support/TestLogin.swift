@@ -1,6 +1,7 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
+import NIOHTTP1
 import RoostModel
 import RoostNode
 import Testing
@@ -14,7 +15,7 @@ final class TestLogin: Sendable {
     static let secret = "sesame"
     static let document = """
         {"issuer":"\(issuer)","authorization_endpoint":"\(issuer)authorize","token_endpoint":"\(issuer)token",
-         "jwks_uri":"\(issuer)keys"}
+         "jwks_uri":"\(issuer)keys","userinfo_endpoint":"\(issuer)user"}
         """
 
     let signer: TestProvider
@@ -24,11 +25,18 @@ final class TestLogin: Sendable {
     /// The ID token for each code that is not used yet.
     private let codes: NIOLockedValueBox<[String: String]>
 
-    init() throws {
+    /// - Parameters:
+    ///   - fields: replace the secret and the operators in `login`.
+    ///   - admits: says whether a call for tokens comes from the client.
+    init(
+        _ fields: String? = nil, userClaim: String = "sub", userInfo: String = #"{"sub":"42"}"#,
+        admits: @escaping @Sendable (OutboundRequest) -> Bool = { _ in true }
+    ) throws {
+        let usual = #""client_secret":"\#(Self.secret)","operators":{"groups":"ops","email":["eve@shop.example"]}"#
         auth = try AuthConfig(
             json: """
-                {"issuers":[{"name":"shop","issuer":"\(Self.issuer)","login":{"label":"Shop","client_id":"chat",
-                 "client_secret":"\(Self.secret)","operators":{"groups":"ops","email":["eve@shop.example"]}}}]}
+                {"issuers":[{"name":"shop","issuer":"\(Self.issuer)","user_claim":"\(userClaim)",
+                 "login":{"label":"Shop","client_id":"chat",\(fields ?? usual)}}]}
                 """)
         let (signer, isDown) = (TestProvider(), NIOLockedValueBox(false))
         let codes = NIOLockedValueBox<[String: String]>([:])
@@ -38,9 +46,12 @@ final class TestLogin: Sendable {
             switch request.url.dropFirst(Self.issuer.count) {
             case ".well-known/openid-configuration": return .json(200, Self.document)
             case "keys": return try await signer.outbound.send(request)
+            case "user": return .json(request.headers["authorization"] == ["Bearer pass"] ? 200 : 401, userInfo)
             default:
+                guard admits(request) else { return .json(401, #"{"error":"invalid_client"}"#) }
                 let token = codes.withLockedValue { $0.removeValue(forKey: request.form["code"] ?? "") }
-                return token.map { .json(200, #"{"id_token":"\#($0)"}"#) } ?? .json(400, #"{"error":"invalid_grant"}"#)
+                return token.map { .json(200, #"{"id_token":"\#($0)","access_token":"pass"}"#) }
+                    ?? .json(400, #"{"error":"invalid_grant"}"#)
             }
         }
     }

@@ -1,0 +1,108 @@
+internal import Foundation
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Exchanges the code of a login for its tokens, and asks for the claims that the ID token lacks.
+struct TokenExchange {
+    /// How a client presents its secret. Providers disagree on whether Basic is percent-encoded (RFC 6749, section 2.3.1).
+    enum Method: CaseIterable {
+        case basic, body, unencodedBasic
+    }
+
+    struct Tokens {
+        var identity: ProviderToken
+        var access: String?
+    }
+
+    static let clientRefused: LoginFailure = .misconfigured(
+        "the provider refuses the client: check login.client_id and login.client_secret")
+
+    let login: AuthConfig.Login
+    let provider: ProviderMetadata
+    let outbound: any OutboundHTTP
+    let timeoutMilliseconds: Int
+
+    /// A client is registered for one method, whatever the provider lists. So all are tried, the likeliest first.
+    var methods: [Method] {
+        guard let secret = login.clientSecret else { return [.body] }
+        let isPlain: Bool = PercentEncoding.encode(login.clientID + secret) == login.clientID + secret
+        let listed: [String] = provider.authenticationMethods
+        let prefersBasic: Bool =
+            !listed.contains("client_secret_post") || isPlain && listed.contains("client_secret_basic")
+        return (prefersBasic ? [.basic, .body] : [.body, .basic]) + (isPlain ? [] : [.unencodedBasic])
+    }
+
+    /// - Parameter known: the method that worked last.
+    func redeem(_ code: String, of ticket: LoginTicket, trying known: Method? = nil) async throws(LoginFailure) -> (
+        tokens: Tokens, method: Method
+    ) {
+        var failures: [LoginFailure] = []
+        for method in methods.filter({ $0 == known }) + methods.filter({ $0 != known }) {
+            let response: OutboundResponse = try await outbound.askProvider(request(code, of: ticket, by: method))
+            do {
+                return (try Self.tokens(in: response), method)
+            } catch {
+                guard error == Self.clientRefused || !response.isSuccess && error != .codeRefused else { throw error }
+                failures.append(error)
+            }
+        }
+        throw failures.first { $0 != Self.clientRefused } ?? Self.clientRefused
+    }
+
+    func request(_ code: String, of ticket: LoginTicket, by method: Method) -> OutboundRequest {
+        var fields: [(String, String)] = [
+            ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", ticket.returnAddress),
+            ("code_verifier", ticket.verifier),
+        ]
+        var headers: HTTPHeaders = ["content-type": "application/x-www-form-urlencoded"]
+        if let secret = login.clientSecret, method != .body {
+            let pair: [String] = [login.clientID, secret].map { method == .basic ? PercentEncoding.encode($0) : $0 }
+            let encoded: String = Data(pair.joined(separator: ":").utf8).base64EncodedString()
+            headers.add(name: "authorization", value: "Basic " + encoded)
+        } else {
+            fields.append(("client_id", login.clientID))
+            if let secret = login.clientSecret { fields.append(("client_secret", secret)) }
+        }
+        return OutboundRequest(
+            method: .POST, url: provider.tokenURL, headers: headers, body: ByteBuffer(string: LoginTicket.form(fields)),
+            timeoutMilliseconds: timeoutMilliseconds)
+    }
+
+    /// A refusal is not quoted, because it may quote the secret.
+    static func tokens(in response: OutboundResponse) throws(LoginFailure) -> Tokens {
+        let body: JSONBody = (try? JSONBody(response.body)) ?? JSONBody()
+        let error: String? = body["error"]
+        // The second is Glewlwyd's word for it.
+        if error == "invalid_grant" || error == "invalid_code" { throw .codeRefused }
+        if error == "invalid_client" || error == "unauthorized_client" || response.status == 401 { throw clientRefused }
+        guard response.isSuccess else {
+            throw .misconfigured(
+                "the provider answers \(response.status) to the code: begin again, and if that fails too, check that "
+                    + "Roost is registered there as a web application")
+        }
+        // It never travels in a header, so only the size of the response bounds it.
+        guard let text: String = body["id_token"], let token = ProviderToken(text, maxBytes: .max) else {
+            throw .misconfigured("the provider must send a signed, unencrypted ID token")
+        }
+        return Tokens(identity: token, access: body["access_token"])
+    }
+
+    /// The claims at the UserInfo endpoint (OpenID Connect Core 1.0, section 5.3). Nil if the provider has none.
+    func userInfo(for tokens: Tokens) async throws(LoginFailure) -> JSONBody? {
+        guard let url = provider.userInfoURL, let access = tokens.access else { return nil }
+        let request = OutboundRequest(
+            method: .GET, url: url, headers: ["authorization": "Bearer " + access],
+            timeoutMilliseconds: timeoutMilliseconds)
+        let response: OutboundResponse = try await outbound.askProvider(request)
+        guard response.isSuccess, let claims = try? JSONBody(response.body) else {
+            throw .misconfigured("\(url) answers \(response.status), and not with the user's claims as plain JSON")
+        }
+        guard let subject: String = claims["sub"], tokens.identity.texts(of: "sub") == [subject] else {
+            throw .invalidToken("\(url) describes another sub than the ID token")
+        }
+        return claims
+    }
+}
