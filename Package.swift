@@ -95,8 +95,10 @@ let package = Package(
         .target(
             name: "RoostChat", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", nioCore, deque, ordered],
             swiftSettings: optimised + simulated),
+        .target(name: "CChecksum"),
         .target(
-            name: "RoostStorageAPI", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore],
+            name: "RoostStorageAPI",
+            dependencies: ["CChecksum", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore],
             swiftSettings: optimised + simulated),
         .target(
             name: "RoostStorage",
@@ -203,7 +205,7 @@ let package = Package(
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
                 "RoostHTTP", "RoostServer", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1,
-                nioConcurrency, nioTLS, logging, crypto,
+                "CZip", nioConcurrency, nioTLS, logging, crypto,
                 .product(name: "NIOEmbedded", package: "swift-nio"),
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),

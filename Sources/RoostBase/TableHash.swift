@@ -16,6 +16,16 @@ package enum TableHash {
         return Int(truncatingIfNeeded: foldedProduct(mixed, secret.2))
     }
 
+    /// Hashes a text of ASCII by its bytes. Other texts can be equal although their bytes differ, so they go to `Hasher`.
+    static func of(_ text: String, seed: Int) -> Int {
+        var (hash, word, all): (Int, UInt64, UInt8) = (seed, 1, 0)
+        for byte in text.utf8 {
+            if word >> 56 != 0 { (hash, word) = (of(word, seed: hash), 1) }
+            (word, all) = (word << 8 | UInt64(byte), all | byte)
+        }
+        return all < 0x80 ? of(word, seed: hash) : text._rawHashValue(seed: seed)
+    }
+
     private static func secretWord(_ number: Int) -> UInt64 {
         UInt64(truncatingIfNeeded: number._rawHashValue(seed: 0))
     }
@@ -37,4 +47,12 @@ extension Identifier {
 
 extension SessionID {
     public func _rawHashValue(seed: Int) -> Int { TableHash.of(value, seed: seed) }
+}
+
+extension NodeID {
+    public func _rawHashValue(seed: Int) -> Int { TableHash.of(name, seed: seed) }
+}
+
+extension DeviceID {
+    public func _rawHashValue(seed: Int) -> Int { TableHash.of(text, seed: seed) }
 }

@@ -47,15 +47,27 @@ func inPlace<Value, T>(_ value: inout Value, _ body: (inout Value) -> T) -> T { 
 /// An actor that runs on its node's core executor.
 protocol CoreActor: Actor, Enterable where Entered == Self {
     nonisolated var context: NodeContext { get }
+    /// A closure that finds this actor on the core executor, and does not keep it alive once it has stopped.
+    nonisolated var finder: @Sendable () -> Self? { get }
+}
+
+extension Node {
+    nonisolated var finder: @Sendable () -> Node? { { [handle] in handle.target } }
+}
+
+extension Partition {
+    nonisolated var finder: @Sendable () -> Partition? { { [handle] in handle.target } }
 }
 
 extension CoreActor {
+    nonisolated var finder: @Sendable () -> Self? { { [weak self] in self } }
+
     /// Runs `body` on this actor later. The timer does not keep the actor alive.
     @discardableResult
     nonisolated func schedule(
         after nanoseconds: UInt64, _ body: @escaping @Sendable (isolated Self) -> Void
     ) -> any ScheduledTimer {
-        context.clock.schedule(after: nanoseconds) { [weak self] in self?.onCore { body($0) } }
+        context.clock.schedule(after: nanoseconds) { [finder] in finder()?.onCore { body($0) } }
     }
 
     @discardableResult
@@ -70,6 +82,6 @@ extension CoreActor {
         _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> Value,
         _ body: @escaping @Sendable (isolated Self, Result<Value, StoreError>) -> Void
     ) {
-        context.storage.read(job) { [weak self] result in self?.onCore { body($0, result) } }
+        context.storage.read(job) { [finder] result in finder()?.onCore { body($0, result) } }
     }
 }

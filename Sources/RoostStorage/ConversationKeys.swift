@@ -8,6 +8,9 @@ import Synchronization
 struct ConversationKey: Hashable, Sendable {
     var partition: PartitionID
     var id: ConversationID
+
+    /// See `TableHash`. The partition follows from the id.
+    func _rawHashValue(seed: Int) -> Int { id._rawHashValue(seed: seed) }
 }
 
 /// Caches the integer keys of recently used conversations. Holds committed keys only.

@@ -30,10 +30,7 @@ extension Database {
     /// Inserts or replaces a row with its checksum. Pass the columns in the order of `table.columns`.
     func insert<each Value: SQLValue>(_ table: CheckedTable, _ values: repeat each Value) throws {
         var statement = try BoundStatement(self, table.insert)
-        statement.reset(table)
-        repeat try (each values).bind(in: &statement)
-        try statement.bindChecksum()
-        try statement.run()
+        try statement.insert(table, repeat each values)
     }
 
     func transaction<T>(_ body: () throws -> T) throws -> T { try Transaction(self).run(in: self, body) }
@@ -43,6 +40,16 @@ extension Database {
         statement.reset()
         repeat try (each values).bind(in: &statement)
         return statement
+    }
+}
+
+extension BoundStatement {
+    /// Runs the table's `insert`, which this statement must be.
+    mutating func insert<each Value: SQLValue>(_ table: CheckedTable, _ values: repeat each Value) throws {
+        reset(table)
+        repeat try (each values).bind(in: &self)
+        try bindChecksum()
+        try run()
     }
 }
 

@@ -83,7 +83,7 @@ extension SQLiteStore {
         // A reader may have cached a key with a stale fingerprint in the meantime.
         defer { if !voided.isEmpty { keys.removeAll() } }
         var (rewritten, vacuumed) = (0, 0)
-        var changed: [Int64] = []
+        var (changed, events): ([Int64], [(key: Int64, seq: UInt64)]) = ([], [])
         var unsound: [PartitionID] = []
         try writeTransaction { db, log in
             if let facts { try Self.write(facts, db) }
@@ -109,12 +109,13 @@ extension SQLiteStore {
                 vacuumed = try db.giveBack(pages: StateRowWriter.pagesACommit)
             }
             if !swept.isEmpty { expireSnapshots() }
-            changed = rows?.changed ?? []
+            if let rows { (changed, events) = (rows.changed, rows.events) }
             return rows?.fresh ?? []
         }
         count(rewritten: rewritten, givenBack: vacuumed)
         searchIndex.backlog.withLock { backlog in
             backlog.add(changed)
+            backlog.add(events: events)
             if writes.contains(where: \.replacesTables) { backlog.addAll() }
         }
         for partition in voided {

@@ -10,8 +10,9 @@ struct StateRowWriter {
     /// Keys created or read in this transaction. They enter the shared cache only after the commit.
     private(set) var fresh: [(ConversationKey, ConversationKeys.Known)] = []
 
-    /// The keys of the conversations that have new events or a new floor.
+    /// The keys of the conversations that may have lost text, which must leave the search index soon.
     private(set) var changed: [Int64] = []
+    private(set) var events: [(key: Int64, seq: UInt64)] = []
 
     /// Something was removed: there may be pages to give back.
     var hasRemoved = false
@@ -29,6 +30,7 @@ struct StateRowWriter {
     private var newIDs: [Int64: [MessageIDIndex.Item]] = [:]
     private var insertMessage: BoundStatement
     private var insertSendOrder: BoundStatement
+    private var insertCursor: BoundStatement
 
     init(_ db: Database, keys: ConversationKeys, log: LogWriter) throws {
         self.db = db
@@ -36,6 +38,7 @@ struct StateRowWriter {
         self.keys = keys
         insertMessage = try BoundStatement(db, CheckedTable.messages.insert)
         insertSendOrder = try BoundStatement(db, CheckedTable.sendOrders.insert)
+        insertCursor = try BoundStatement(db, CheckedTable.cursors.insert)
     }
 
     mutating func write(_ changes: [StateChange], partition: PartitionID) throws {
@@ -64,7 +67,11 @@ struct StateRowWriter {
     private mutating func write(_ change: StateChange, _ partition: PartitionID) throws {
         switch change {
         case .message(let row): try write(row, partition)
-        case .changed(let row): try write(row, partition)
+        case .changed(let row):
+            try write(row, partition)
+            if [.edit, .delete].contains(row.change.kind) {
+                changed.append(try known(row.conversation, partition).key)
+            }
         case .conversation(let row): try write(row, partition)
         case .sendOrder(let row): try write(row, partition)
         case .stripped(let conversation, let range):
@@ -81,7 +88,7 @@ struct StateRowWriter {
             try db.run(CheckedTable.sendOrders.delete, partition, conversation, session.value)
         case .cursor(let cursor):
             let key = try known(cursor.conversation, partition).key
-            try db.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
+            try insertCursor.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
         case .member(let conversation, let row): try write(row, of: conversation, partition)
         case .account(let record): try write(record, partition)
         case .cursorsDropped(let devices): try dropCursors(of: devices, partition)
@@ -114,7 +121,7 @@ struct StateRowWriter {
 
     private mutating func write(_ row: MessageRow, _ partition: PartitionID) throws {
         let key = try known(row.conversation, partition).key
-        if changed.last != key { changed.append(key) }
+        events.append((key, row.seq))
         added.lastSentAt = max(added.lastSentAt, row.sentAt)
         insertMessage.reset(.messages)
         try insertMessage.bind(key)

@@ -137,11 +137,12 @@ package final class ThreadedStorage: Storage {
         let now = Monotonic.now()
         var refusals: [(WriteQueue.Item, StoreError)] = []
         let isDueEarlier = writes.withLock { queue in
-            let before = queue.dueAt ?? .max
             for item in items {
                 if let error = queue.append(item, now: now) { refusals.append((item, error)) }
             }
-            return (queue.dueAt ?? .max) < before
+            guard let due = queue.dueAt, due < queue.wakeAt else { return false }
+            queue.wakeAt = 0
+            return true
         }
         if isDueEarlier { writes.signal() }
         guard !refusals.isEmpty else { return }
@@ -189,11 +190,11 @@ extension ThreadedStorage {
     /// Empty if nothing is queued at the deadline, and nil after the shutdown.
     private func nextBatch(until deadline: UInt64?) -> [WriteQueue.Item]? {
         writes.wait { queue in
-            guard let due = queue.dueAt else {
-                if queue.isClosed { return .done(nil) }
-                return (deadline ?? .max) <= Monotonic.now() ? .done([]) : .wait(until: deadline)
-            }
-            return due <= Monotonic.now() ? .done(queue.takeBatch()) : .wait(until: due)
+            let now: UInt64 = Monotonic.now()
+            queue.wakeAt = 0
+            if queue.isClosed, queue.dueAt == nil { return .done(nil) }
+            if queue.dueAt ?? deadline ?? .max <= now { return .done(queue.takeBatch(now: now)) }
+            return .wait(until: queue.planWake(by: deadline, now: now))
         }
     }
 

@@ -51,6 +51,9 @@ struct WriteQueue: Sendable {
     /// Permanent: the state of the disk is unknown after it.
     var fatal: StoreError?
     private var closed = false
+    private var pacer = CommitPacer()
+    /// When the writer will look at the queue without being woken. It is 0 while the writer is at work.
+    var wakeAt: UInt64 = 0
 
     init(options: ThreadedStorage.Options) { self.options = options }
 
@@ -87,12 +90,20 @@ struct WriteQueue: Sendable {
         guard let first = items.first else { return nil }
         if closed || items.count >= options.maxBatchWrites || bytes >= options.maxBatchBytes { return 0 }
         if waiting == items.count { return first.queuedAt + UInt64(options.waitMilliseconds) * 1_000_000 }
-        return first.queuedAt + UInt64(urgent > 0 ? options.gatherMicroseconds : options.idleMicroseconds) * 1000
+        let wait: Int = urgent > 0 ? options.gatherMicroseconds : options.idleMicroseconds
+        return max(first.queuedAt + UInt64(wait) * 1000, pacer.nextAt ?? 0)
+    }
+
+    /// Sets `wakeAt`. On a busy node the writer looks at its next turn anyway, which spares it being woken twice.
+    mutating func planWake(by deadline: UInt64?, now: UInt64) -> UInt64? {
+        wakeAt = min(dueAt ?? deadline ?? .max, pacer.nextAt.flatMap { $0 > now ? $0 : nil } ?? .max)
+        return wakeAt == .max ? nil : wakeAt
     }
 
     /// The next writes of one transaction, in order; a save of the node's facts is alone in its own.
-    mutating func takeBatch() -> [Item] {
+    mutating func takeBatch(now: UInt64) -> [Item] {
         var batch: [Item] = []
+        batch.reserveCapacity(min(items.count, options.maxBatchWrites))
         var batchBytes = 0
         while let item = items.first, batch.count < options.maxBatchWrites {
             if !batch.isEmpty && (item.partition == nil || batchBytes + item.bytes > options.maxBatchBytes) { break }
@@ -104,6 +115,8 @@ struct WriteQueue: Sendable {
             batch.append(item)
             if item.partition == nil { break }
         }
+        let partitions = batch.lazy.filter { $0.urgency == .now }.map(\.partition)
+        if let first = partitions.first { pacer.began(at: now, isShared: partitions.contains { $0 != first }) }
         return batch
     }
 }

@@ -1,5 +1,8 @@
-/// CRC-32C (Castagnoli; RFC 3720, appendix B.4), eight bytes a step by eight tables (Kounavis and Berry, "A Systematic
-/// Approach to Building High Performance Software-based CRC Generators", 2005).
+internal import CChecksum
+
+/// CRC-32C (Castagnoli; RFC 3720, appendix B.4). If the processor has no instruction for it, it takes eight bytes a step by
+/// eight tables (Kounavis and Berry, "A Systematic Approach to Building High Performance Software-based CRC Generators",
+/// 2005).
 package struct CRC32C: Sendable {
     /// Table k holds the remainder of each byte followed by k zero bytes.
     private static let tables: [UInt32] = makeTables()
@@ -10,11 +13,13 @@ package struct CRC32C: Sendable {
     package var value: UInt32 { ~state }
 
     /// Adds the eight bytes of a word, least significant first.
-    package mutating func add(_ word: UInt64) {
-        state = Self.tables.withUnsafeBufferPointer { Self.step(state, word, $0) }
-    }
+    package mutating func add(_ word: UInt64) { withUnsafeBytes(of: word.littleEndian) { add($0) } }
 
     package mutating func add(_ bytes: UnsafeRawBufferPointer) {
+        if !roost_crc32c(&state, bytes.baseAddress, bytes.count) { addByTables(bytes) }
+    }
+
+    package mutating func addByTables(_ bytes: UnsafeRawBufferPointer) {
         var crc = state
         Self.tables.withUnsafeBufferPointer { tables in
             var offset = 0

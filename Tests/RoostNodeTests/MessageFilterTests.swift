@@ -52,6 +52,12 @@ import Testing
         #expect(filter.takeRequests(writtenThrough: 15).count == 1)
     }
 
+    @Test func aNewConversationNeedsNoLoad() {
+        send(1...3, in: 1)
+        #expect(filter.takeRequests(writtenThrough: .max).isEmpty && !filter.mayContain(id(0), in: chat(1)))
+        #expect((1...3).allSatisfy { filter.mayContain(id($0), in: chat(1)) })
+    }
+
     @Test func aLongConversationIsLoadedOnlyWhenItIsBusy() {
         send(40_001...40_005, in: 1)
         #expect(!hasFilter(1))

@@ -31,6 +31,9 @@ import Testing
     private func crc(_ bytes: [UInt8]) -> UInt32 {
         var crc = CRC32C()
         bytes.withUnsafeBytes { crc.add($0) }
+        var portable = CRC32C()
+        bytes.withUnsafeBytes { portable.addByTables($0) }
+        #expect(portable.value == crc.value)
         return crc.value
     }
 }

@@ -104,10 +104,11 @@ struct SearchTests {
         }
     }
 
-    @Test("ASCII text is split into the same words as any other text")
-    func ascii() {
-        let everyCharacter = (UInt8(0)..<128).map { "w\($0)\(Unicode.Scalar($0))X" }.joined(separator: " ")
-        for text in ["", everyCharacter, String(repeating: "Long", count: 30)] {
+    @Test("Text in an alphabet is split into the same words as any other text")
+    func alphabets() {
+        let each = (UInt32(0)..<0x900).compactMap(Unicode.Scalar.init).map { "\($0)w\($0.value)\($0)X" }
+        let long = ["Long", "Длин"].map { String(repeating: $0, count: 30) }
+        for text in ["", each.joined(separator: " "), "東京 へ a\u{301} \u{301}b 🇩 🇪 Straße👍ok"] + each + long {
             let tokens = SearchWords.tokens(of: SearchWords.of(text))
             var written = ByteBuffer()
             SearchWords.write(text, into: &written)
@@ -198,6 +199,25 @@ struct SearchTests {
         #expect(try replica.isIndexed("mine") && !replica.isIndexed("other"))
     }
 
+    @Test("New messages are indexed in batches, and found meanwhile")
+    func batches() throws {
+        var replica = try Replica(SQLiteStore(inMemory: .init()))
+        try replica.index()
+        var rounds = 0
+        for number in 100..<196 {
+            try replica.send("\"слово\(number)\"")
+            if try replica.store.indexMessages(maxBytes: .max) > 0 { rounds += 1 }
+            #expect(try replica.found("слово\(number)").count == 1)
+            #expect(try replica.page("слово", limit: 100).messages.count == number - 99)
+        }
+        #expect(try rounds == 3 && !replica.isIndexed("слово195"))
+        #expect(try replica.found("слово", after: 96).isEmpty)
+        let places = [(replica.group, [SeqRange(after: 0, through: nil)])]
+        let query = SearchQuery(partition: 1, text: "слово", readers: readers(of: places), limit: 1)
+        try replica.store.indexMessages(for: query, maxBytes: .max)
+        #expect(try replica.isIndexed("слово195"))
+    }
+
     @Test("Words that were edited, deleted or removed are in no file", arguments: ["mark", "слово"])
     func erasing(mark: String) throws {
         let directory = try TemporaryDirectory()
@@ -258,11 +278,13 @@ struct SearchTests {
         #expect(try !replica.isIndexed("avocado") && !replica.isIndexed("cherry"))
     }
 
-    @Test("Pages join without holes, whatever conversations the messages are in")
-    func pages() throws {
+    @Test("Pages join without holes, whatever conversations the messages are in", arguments: [0, 13, 19])
+    func pages(indexed: Int) throws {
         var replica = try Replica(SQLiteStore(inMemory: .init()))
-        for number in 0..<20 { try replica.send("\"word \(number)\"", in: conversation(number % 3 == 0 ? 2 : 1)) }
-        try replica.index()
+        for number in 0..<20 {
+            try replica.send("\"word \(number)\"", in: conversation(number % 3 == 0 ? 2 : 1))
+            if number == indexed { try replica.index() }
+        }
         var found: [String] = []
         var before: Int64? = .max
         while let next = before {
@@ -291,12 +313,13 @@ struct SearchTests {
                 SearchQuery(partition: 1, text: text, readers: readers(of: places), limit: 1)
             ).messages.isEmpty
         }
-        #expect(try isFound("one") && !isFound("two"))
+        func indexed() throws -> UInt64 { try store.searchIndex.read(1) { try $0.place().seq } }
+        #expect(try isFound("one") && indexed() == 1)
         let rest = try store.indexMessages(maxBytes: .max)
-        #expect(try rest > 0 && store.indexMessages(maxBytes: .max) == 0 && isFound("two"))
+        #expect(try rest > 0 && store.indexMessages(maxBytes: .max) == 0 && isFound("two") && indexed() == 2)
         store.dropSearchIndex()
-        #expect(try !isFound("one"))
-        #expect(try store.indexMessages(maxBytes: .max) > rest && isFound("one"))
+        #expect(try indexed() == 0)
+        #expect(try store.indexMessages(maxBytes: .max) > rest && isFound("one") && indexed() == 2)
         try store.commit([PartitionWrite(partition: 1, clearsState: true, truncateFrom: 1)])
         var other = try Replica(store)
         try other.send("\"later\"", in: conversation(2))

@@ -32,7 +32,7 @@ import Testing
         #expect(queue.dueAt.map { $0 <= 1_000 + 50_000_000 } == true)
         #expect(append(write(), now: 2_000, to: &queue) == nil)
         #expect(queue.dueAt.map { $0 <= 2_000 } == true)
-        #expect(queue.takeBatch().count == 4 && queue.dueAt == nil)
+        #expect(queue.takeBatch(now: 0).count == 4 && queue.dueAt == nil)
         #expect(append(write(), .whenever, now: 3_000, to: &queue) == nil)
         #expect(queue.dueAt == 3_000 + 5_000_000_000)
     }
@@ -46,7 +46,7 @@ import Testing
         #expect(queue.dueAt == 100 + 50_000_000)
         #expect(append(write(), now: 300, to: &queue) == nil)
         #expect(queue.dueAt == 100)
-        #expect(queue.takeBatch().count == 3)
+        #expect(queue.takeBatch(now: 0).count == 3)
         #expect(queue.dueAt == nil)
         #expect(queue.bytes == 0)
     }
@@ -72,7 +72,7 @@ import Testing
             })
         for bytes in [1, 1, 1, 1, 600, 600, 5000, 1] { #expect(append(write(bytes: bytes), to: &queue) == nil) }
         var sizes: [Int] = []
-        while queue.count > 0 { sizes.append(queue.takeBatch().count) }
+        while queue.count > 0 { sizes.append(queue.takeBatch(now: 0).count) }
         #expect(sizes == [3, 2, 1, 1, 1])
     }
 
@@ -83,7 +83,7 @@ import Testing
             #expect(append(work, to: &queue) == nil)
         }
         var sizes: [Int] = []
-        while queue.count > 0 { sizes.append(queue.takeBatch().count) }
+        while queue.count > 0 { sizes.append(queue.takeBatch(now: 0).count) }
         #expect(sizes == [2, 1, 1, 1])
     }
 
@@ -98,7 +98,7 @@ import Testing
         #expect(append(write(2, entries: false), to: &queue) == nil)
         #expect(append(write(2, entries: false), to: &queue)?.isFull == true)
         #expect(append(.facts(NodeFacts(store: StoreID(1), epoch: 1)), to: &queue)?.isFull == true)
-        #expect(queue.takeBatch().count == 4)
+        #expect(queue.takeBatch(now: 0).count == 4)
         // There is room, but it would follow a hole.
         #expect(append(write(1), to: &queue)?.isFull == true)
         #expect(append(write(3), to: &queue) == nil)

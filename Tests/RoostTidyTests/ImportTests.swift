@@ -16,7 +16,7 @@ import Testing
         ("RoostModel", ["RoostBase"], ["NIOCore"]),
         ("RoostProtocol", ["RoostModel"], ["NIOCore"]),
         ("RoostChat", ["RoostModel", "RoostProtocol", "RoostCore"], collections),
-        ("RoostStorageAPI", chat, ["NIOCore", "Foundation", "Synchronization"]),
+        ("RoostStorageAPI", chat, ["CChecksum", "NIOCore", "Foundation", "Synchronization"]),
         (
             "RoostStorage", chat.union(["RoostStorageAPI"]),
             ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]
@@ -90,7 +90,7 @@ import Testing
     /// What a target imports it declares: what another target happens to bring along may go away with it. What it
     /// declares and does not import costs everybody who builds it.
     @Test func everyTargetDeclaresWhatItImports() throws {
-        let ofC: Set<String> = ["WebFiles", "CEmojiNames", "CZip", "CAllocator"]
+        let ofC: Set<String> = ["WebFiles", "CEmojiNames", "CZip", "CAllocator", "CChecksum"]
         let targets = try Manifest.targets().filter { !ofC.contains($0.name) }
         #expect(Set(targets.map(\.name)) == Set((SourceTree.sources + SourceTree.tests).map(\.module)))
         for target in targets {

@@ -54,14 +54,14 @@ package struct ReadingState: Sendable, Equatable {
     package var unread: UInt64
     /// Of these, those that mention the member.
     package var mentions: UInt64
-    package var lastMessage: Message?
+    @OutOfLine package var lastMessage: Message?
     /// Nil until all nodes speak `ReadingDetails.since`.
     package var details: ReadingDetails?
     package init(
         readSeq: UInt64, unread: UInt64, mentions: UInt64, lastMessage: Message?, details: ReadingDetails? = nil
     ) {
-        (self.readSeq, self.unread, self.mentions, self.lastMessage) = (readSeq, unread, mentions, lastMessage)
-        self.details = details
+        (self.readSeq, self.unread, self.mentions, self.details) = (readSeq, unread, mentions, details)
+        self.lastMessage = lastMessage
     }
 }
 

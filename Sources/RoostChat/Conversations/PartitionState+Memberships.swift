@@ -33,7 +33,7 @@ extension PartitionState {
 
     /// Nil if there is no such conversation. `body` must not look at other members, or load anything.
     func viewing<Answer>(_ id: ConversationID, as user: UserID?, _ body: (ConversationState) -> Answer?) -> Answer? {
-        if let position = conversations.find(id) { return body(conversations[position]) }
+        if let position = conversations.find(id) { return conversations.reading(position, body) }
         if let list = user.flatMap(memberships.find), let place = memberships[list].place(of: id) {
             return body(memberships[list].views[place])
         }

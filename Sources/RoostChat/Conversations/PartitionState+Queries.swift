@@ -25,7 +25,7 @@ extension PartitionState {
 
     /// As `viewer` may see it; nil: an operator.
     package func conversation(_ id: ConversationID, for viewer: UserID? = nil) -> ConversationSnapshot? {
-        position(of: id).map { shown(conversations[$0], to: viewer) }
+        position(of: id).map { conversations.reading($0) { shown($0, to: viewer) } }
     }
 
     /// The user's conversations after `place`, most recently active first.

@@ -25,10 +25,11 @@ extension ReplicaView {
         var (described, lookups): ([ConversationSnapshot], [(place: Int, lookup: ReadingLookup)]) = (conversations, [])
         for place in conversations.indices {
             guard let position = state.position(of: conversations[place].id) else { continue }
-            let cached: ConversationState = state.conversations[position]
-            let lookup: ReadingLookup = ReadingLookup(conversations[place], of: cached, for: user, in: self)
-            described[place].reading = lookup.reading(in: cached)
-            if described[place].reading == nil { lookups.append((place, lookup)) }
+            state.conversations.reading(position) { cached in
+                let lookup = ReadingLookup(conversations[place], of: cached, for: user, in: self)
+                guard let reading = lookup.reading(in: cached) else { return lookups.append((place, lookup)) }
+                described[place].reading = reading
+            }
         }
         guard !lookups.isEmpty else { return .answer(described) }
         let (ids, index): ([ConversationID], UInt64) = (lookups.map { conversations[$0.place].id }, state.appliedIndex)

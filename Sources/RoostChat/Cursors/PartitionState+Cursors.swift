@@ -10,10 +10,12 @@ extension PartitionState {
                 advance.seq <= conversations[position].lastSeq,
                 conversations[position].members.isCurrentOrFormer(advance.user)
             else { continue }
-            if advance.device == .reader, advance.seq > conversations[position].readMark(of: advance.user) {
-                conversations[position].announceThreadCounts(to: advance.user, into: &output)
+            let former: MemberMark = conversations.reading(position) { conversation in
+                if advance.device == .reader, advance.seq > conversation.readMark(of: advance.user) {
+                    conversation.announceThreadCounts(to: advance.user, into: &output)
+                }
+                return conversation.shownMark(of: advance.user)
             }
-            let former: MemberMark = conversations[position].shownMark(of: advance.user)
             if conversations[position].cursors.advance(user: advance.user, device: advance.device, to: advance.seq) {
                 output.changes.append(.cursor(advance))
                 noteMarks(of: advance.user, at: position, formerly: former, hasRead: advance.device == .reader)
@@ -24,7 +26,7 @@ extension PartitionState {
     /// Tells the journal for whom a member's marks have moved. A hidden receipt must not show as a change either.
     func noteMarks(of user: UserID, at position: Int, formerly former: MemberMark, hasRead: Bool) {
         guard conversations[position].members.isCurrent(user) else { return }
-        let mark: MemberMark = conversations[position].shownMark(of: user)
+        let mark: MemberMark = conversations.reading(position) { $0.shownMark(of: user) }
         let isShared: Bool = mark.delivered != former.delivered || mark.read != former.read && !hidesReceipts(user)
         if isShared, !limits.planted.contains(.receiptsNotJournaled) {
             journal.note(conversations[position].id)

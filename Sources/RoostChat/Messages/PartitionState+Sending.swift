@@ -99,9 +99,9 @@ extension PartitionState {
         guard let position = position(of: command.conversation) else {
             return refusalOfFirst(command).map(CommandResult.rejected)
         }
-        let conversation: ConversationState = conversations[position]
-        return refusal(of: command, in: conversation).map(CommandResult.rejected)
-            ?? holdUp(of: command.sender, in: conversation, at: now)
+        return conversations.reading(position) {
+            refusal(of: command, in: $0).map(CommandResult.rejected) ?? holdUp(of: command.sender, in: $0, at: now)
+        }
     }
 
     private func refusal(of command: SendCommand, in conversation: ConversationState) -> Rejection? {
@@ -202,7 +202,7 @@ extension PartitionState {
         if command.details?.thread != nil, !limits.planted.contains(.replyMarksMainLine) { return }
         if command.details?.movesReadMark == false { return }
         let conversation = conversations[position].id
-        conversations[position].announceThreadCounts(to: sender, into: &output)
+        conversations.reading(position) { $0.announceThreadCounts(to: sender, into: &output) }
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(
                 .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))

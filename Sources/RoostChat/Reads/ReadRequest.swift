@@ -15,7 +15,7 @@ package typealias ReadAnswer = Result<ByteBuffer, Rejection>
 extension PartitionRead {
     package func answer(_ answer: Answer) -> ReadAnswer {
         // This is large enough for most answers, to avoid regrowing.
-        var buffer = ByteBufferAllocator().buffer(capacity: 256)
+        var buffer = ByteBufferAllocator().buffer(capacity: 1_024)
         answer.encode(into: &buffer)
         return .success(buffer)
     }

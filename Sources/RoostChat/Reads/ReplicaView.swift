@@ -2,7 +2,9 @@ package import RoostCore
 internal import RoostModel
 
 /// A replica at one moment, as a read sees it. It must not be kept: a later step gets a new one.
-package struct ReplicaView {
+///
+/// It is a class because it is passed around often, and each copy of the state would retain all of its tables.
+package final class ReplicaView {
     let state: PartitionState
     let known: any KnownMessages
     let node: NodeID

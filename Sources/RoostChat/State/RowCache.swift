@@ -49,6 +49,12 @@ final class RowCache<Key: Hashable, Value: Cacheable> {
         }
     }
 
+    /// Reads a value without copying it, as the subscript does for a method of it. `body` must not change the cache.
+    func reading<Answer>(_ position: Int, _ body: (Value) -> Answer) -> Answer {
+        let values: ContiguousArray<Value> = values
+        return body(values[position])
+    }
+
     /// Changes a value without pinning it. Loading it again must give the same result.
     func refresh(_ position: Int, _ change: (inout Value) -> Void) {
         resized(position)

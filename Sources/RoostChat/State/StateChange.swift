@@ -40,6 +40,20 @@ extension StateChange {
         case account(UserID)
         case quota(UserID)
         case row(table: UInt64, [Cell])
+
+        /// The keys that every message has take `TableHash`.
+        func _rawHashValue(seed: Int) -> Int {
+            switch self {
+            case .cursor(let conversation, let user, let device):
+                return CursorKey(user: user, device: device, conversation: conversation)._rawHashValue(seed: seed)
+            case .sendOrder(let id, let session): return id._rawHashValue(seed: session._rawHashValue(seed: seed))
+            default:
+                var hasher = Hasher()
+                hasher.combine(seed)
+                hash(into: &hasher)
+                return hasher.finalize()
+            }
+        }
     }
 
     /// Keeps only the last version of each row, so that a busy sender's rows are written once per batch, not once per

@@ -12,7 +12,7 @@ package struct CursorKey: Hashable, Sendable {
 
     /// See `TableHash`.
     package func _rawHashValue(seed: Int) -> Int {
-        conversation._rawHashValue(seed: user._rawHashValue(seed: device.text._rawHashValue(seed: seed)))
+        conversation._rawHashValue(seed: user._rawHashValue(seed: device._rawHashValue(seed: seed)))
     }
 
     package func advanced(to seq: UInt64) -> CursorAdvance {

@@ -1,7 +1,7 @@
 /// A table of state that is derived from the log. Its first column is `partition`, or `conversation`, which holds a
 /// key that storage gives each conversation. Storage ends each row with a checksum, scrubs the table, copies it into
 /// snapshots, and empties it for a rebuild. A migration in `Schema` creates it.
-package struct CheckedTable: Sendable, Equatable {
+package final class CheckedTable: Sendable, Equatable {
     /// It seeds the checksums of the rows: never change or reuse one.
     package let number: UInt64
     package let name: String

@@ -36,11 +36,11 @@ final class Writer: NodePart {
     func submit() {
         guard !writes.isEmpty else { return }
         replicas.flushRows()
-        let node = life.node
+        let node = life.handle
         context.storage.submit(
             writes.take().map { made in
                 var write = made
-                write.completion = { [weak node] result in node?.onCore { $0.writer.written(made, result) } }
+                write.completion = { result in node.onCore { $0.writer.written(made, result) } }
                 return write
             })
     }

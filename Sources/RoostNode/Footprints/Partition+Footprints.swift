@@ -42,7 +42,7 @@ extension Partition {
 
     private func note(_ users: [UserID], _ done: @escaping @Sendable (isolated Partition, Set<UserID>) -> Void) {
         node.onCore {
-            $0.leaders.note(self.id, for: users) { [weak self] failed in self?.onCore { done($0, failed) } }
+            $0.leaders.note(self.id, for: users) { [handle = self.handle] failed in handle.onCore { done($0, failed) } }
         }
     }
 

@@ -54,7 +54,8 @@ struct PeerBatch {
     }
 
     /// Empties the batch into frames for the two lanes. Held frames stay.
-    mutating func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
+    /// - Parameter isBulkClear: whether nothing waits on that lane.
+    mutating func take(isBulkClear: () -> Bool) -> (control: [PeerFrame], bulk: [PeerFrame]) {
         closeDeliveries()
         var bulk: [PeerFrame] = []
         if let envelopes = appends.take() { bulk.append(.raft(envelopes)) }
@@ -65,7 +66,13 @@ struct PeerBatch {
         if !witnessedReads.isEmpty { bulk.append(.witnessedRead(exchange(&witnessedReads, with: []))) }
         if !replies.isEmpty { bulk.append(.readReplies(exchange(&replies, with: []))) }
         if !acks.isEmpty { bulk.append(.acks(exchange(&acks, with: []))) }
-        if !raftUrgent.isEmpty { control.append(.raft(exchange(&raftUrgent, with: []))) }
+        if !raftUrgent.isEmpty {
+            // Confirmations of appends are not worth a packet of their own if another one leaves now.
+            let sharesPacket: Bool =
+                !bulk.isEmpty && control.isEmpty && raftUrgent.allSatisfy(\.confirmsAppend) && isBulkClear()
+            let frame = PeerFrame.raft(exchange(&raftUrgent, with: []))
+            if sharesPacket { bulk.insert(frame, at: 0) } else { control.append(frame) }
+        }
         for check in exchange(&checks, with: []) {
             if check.lane == .bulk { bulk.append(.linkCheck(check)) } else { control.append(.linkCheck(check)) }
         }
@@ -94,4 +101,8 @@ struct PeerBatch {
 
         mutating func take() -> [Item]? { items.isEmpty || due != nil ? nil : exchange(&items, with: []) }
     }
+}
+
+extension RaftEnvelope {
+    fileprivate var confirmsAppend: Bool { if case .appendReply(_, true, _, _) = message { true } else { false } }
 }

@@ -93,7 +93,7 @@ actor PeerQueue {
 
     private func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
         isDirty = false
-        return batch.take()
+        return batch.take { relay == nil && context.transport.queuedBytes(to: id) == 0 }
     }
 
     /// Returns the frames that this node has sent to itself.

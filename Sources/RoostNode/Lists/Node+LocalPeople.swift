@@ -12,7 +12,10 @@ extension Node {
         var uncached: [UserID] = []
         let now: UInt64 = now()
         for user in users {
-            guard let replica = replicas[of: user], replica.onCore({ $0.hasOldNames(now: now) }) else { continue }
+            guard let replica = replicas[of: user], replica.onCore({ $0.hasOldNames(now: now) }) else {
+                people[user] = recentPeople.person(user, now: now)
+                continue
+            }
             people[user] = replica.onCore { inPlace(&$0.state) { $0.cachedPerson(user) } }
             if people[user] == nil { uncached.append(user) }
         }
@@ -30,6 +33,10 @@ extension Node {
         }
         return people
     }
+
+    package func remember(_ people: [UserID: Person], for list: ConversationList) async {
+        recentPeople.add(people, askedAt: list.askedAt)
+    }
 }
 
 extension Partition {
@@ -37,11 +44,9 @@ extension Partition {
         freshness.note(leaderIndex: index, askedAt: askedAt, applied: inPlace(&state) { $0.appliedIndex })
     }
 
-    /// Whether this replica certainly has every name that leaders no longer call new. Half of that time is left as a
-    /// margin for their clocks.
+    /// Whether this replica certainly has every name that leaders no longer call new.
     fileprivate func hasOldNames(now: UInt64) -> Bool {
-        let age: UInt64 = UInt64(ListChanges.newNameMicroseconds) * 1_000 / 2
-        return !isAbandoned && !inPlace(&raft) { $0.hasDiverged }
-            && freshness.isYounger(than: age, now: now, applied: inPlace(&state) { $0.appliedIndex })
+        !isAbandoned && !inPlace(&raft) { $0.hasDiverged }
+            && freshness.isYounger(than: RecentPeople.maxAge, now: now, applied: inPlace(&state) { $0.appliedIndex })
     }
 }

@@ -53,7 +53,7 @@ extension NodeService {
         return Gathered(value: ShownList(list: list, people: people.value), failure: found.failure ?? people.failure)
     }
 
-    /// Takes the names from this node's own replicas, as far as they have them and none is new.
+    /// Takes the names from this node's own replicas and its last lists, as far as they have them and none is new.
     private func members(of list: ConversationList) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
         var users: Set<UserID> = []
         for conversation in list.conversations { for member in conversation.members { users.insert(member.user) } }
@@ -61,6 +61,7 @@ extension NodeService {
         if !users.isEmpty { people = await localPeople(users.sorted(), for: list) }
         guard people.count < users.count else { return (Gathered(value: people), true) }
         var rest = await lookUpPeople(users.subtracting(people.keys))
+        if rest.isCurrent { await remember(rest.people.value, for: list) }
         rest.people.value.merge(people) { found, _ in found }
         return rest
     }
@@ -106,17 +107,24 @@ extension NodeService {
         _ list: ConversationList, of read: ConversationListRead, from first: Gathered<[ListedConversations]>
     ) async -> Gathered<ConversationList> {
         let places = Array(first.value.flatMap(\.places).sorted().prefix(Int(read.limit)))
-        var byID = Dictionary(first.value.flatMap(\.conversations).map { ($0.id, $0) }) { first, _ in first }
-        let missing = byPartition(places.map(\.conversation).filter { byID[$0] == nil })
+        // A description is large, so only its index is moved around.
+        var (described, indexes): ([ConversationSnapshot], [ConversationID: Int]) = ([], [:])
+        described.reserveCapacity(places.count)
+        func add(_ more: [ConversationSnapshot]) {
+            for place in more.indices { indexes[more[place].id] = described.count + place }
+            described += more
+        }
+        for page in first.value { add(page.conversations) }
+        let missing = byPartition(places.map(\.conversation).filter { indexes[$0] == nil })
         let second = await gather(from: missing.keys.sorted()) { ConversationsRead(missing[$0] ?? [], for: read.user) }
-        for conversation in second.value.flatMap(\.answer) { byID[conversation.id] = conversation }
+        for page in second.value { add(page.answer) }
         var list: ConversationList = list
         list.places = places
         list.conversations = places.map { place in
-            let activeAt: Int64? = byID[place.conversation]?.reading?.details?.activeAt
+            let activeAt: Int64? = indexes[place.conversation].flatMap { described[$0].reading?.details?.activeAt }
             return ConversationPlace(activeAt: activeAt ?? place.activeAt, conversation: place.conversation)
         }
-        .sorted().compactMap { byID[$0.conversation] }
+        .sorted().compactMap { indexes[$0.conversation] }.map { described[$0] }
         return Gathered(value: list, failure: first.failure ?? second.failure)
     }
 

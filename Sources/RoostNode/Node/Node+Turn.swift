@@ -55,6 +55,7 @@ extension Node {
         if ticks % 5 == 0 { departure.handOverLeaderships() }
         if ticks % 10 == 0 {
             clock.compare()
+            recentPeople.removeOld(now: now())
             signing.tend(time: clock.time)
             keeper.askForRemovals()
         }
@@ -99,7 +100,9 @@ extension Node {
             for partition in replicas.all { partition.onCore { $0.flushState(urgent: true) } }
         }
         // Each once a second.
-        for partition in replicas.due(at: ticks, period: 10) { partition.onCore { $0.flushState(urgent: false) } }
+        for partition in replicas.due(at: ticks, period: 10) {
+            partition.onCore { if $0.rows.secondPassed() { $0.flushState(urgent: false) } }
+        }
         for partition in replicas.due(at: ticks, period: 600) { partition.onCore { $0.filter.dropIdle() } }
     }
 

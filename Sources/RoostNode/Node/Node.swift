@@ -13,6 +13,7 @@ package actor Node: CoreActor {
     package nonisolated let context: NodeContext
     package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
+    nonisolated let handle: ActorHandle<Node>
     let life: NodeLife
     var recent = RecentActivity()
     let startup: Startup
@@ -36,6 +37,7 @@ package actor Node: CoreActor {
     let streams: IncomingStreams
     let acks: Acknowledgements
     let watchers: Watchers
+    var recentPeople = RecentPeople()
 
     // Partitions.
     let replicas: Replicas
@@ -63,6 +65,7 @@ package actor Node: CoreActor {
         self.context = context
         let members = RingKeeper.members(facts, context.configuration)
         life = NodeLife(context: context, facts: facts, seed: seed, onFailure: onFailure)
+        handle = life.handle
         links = Links(life, to: members.map(\.node))
         clock = ClusterClock(context, links)
         tracer = Tracer(life, links)
@@ -92,7 +95,7 @@ package actor Node: CoreActor {
             FeatureParts(
                 life: life, clock: clock, links: links, streams: streams, leaders: leaders, replicas: replicas,
                 users: users))
-        life.node = self
+        handle.target = self
     }
 
     package func start() {
@@ -124,6 +127,7 @@ package actor Node: CoreActor {
         life.phase = .draining
         startup.endWaiting()
         departure.endWaiting()
+        handle.target = nil
     }
 
     // MARK: What replicas report

@@ -5,7 +5,8 @@ import RoostStorageAPI
 /// One run of a node, from its start to its stop: who it is, how far it has got, and whether it can go on.
 final class NodeLife {
     let context: NodeContext
-    weak var node: Node?
+    let handle = ActorHandle<Node>()
+    var node: Node? { handle.target }
     var phase: NodeView.Phase = .founding
     var generator: SeededGenerator
     private(set) var facts: NodeFacts
@@ -32,8 +33,8 @@ final class NodeLife {
     /// Changes the facts at once, and calls `synced` when they are on disk.
     func saveFacts(_ change: (inout NodeFacts) -> Void = { _ in }, synced: @escaping @Sendable () -> Void = {}) {
         change(&facts)
-        context.storage.saveFacts(facts) { [weak node] result in
-            node?.onCore { node in
+        context.storage.saveFacts(facts) { [handle] result in
+            handle.onCore { node in
                 switch result {
                 case .success: synced()
                 case .failure(.full):

@@ -20,13 +20,13 @@ extension NodePart {
 
     func report(_ news: (isolated Node) -> Void) { life.node?.onCore(news) }
 
-    /// A closure that returns to this part, to be called on the core executor. It does not keep the node alive.
+    /// A closure that returns to this part, to be called on the core executor. It does nothing once the node has stopped.
     func callback(_ body: @escaping @Sendable (Self) -> Void) -> @Sendable () -> Void {
-        { [weak node = life.node] in node?.onCore { body(Self.of($0)) } }
+        { [node = life.handle] in node.onCore { body(Self.of($0)) } }
     }
 
     func callback<Value: Sendable>(_ body: @escaping @Sendable (Self, Value) -> Void) -> @Sendable (Value) -> Void {
-        { [weak node = life.node] value in node?.onCore { body(Self.of($0), value) } }
+        { [node = life.handle] value in node.onCore { body(Self.of($0), value) } }
     }
 
     func schedule(after nanoseconds: UInt64, _ body: @escaping @Sendable (Self) -> Void) {

@@ -69,6 +69,8 @@ final class MessageFilter: KnownMessages {
     /// Call for every message that is applied, with the index of its entry.
     func insert(_ id: MessageID, seq: UInt64, in conversation: ConversationID, at index: UInt64) {
         let entry = young[conversation] ?? promote(conversation, at: index)
+        // A new conversation has no stored ids.
+        if seq == 1 { (entry.stored, entry.isRequested) = (BloomFilter(), true) }
         // The stored ids are loaded once lookups have cost as much as that will.
         let loads = !entry.isRequested && entry.size > seq / Self.idsPerLookup && requests.count < capacity
         let size = loads ? Int(clamping: seq) : entry.size + 1

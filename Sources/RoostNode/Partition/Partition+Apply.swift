@@ -163,8 +163,8 @@ extension Partition {
             partition: id, changes: isPlanted(.marksNotStored) ? withoutMarks(taken) : taken,
             appliedIndex: isPlanted(.appliedAhead) ? index + 1 : index, lastStamp: state.lastStamp)
         node.onCore {
-            $0.writer.write(write, urgency) { [weak self] in
-                self?.onCore { $0.stateWritten(through: index) }
+            $0.writer.write(write, urgency) { [handle = self.handle] in
+                handle.onCore { $0.stateWritten(through: index) }
             }
         }
     }

@@ -18,8 +18,8 @@ extension Partition {
         switch desk.next(target, now: context.clock.now()) {
         case .wait: break
         case .later(let delay):
-            context.clock.schedule(after: delay) { [weak self] in
-                self?.onCore {
+            context.clock.schedule(after: delay) { [handle = self.handle] in
+                handle.onCore {
                     $0.desk.woke(target)
                     $0.decideNext(target)
                 }

@@ -39,8 +39,8 @@ extension Partition {
         for advances in entries {
             node.onCore {
                 _ = $0.leaders.call(.propose(Command(AdvanceCursorsCommand(advances))), partition: self.id) {
-                    [weak self] _ in
-                    self?.onCore {
+                    [handle = self.handle] _ in
+                    handle.onCore {
                         $0.cursors.entryAnswered()
                         $0.scheduleCursorCommit()
                     }

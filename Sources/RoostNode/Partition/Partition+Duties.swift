@@ -45,8 +45,8 @@ extension Partition {
         var effects: Told.Work.Effects = []
         inPlace(&state) { assignment.duty.receive(event, $0, now: now, into: &effects) }
         guard !effects.isEmpty, !abandonsDistrusted() else { return }
-        let answer: @Sendable (Told.Work.Answer?) -> Void = { [weak self] answer in
-            if let answer { self?.onCore { $0.tell(assignment, .answered(answer)) } }
+        let answer: @Sendable (Told.Work.Answer?) -> Void = { [handle = self.handle] answer in
+            if let answer { handle.onCore { $0.tell(assignment, .answered(answer)) } }
         }
         for effect in effects { perform(effect, of: assignment, at: place, answer) }
     }

@@ -17,27 +17,28 @@ extension Partition {
         var body = proposal.command
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
         let command = proposed.command
+        let sending: SendCommand? = command.sending
         // After `roost recover` the log's ring may be older than the node's. Wait for `ensureRing` to update it.
         if command.as(RingChange.self) != nil, node.onCore({ $0.ring.version }) > state.ring?.version ?? 0 {
             return refuse(key)
         }
         // Stripped sends exist only in the log and cannot be proposed.
-        guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
-        if command.sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
+        guard sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
+        if sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
         let loads = command.loads
         let loaded = loads.map { load($0.conversation, for: $0.user) } ?? .cached
         if loaded == .heavy, let loads { return propose(proposal, from: origin, afterLoading: loads) }
         guard loaded == .cached, !inPlace(&streams, { $0.putsOff(command) }) else {
             // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
-            if command.sending != nil { reply(.rejected(.rateLimited), to: key) }
+            if sending != nil { reply(.rejected(.rateLimited), to: key) }
             return
         }
-        if let send = command.sending, let change = send.change { return self.change(send, change, from: key) }
+        if let send = sending, let change = send.change { return self.change(send, change, from: key) }
         let (known, now) = (filter, clusterTime)
         let early = inPlace(&state) { $0.rejection(of: command, call: proposed.call, known: known, at: now) }
         if abandonsDistrusted() { return refuse(key) }
         // The send has had its turn, and its refusal was lost. Only its client's next attempt can get a new turn.
-        if early == .rejected(.outOfOrder), command.sending != nil { return reply(.rejected(.unavailable), to: key) }
+        if early == .rejected(.outOfOrder), sending != nil { return reply(.rejected(.unavailable), to: key) }
         if let early {
             if case .rejected = early, !isPlanted(.refusesUnproven) {
                 // A "no" comes from the applied state of a proven leader. While entries are under way one of them may
@@ -54,7 +55,7 @@ extension Partition {
                 return
             }
         }
-        if early == nil, let send = command.sending, !mayDeliver(send) {
+        if early == nil, let send = sending, !mayDeliver(send) {
             return reply(.rejected(.rateLimited), to: key)
         }
         append(proposal.command, command, origin: key)

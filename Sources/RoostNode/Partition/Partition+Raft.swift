@@ -44,8 +44,8 @@ extension Partition {
                 && entries.allSatisfy { $0.kind == .command && StampedCommand.mayWait($0.payload) }
             if mayWait { waitingEntry = entries.last?.index ?? 0 }
             node.onCore {
-                $0.writer.write(write, mayWait ? .whenever : .now) { [weak self] in
-                    self?.onCore { $0.receive(.persisted(ticket: ticket)) }
+                $0.writer.write(write, mayWait ? .whenever : .now) { [handle = self.handle] in
+                    handle.onCore { $0.receive(.persisted(ticket: ticket)) }
                 }
             }
         case .reset(_, let hardState, let base):
@@ -133,8 +133,8 @@ extension Partition {
     func reschedule() {
         guard let deadline = inPlace(&raft, { $0.nextDeadline }) else { return alarm.cancel() }
         guard !alarm.rings(by: deadline) else { return }
-        alarm.set(deadline, context.clock) { [weak self] in
-            self?.onCore {
+        alarm.set(deadline, context.clock) { [handle = self.handle] in
+            handle.onCore {
                 $0.alarm.hasRung()
                 $0.receive(.tick)
             }

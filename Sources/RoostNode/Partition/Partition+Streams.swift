@@ -141,7 +141,7 @@ extension Partition {
         for edit in sent.interruptions { interrupt(by: edit) }
         if !sent.deliveries.isEmpty { scheduleCursorCommit() }
         guard let due = inPlace(&streams, { $0.nextStep }), !stepAlarm.rings(by: due) else { return }
-        stepAlarm.set(due, context.clock) { [weak self] in self?.onCore { $0.takeStep() } }
+        stepAlarm.set(due, context.clock) { [handle = self.handle] in handle.onCore { $0.takeStep() } }
     }
 
     private func interrupt(by edit: SendCommand) {

@@ -13,6 +13,7 @@ actor Partition: CoreActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
     /// Its owner; the node ends the cycle when it stops.
     nonisolated let node: Node
+    nonisolated let handle = ActorHandle<Partition>()
 
     var raft: RaftGroup
     var state: PartitionState
@@ -119,7 +120,7 @@ actor Partition: CoreActor {
         options.drawsTerms =
             context.configuration.speaks >= 3 && !options.planted.contains(.historiesNotCompared)
             && !options.planted.contains(.votesTwice)
-        options.quickCommit = timing.spareDelay / 5
+        options.quickCommit = timing.spareDelay / 2
         raft = RaftGroup(
             id: id, me: me,
             restored: RaftRestored(
@@ -128,6 +129,7 @@ actor Partition: CoreActor {
                 termRuns: restored.termRuns.map { RaftTermRun(firstIndex: $0.firstIndex, term: $0.term) },
                 appliedIndex: state.appliedIndex, lacksState: restored.lacksState),
             options: options, now: context.clock.now(), seed: seed)
+        handle.target = self
     }
 
     /// One that lacks state leads its Raft group only to hand it over.
@@ -139,6 +141,7 @@ actor Partition: CoreActor {
     }
 
     func stop() {
+        handle.target = nil
         alarm.cancel()
         _ = reads.takeAll()
         duties.removeAll()

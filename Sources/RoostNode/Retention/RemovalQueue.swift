@@ -21,8 +21,8 @@ final class RemovalQueue: NodePart {
         let durability = configuration.durability
         let duty = RetentionDuty(
             seconds: durability.retentionSeconds, idSeconds: durability.idRetentionSeconds, holders: holders)
-        return Assignment(duty) { [weak node = life.node] entry, answer in
-            node?.onCore {
+        return Assignment(duty) { [node = life.handle] entry, answer in
+            node.onCore {
                 Self.of($0).waiting.append((entry, answer))
                 Self.of($0).propose()
             }

@@ -48,6 +48,8 @@ package protocol NodeService: Sendable {
     func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) async
     /// The public profiles that this node's own replicas have, as far as those are proven recent enough for the list.
     func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person]
+    /// Keeps what leaders have answered about the members of a list, for `localPeople`.
+    func remember(_ people: [UserID: Person], for list: ConversationList) async
     /// The cluster's id, and the version of the peer protocol that all its nodes speak.
     func clusterVersion() async -> (id: UUID128, spoken: UInt16)
     /// Whether `guest` may write to `host` first.

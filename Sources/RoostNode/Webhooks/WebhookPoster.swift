@@ -52,9 +52,9 @@ final class WebhookPoster: NodeFeature {
             let feed = FeedDuty(
                 name: hook.name, batch: hook.batch, holdSeconds: hook.holdSeconds,
                 commitMilliseconds: configuration.timing.cursorCommitMilliseconds, seed: seeds.next())
-            return Assignment(feed) { [weak node = life.node] events, answer in
+            return Assignment(feed) { [node = life.handle] events, answer in
                 let wanted = events.filter { hook.wants($0.type) }
-                node?.onCore { Self.of($0).post(wanted[...], to: hook) { answer(.posted($0)) } }
+                node.onCore { Self.of($0).post(wanted[...], to: hook) { answer(.posted($0)) } }
             }
         }
     }

@@ -20,7 +20,7 @@ extension SQLiteStore {
             _ = try index(maxBytes: maxBytes) { db in
                 while let conversation = conversations.popFirst() {
                     guard let key = try keys.key(conversation, db) else { continue }
-                    if searchIndex.backlog.withLock({ $0.mayHold(key) }) { return key }
+                    if searchIndex.backlog.withLock({ $0.take(key) }) { return key }
                 }
                 return nil
             }
@@ -190,6 +190,15 @@ private struct IndexingStep {
 
 extension SendCommand {
     fileprivate func writeWords(into buffer: inout ByteBuffer) {
+        // Most contents are a string without escapes. Its quotation marks are gaps, so it needs no decoding.
+        let isWritten: Bool = content.withUnsafeReadableBytes { json in
+            guard details == nil, json.first == UInt8(ascii: "\""), !json.contains(UInt8(ascii: "\\")) else {
+                return false
+            }
+            SearchWords.write(utf8: json.assumingMemoryBound(to: UInt8.self), into: &buffer)
+            return true
+        }
+        guard !isWritten else { return }
         for text in SearchPattern.texts(content, details) { SearchWords.write(text, into: &buffer) }
     }
 }

@@ -29,10 +29,13 @@ extension SQLiteStore {
                 }
                 let search = SeqSearch(db, query.partition, key)
                 let last = query.before == .max ? .max : try search.last { $0.sentAt < query.before }
-                let seqs = try searchIndex.read(key) {
-                    try $0.seqs(words, in: ranges, through: last, limit: query.limit)
+                let (seqs, indexed) = try searchIndex.read(key) {
+                    try ($0.seqs(words, in: ranges, through: last, limit: query.limit), $0.place().seq)
                 }
-                for seq in seqs {
+                // If the tail could not be indexed first, any of its messages may match.
+                let stored = try indexed < min(last, ranges.last?.through ?? .max) ? search.bounds() : nil
+                let tail = stored?.suffix(Int(SearchBacklog.batch)).filter { indexed < $0 && $0 <= last } ?? []
+                for seq in tail + seqs {
                     let sentAt = try search.row(seq).sentAt
                     found.append(Found(reader: reader, key: key, seq: seq, sentAt: sentAt))
                 }

@@ -45,7 +45,7 @@ enum SearchFolding {
         }
     }
 
-    private static func fold(_ scalar: Unicode.Scalar) -> [Part] {
+    static func fold(_ scalar: Unicode.Scalar) -> [Part] {
         // Tags tell the flags of regions apart.
         if (0xe0020...0xe007f).contains(scalar.value) { return [.mark(scalar)] }
         if scalar.properties.isDefaultIgnorableCodePoint || scalar.properties.isEmojiModifier { return [] }

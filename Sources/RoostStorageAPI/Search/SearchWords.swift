@@ -74,34 +74,55 @@ package enum SearchWords {
     /// Writes the tokens, each after a space. A token may occur more than once.
     package static func write(_ text: String, into buffer: inout ByteBuffer) {
         var text = text
-        if text.withUTF8({ write(ascii: $0, into: &buffer) }) { return }
-        for token in tokens(of: of(text)) {
-            buffer.writeInteger(UInt8(ascii: " "))
-            buffer.writeString(token)
+        text.withUTF8 { write(utf8: $0, into: &buffer) }
+    }
+
+    /// The same for a text that is valid UTF-8.
+    package static func write(utf8 text: UnsafeBufferPointer<UInt8>, into buffer: inout ByteBuffer) {
+        if write(alphabetic: text, into: &buffer) { return }
+        for part in text.split(separator: UInt8(ascii: " ")).map(UnsafeBufferPointer.init(rebasing:)) {
+            if write(alphabetic: part, into: &buffer) { continue }
+            for token in tokens(of: of(String(decoding: part, as: UTF8.self))) {
+                buffer.writeInteger(UInt8(ascii: " "))
+                buffer.writeString(token)
+            }
         }
     }
 
-    /// The same as for any other text, without a value for each word. False if it is another text.
-    private static func write(ascii text: UnsafeBufferPointer<UInt8>, into buffer: inout ByteBuffer) -> Bool {
-        guard text.reduce(0, |) < 0x80 else { return false }
+    /// For each scalar of up to two bytes, the letter of up to two bytes that it folds to, or 0 if it folds otherwise.
+    /// These are the Latin, Greek, Cyrillic, Armenian, Hebrew and Arabic alphabets.
+    private static let letters: [UInt16] = (0..<0x800 as Range<UInt32>).map { value in
+        let parts: [SearchFolding.Part] = Unicode.Scalar(value).map(SearchFolding.fold) ?? []
+        guard parts.count == 1, case .letter(let letter) = parts[0], letter.value < 0x800 else { return 0 }
+        return UInt16(letter.value)
+    }
+
+    /// Writes the tokens of a text of ASCII and `letters`, without a value for each word. False for any other text.
+    private static func write(alphabetic text: UnsafeBufferPointer<UInt8>, into buffer: inout ByteBuffer) -> Bool {
+        var isAlphabetic: Bool = false
         // Each space but the first stands for a gap.
         buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: text.count + 1) { words in
-            var (count, length) = (0, 0)
-            for byte in text {
-                guard let letter = folded(ascii: byte) else {
-                    length = 0
-                    continue
-                }
-                guard length < maxToken else { continue }
-                if length == 0 {
-                    words[count] = UInt8(ascii: " ")
-                    count &+= 1
-                }
-                words[count] = letter
-                (count, length) = (count &+ 1, length &+ 1)
+            var (count, length, bytes) = (0, 0, text.makeIterator())
+            func append(_ byte: UInt16) {
+                words[count] = UInt8(truncatingIfNeeded: byte)
+                count &+= 1
             }
+            while let byte = bytes.next() {
+                var letter = UInt16(folded(ascii: byte) ?? 0)
+                if byte >= 0x80 {
+                    guard byte < 0xe0, let second = bytes.next() else { return 0 }
+                    letter = letters[Int(byte & 0x1f) << 6 | Int(second & 0x3f)]
+                    guard letter > 0 else { return 0 }
+                }
+                length = letter == 0 ? 0 : length &+ 1
+                guard (1...maxToken).contains(length) else { continue }
+                if length == 1 { append(0x20) }
+                if letter >= 0x80 { append(0xc0 | letter >> 6) }
+                append(letter < 0x80 ? letter : 0x80 | letter & 0x3f)
+            }
+            isAlphabetic = true
             return count
         }
-        return true
+        return isAlphabetic
     }
 }

@@ -341,6 +341,7 @@ final class FakeNode: NodeService {
     }
 
     func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person] { [:] }
+    func remember(_ people: [UserID: Person], for list: ConversationList) async {}
 
     func revokeSessions(of user: UserID) async { state.withLockedValue { $0.revoked.append(user) } }
 
