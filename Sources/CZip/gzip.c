@@ -11,3 +11,12 @@ size_t web_gzip(const unsigned char *bytes, size_t count, unsigned char *room, s
     deflateEnd(&stream);
     return end == Z_STREAM_END ? stream.total_out : 0;
 }
+
+size_t web_gunzip(const void *bytes, size_t count, void *room, size_t capacity, int *is_whole) {
+    z_stream stream = {.next_in = (void *)bytes, .avail_in = count, .next_out = room, .avail_out = capacity};
+    // With 32 more than the largest window, zlib accepts either header.
+    if (inflateInit2(&stream, 15 + 32) != Z_OK) return *is_whole = 0;
+    *is_whole = inflate(&stream, Z_FINISH) == Z_STREAM_END;
+    inflateEnd(&stream);
+    return stream.total_out;
+}

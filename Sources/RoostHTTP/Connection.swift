@@ -30,6 +30,11 @@ final class Call {
         self.isRepeatable = isRepeatable
         self.response = response
     }
+
+    func timeIsUp() {
+        guard cutsLongBody, let part = connection?.received else { return response.fail(HTTPClient.Failure.timedOut) }
+        response.succeed(part)
+    }
 }
 
 /// Carries one call at a time.
@@ -46,7 +51,7 @@ final class Connection: ChannelInboundHandler {
     private let arrival = Arrival()
     private var call: Call?
     private var sendElsewhere: ((Call) -> Void)?
-    private var received: HTTPClient.Response?
+    private(set) var received: HTTPClient.Response?
     private var isRequestWritten = false
 
     init(_ channel: any Channel, to origin: HTTPURL.Origin) throws {

@@ -21,7 +21,7 @@ final class ConnectionPool {
     func add(_ call: Call, timeout: TimeAmount) {
         if isShutDown { return call.response.fail(CancellationError()) }
         let loop = eventLoop.assumeIsolated()
-        let timer = loop.scheduleTask(in: timeout) { call.response.fail(HTTPClient.Failure.timedOut) }
+        let timer = loop.scheduleTask(in: timeout) { call.timeIsUp() }
         call.response.futureResult.assumeIsolated().whenComplete { _ in
             call.hasEnded = true
             timer.cancel()

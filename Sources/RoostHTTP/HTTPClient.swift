@@ -77,7 +77,7 @@ package struct HTTPClient: Sendable {
     ///     new one (RFC 9112, section 9.3.1).
     ///   - acceptsPartialBody: if the connection breaks after the head of the response, that is returned with as much of
     ///     the body as has come. Many servers end a body without a length by closing without TLS's `close_notify`.
-    ///   - cutsLongBody: a body that is too large is returned up to `maxResponseBytes`, and the connection is closed.
+    ///   - cutsLongBody: a body is returned up to `maxResponseBytes` or the time-out, and the connection is closed.
     ///   - onProgress: is told how many bytes of the body the socket has taken.
     /// - Throws: `Failure`, `CancellationError`, or the error of the socket, TLS or the parser.
     package func send(

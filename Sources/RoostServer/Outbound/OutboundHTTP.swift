@@ -21,7 +21,7 @@ package struct OutboundRequest: Sendable {
     /// Whether a response counts although its body may be cut off. Set it if the status is enough, or if the body is a JSON
     /// object, which shows by itself whether it is whole.
     var acceptsPartialBody: Bool = false
-    /// Whether a body that is too large is cut off after `maxResponseBytes`, instead of failing the call.
+    /// Whether a body that is too large or too slow is cut off, instead of failing the call.
     var cutsLongBody: Bool = false
 }
 

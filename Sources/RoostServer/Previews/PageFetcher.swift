@@ -1,3 +1,4 @@
+internal import CZip
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
@@ -13,12 +14,18 @@ struct PageFetcher: Sendable {
 
     let outbound: any OutboundHTTP
     let allowedHosts: AllowedHosts
+    /// What has arrived of a page by this time is used.
+    var pageDeadline: NIODeadline = .distantFuture
 
     /// Returns what a page says about itself, and the address of its picture.
     func page(at link: WebLink) async -> (summary: PageSummary, picture: WebLink?)? {
         let types: [String] = ["text/html", "application/xhtml+xml"]
-        guard let (found, response) = await get(link, accepting: types, maxBytes: Self.maxPageBytes, mayBeCut: true),
-            let type = response.headers.first(name: "content-type")?.lowercased(),
+        let accepted: [String] = types + ["image/*;q=0.5"]
+        guard let (found, response) = await get(link, accepting: accepted, maxBytes: Self.maxPageBytes, mayBeCut: true)
+        else { return nil }
+        // It may have been cut off, so it is fetched again as a picture.
+        if RasterImage(response.body) != nil { return (PageSummary(), found) }
+        guard let type = response.headers.first(name: "content-type")?.lowercased(),
             types.contains(where: type.hasPrefix),
             let summary = PageSummary(Array(response.body.readableBytesView), contentType: type)
         else { return nil }
@@ -47,14 +54,18 @@ struct PageFetcher: Sendable {
         ]
         var link: WebLink = first
         for _ in 0...Self.maxRedirects {
-            let request: OutboundRequest = OutboundRequest(
+            var request = OutboundRequest(
                 method: .GET, url: link.requestURL, headers: headers, maxResponseBytes: maxBytes,
                 allowPrivate: allowedHosts.admits(link.requestURL), acceptsPartialBody: mayBeCut,
                 cutsLongBody: mayBeCut)
-            guard let response = try? await outbound.send(request) else { return nil }
+            if mayBeCut, pageDeadline != .distantFuture {
+                request.timeoutMilliseconds = max(1, Int((pageDeadline - .now()).nanoseconds / 1_000_000))
+            }
+            guard var response = try? await outbound.send(request) else { return nil }
             if response.status == 200 {
-                // The client has asked for no compression and unpacks nothing, so a body never grows beyond its bound.
-                return response.headers["content-encoding"].allSatisfy { $0 == "identity" } ? (link, response) : nil
+                guard let body = Self.unpacked(response, maxBytes: maxBytes, mayBeCut: mayBeCut) else { return nil }
+                response.body = body
+                return (link, response)
             }
             guard [301, 302, 303, 307, 308].contains(response.status),
                 let next = response.headers.first(name: "location").flatMap(link.resolving)
@@ -62,6 +73,20 @@ struct PageFetcher: Sendable {
             link = next
         }
         return nil
+    }
+
+    /// Some sites compress although the client has asked them not to. No more than `maxBytes` is unpacked.
+    private static func unpacked(_ response: OutboundResponse, maxBytes: Int, mayBeCut: Bool) -> ByteBuffer? {
+        let codings: [String] = response.headers["content-encoding"].map { $0.lowercased() }
+        guard let coding = codings.first(where: { $0 != "identity" }) else { return response.body }
+        guard ["gzip", "x-gzip", "deflate"].contains(coding) else { return nil }
+        var (body, isWhole): (ByteBuffer, CInt) = (ByteBuffer(), 0)
+        body.writeWithUnsafeMutableBytes(minimumWritableBytes: maxBytes) { room in
+            response.body.withUnsafeReadableBytes {
+                web_gunzip($0.baseAddress, $0.count, room.baseAddress, maxBytes, &isWhole)
+            }
+        }
+        return isWhole != 0 || mayBeCut ? body : nil
     }
 }
 

@@ -15,18 +15,14 @@ struct PageSummary: Equatable {
         "og:image", "og:image:secure_url", "og:image:url", "twitter:image", "twitter:image:src",
     ]
     private static let keys: Set<String> = Set(titles + descriptions + images + ["<base>", "<charset>"])
-    private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
 
-    /// Returns nil for a page that is not in UTF-8, has no Open Graph tags, or says nothing in them.
+    /// Describes a link that leads to a picture.
+    init() {}
+
+    /// Returns nil for a page that says nothing about itself, or is in an unknown encoding.
     /// - Parameter contentType: the header, whose `charset` overrides that of the page.
     init?(_ page: [UInt8], contentType: String) {
-        guard let found = Self.fields(of: page) else { return nil }
-        let charset: String? = Self.charset(in: contentType) ?? found["<charset>"].map(Self.lowercased)
-        guard page.starts(with: Self.byteOrderMark) || ["utf-8", "utf8", "us-ascii"].contains(charset ?? "utf-8")
-        else { return nil }
-        // Many pages name no encoding, or the wrong one. Only their bytes show it.
-        let texts: [String: String] = found.compactMapValues { HTMLEntities.decode(Self.shortened($0)) }
-        guard texts.count == found.count else { return nil }
+        guard let texts = Self.texts(of: page, contentType: contentType) else { return nil }
         func first(of keys: [String]) -> String? {
             let words: [[Substring]] = keys.compactMap { texts[$0]?.split(whereSeparator: \.isWhitespace) }
             return words.first { !$0.isEmpty }?.joined(separator: " ")
@@ -36,10 +32,28 @@ struct PageSummary: Equatable {
         if title == nil, description == nil, image == nil { return nil }
     }
 
+    private static func texts(of page: [UInt8], contentType: String) -> [String: String]? {
+        func decoded(_ found: [String: ArraySlice<UInt8>]) -> [String: String] {
+            found.compactMapValues { HTMLEntities.decode(shortened($0)) }
+        }
+        func converted(from label: String) -> [String: String]? {
+            PageEncoding.utf8(of: page, labelled: label).flatMap(fields).map(decoded)
+        }
+        if page.starts(with: [0xff, 0xfe]) || page.starts(with: [0xfe, 0xff]) { return converted(from: "utf-16") }
+        guard let found = fields(of: page) else { return nil }
+        let labels: [String] = [charset(in: contentType), found["<charset>"].map(lowercased)].compactMap(\.self)
+        let (texts, other): ([String: String], String?) = (decoded(found), labels.first { !$0.hasPrefix("utf") })
+        // Many pages name the wrong encoding. Text that is valid UTF-8 is hardly ever anything else, except in this one.
+        if texts.count == found.count, other != "iso-2022-jp" { return texts }
+        // A page in UTF-8 may have cut its description in the middle of a character.
+        if other == nil, texts.values.contains(where: { !$0.allSatisfy(\.isASCII) }) { return texts }
+        return converted(from: other ?? "windows-1252")
+    }
+
     /// Finds the first value of each of `keys`. Some sites send their tags late, so the body is read too.
     private static func fields(of page: [UInt8]) -> [String: ArraySlice<UInt8>]? {
         var found: [String: ArraySlice<UInt8>] = [:]
-        var (hasOpenGraph, isPastPicture): (Bool, Bool) = (false, false)
+        var isPastPicture: Bool = false
         func note(_ key: String, _ value: ArraySlice<UInt8>?) {
             if keys.contains(key), found[key] == nil, value?.isEmpty == false { found[key] = value }
         }
@@ -57,13 +71,12 @@ struct PageSummary: Equatable {
                     note("<charset>", charset(in: lowercased(content)).map { ArraySlice($0.utf8) })
                 }
                 for key in ["property", "name"].compactMap({ tag.attributes[$0] }).map(lowercased) {
-                    hasOpenGraph = hasOpenGraph || key.hasPrefix("og:")
                     note(key, content)
                 }
             default: break
             }
         }
-        return hasOpenGraph ? found : nil
+        return found
     }
 
     private static func charset(in contentType: String) -> String? {

@@ -55,7 +55,9 @@ struct PreviewRoutes: FeaturePart {
         // The call may have waited for its turn.
         let remaining: Int = Int((max(start, CallDeadline.current ?? .max) - start) / 1_000_000)
         let time: Int = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10, remaining)
-        guard let page = await within(milliseconds: time * 3 / 4, { await fetcher.page(at: link) }) else { return nil }
+        var timed: PageFetcher = fetcher
+        timed.pageDeadline = .now() + .milliseconds(Int64(time * 3 / 4))
+        guard let page = await within(milliseconds: time, { [timed] in await timed.page(at: link) }) else { return nil }
         var preview: LinkPreview = LinkPreview(
             url: link.text, site: link.host, title: Self.shown(page.summary.title),
             description: Self.shown(page.summary.description), file: nil)

@@ -45,20 +45,35 @@ import Testing
                 == #"Tom & Jerry’s 🍵 café – &lt; "R&D" &unknown;"#)
     }
 
-    @Test(arguments: [
-        "", #"<title>Tea</title><meta name="twitter:title" content="Tea">"#, #"<meta property="og:type" content="a">"#,
-        "<!--" + tag, "<script>" + tag, #"<meta charset="Shift_JIS">"# + tag,
-        tag + #"<meta http-equiv="Content-Type" content="text/html; charset=windows-1251">"#,
-    ])
+    @Test(arguments: ["", "<p>Tea", #"<meta property="og:type" content="a">"#, "<!--" + tag, "<script>" + tag])
     func otherPagesGiveNothing(page: String) { #expect(summary(page) == nil) }
 
-    @Test func onlyUTF8IsRead() {
-        #expect(summary(Self.tag, type: "text/html; charset=ISO-8859-1") == nil)
-        #expect(summary("<meta charset=latin1>" + Self.tag, type: #"text/html;charset="UTF-8""#) != nil)
-        #expect(summary("\u{feff}" + Self.tag, type: "text/html; charset=ISO-8859-1") != nil)
-        let latin: [UInt8] = #"<meta property="og:title" content="Café">"#.unicodeScalars.map { UInt8($0.value) }
-        #expect(PageSummary(latin, contentType: "text/html; charset=utf-8") == nil)
-        #expect(PageSummary(Self.tag.utf8.flatMap { [$0, 0] }, contentType: "text/html") == nil)
+    @Test(arguments: ["<title>Tea</title>", #"<meta name="twitter:title" content="Tea">"#])
+    func openGraphIsNotNeeded(page: String) { #expect(summary(page)?.title == "Tea") }
+
+    private static let encoded: [(String, [UInt8], String)] = [
+        ("windows-1251", [0xd7, 0xe0, 0xe9], "Чай"), ("Shift_JIS", [0x82, 0xa8, 0x92, 0x83, 0x95, 0x5c], "お茶表"),
+        ("ISO-8859-1", [0x54, 0x68, 0xe9, 0x92, 0x81], "Thé’"), ("gb2312", [0xb2, 0xe8], "茶"),
+        ("euc-kr", [0xc2, 0xf7], "차"), ("iso-8859-2", [0xa3], "Ł"), ("Shift_JIS", Array("Tea".utf8), "Tea"),
+        // These two name the wrong encoding.
+        ("ISO-8859-1", Array("Thé".utf8), "Thé"), ("utf-8", [0x54, 0x68, 0xe9], "Thé"),
+    ]
+
+    @Test(arguments: encoded)
+    func anEncodingIsNamedInTheHeaderOrInThePage(label: String, bytes: [UInt8], title: String) {
+        let page = Array("<title>".utf8) + bytes + Array("</title>".utf8)
+        #expect(PageSummary(page, contentType: #"text/html;charset="\#(label)""#)?.title == title)
+        for tag in ["<meta charset=\(label)>", "<meta http-equiv=Content-Type content='text/html; charset=\(label)'>"] {
+            #expect(PageSummary(Array(tag.utf8) + page, contentType: "text/html")?.title == title)
+        }
+    }
+
+    @Test func oddEncodings() {
+        let wide: [UInt8] = [0xff, 0xfe] + Self.tag.utf8.flatMap { [$0, 0] }
+        #expect(PageSummary(wide, contentType: "text/html")?.title == "Tea")
+        let cut = Array("<title>Чай</title><meta name=description content='Ч".utf8).dropLast() + Array("'>".utf8)
+        #expect(PageSummary(Array(cut), contentType: "text/html")?.title == "Чай")
+        #expect(PageEncoding.utf8(of: [0xe9], labelled: "iso-2022-cn-ext") == nil)
     }
 
     @Test func aTextIsOneShortLine() throws {

@@ -1,3 +1,4 @@
+import CZip
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
@@ -120,11 +121,38 @@ import Testing
         }
     }
 
-    @Test func aPageThatStallsIsGivenUp() async throws {
+    @Test func aLinkMayLeadToAPicture() async throws {
+        let site: TestSite = try await TestSite()
+        site.serve("/tea", headers: ["content-type: image/gif"], "GIF89aA\0B\0".utf8)
+        let link: WebLink = try #require(WebLink(site.url + "/tea"))
+        let fetcher = PageFetcher(outbound: OutboundClient(), allowedHosts: hosts(site))
+        #expect(await fetcher.page(at: link)?.picture?.requestURL == link.requestURL)
+    }
+
+    @Test func onlyTheBeginningOfACompressedPageIsUnpacked() async throws {
+        let site: TestSite = try await TestSite()
+        let link: WebLink = try #require(WebLink(site.url + "/packed"))
+        let fetcher = PageFetcher(outbound: OutboundClient(), allowedHosts: hosts(site))
+        for (body, title) in [(Self.page, "Tea"), (Self.page + Self.padding, "Tea"), (Self.padding + Self.page, nil)] {
+            var packed = [UInt8](repeating: 0, count: 4_096)
+            let size = web_gzip(body, body.count, &packed, 4_096)
+            site.serve("/packed", headers: ["content-type: text/html", "content-encoding: gzip"], packed[..<size])
+            #expect(await fetcher.page(at: link)?.summary.title == title && size > 0)
+        }
+    }
+
+    @Test func whatHasArrivedOfAPageThatStallsIsUsed() async throws {
         let site: TestSite = try await TestSite()
         site.serve("/slow", Self.page, length: 1_000)
+        try await run(allowing: hosts(site), timeout: 10_000) { (ask) async throws in
+            #expect(try await ask(site.url + "/slow").object["title"] as? String == "Tea")
+        }
+    }
+
+    @Test func aSilentSiteIsGivenUp() async throws {
+        let site: TestSite = try await TestSite()
         try await run(allowing: hosts(site), timeout: 200) { (ask) async throws in
-            for path in ["/slow", "/silent"] { #expect(try await ask(site.url + path).code == "no_preview") }
+            #expect(try await ask(site.url + "/silent").code == "no_preview")
         }
     }
 

@@ -1,0 +1,1 @@
+../../../Sources/RoostServer/Previews/PageEncoding.swift
