@@ -24,7 +24,7 @@ extension NodeFacts {
             clusterID: id, cluster: configuration.cluster,
             configurationHash: configuration.foundingHash, partitions: UInt16(configuration.partitions),
             replication: UInt16(configuration.replication), members: members)
-        // No node of 1.0 could be filled from a snapshot, so the cluster does not wait to learn what its nodes speak.
+        // No older node could read the data, so the cluster does not wait to learn what its nodes speak.
         let ring: Ring? = version.map { version in
             var ring = Ring(founding: record, configuration)
             for place in ring.members.indices { ring.members[place].speaks = version }

@@ -66,8 +66,8 @@ package struct Restore {
         var generator = SystemRandomNumberGenerator()
         let facts = NodeFacts(
             restoring: UUID128(manifest.cluster.id) ?? .zero, at: UInt64(max(0, Date().timeIntervalSince1970 * 1_000)),
-            to: own.id, of: config, speaks: manifest.increment == nil ? DataClient.leastVersion : nil, using: &generator
-        )
+            to: own.id, of: config, speaks: manifest.increment == nil ? UInt16(clamping: manifest.format) : nil,
+            using: &generator)
         let me = RaftPeer(node: own.id, store: facts.store)
         try database.saveFacts(facts)
 
