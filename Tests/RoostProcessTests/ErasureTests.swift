@@ -21,7 +21,11 @@ extension ProcessSuite {
                     }
                 }
 
+                func shownName() async throws -> String? {
+                    try await scene.call("GET", "users?ids=\(scene.leaver.id)", as: scene.stayer)[0]["username"].string
+                }
                 try await scene.call("DELETE", "me?messages=remove", as: scene.leaver)
+                #expect(try await shownName() == "deleted user")
                 try await scene.replace()
                 let gone = marks + [MarkedScene.indexed]
                 var left = gone
@@ -39,8 +43,7 @@ extension ProcessSuite {
                 let output = try cluster.nodes.indices.map { try cluster.child($0).errors + cluster.child($0).output }
                 #expect(gone.filter(output.joined().contains).isEmpty)
 
-                let person = try await scene.call("GET", "users?ids=\(scene.leaver.id)", as: scene.stayer).array.first
-                #expect(person?["username"].string == "deleted user")
+                #expect(try await shownName() == "deleted user")
                 let again = ProcessCluster.credentials(scene.leaver.name)
                 #expect(try await cluster.api(0, "POST", "register", body: again).status == 409)
             }

@@ -193,9 +193,10 @@ extension PartitionState {
 
 extension Person: WireValue {
     package init(_ account: AccountRecord) {
+        // Clients are told of the deletion, but not of the erasure that follows, so the username goes at once.
+        let username: String = account.isDeleted ? AccountRecord.erasedUsername : account.shownUsername
         self.init(
-            user: account.user, username: account.shownUsername, name: account.profile.name,
-            avatar: account.profile.avatar,
+            user: account.user, username: username, name: account.profile.name, avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
         (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
     }

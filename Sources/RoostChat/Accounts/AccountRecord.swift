@@ -110,7 +110,8 @@ extension AccountRecord {
     }
 
     /// For answers. Apps show it where there is no name, and nobody can register it.
-    package var shownUsername: String { username.isEmpty ? "deleted user" : username }
+    package var shownUsername: String { username.isEmpty ? Self.erasedUsername : username }
+    static let erasedUsername: String = "deleted user"
 
     /// Whether the user appears in `viewer`'s searches by name.
     package func isFound(by viewer: UserID) -> Bool {
