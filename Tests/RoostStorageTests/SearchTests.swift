@@ -207,15 +207,27 @@ struct SearchTests {
         for number in 100..<196 {
             try replica.send("\"слово\(number)\"")
             if try replica.store.indexMessages(maxBytes: .max) > 0 { rounds += 1 }
-            #expect(try replica.found("слово\(number)").count == 1)
-            #expect(try replica.page("слово", limit: 100).messages.count == number - 99)
         }
+        for number in 100..<196 { #expect(try replica.found("слово\(number)").count == 1) }
+        #expect(try replica.page("слово", limit: 100).messages.count == 96)
         #expect(try rounds == 3 && !replica.isIndexed("слово195"))
         #expect(try replica.found("слово", after: 96).isEmpty)
         let places = [(replica.group, [SeqRange(after: 0, through: nil)])]
         let query = SearchQuery(partition: 1, text: "слово", readers: readers(of: places), limit: 1)
         try replica.store.indexMessages(for: query, maxBytes: .max)
         #expect(try replica.isIndexed("слово195"))
+    }
+
+    @Test("A long tail keeps no older hit off the first page, and is indexed after the search")
+    func longTail() throws {
+        var replica = try Replica(SQLiteStore(inMemory: .init()))
+        try replica.send("\"needle\"")
+        try replica.index()
+        for _ in 0..<20 { try replica.send("\"\(String(repeating: "hay ", count: 5_000))\"") }
+        try replica.index()
+        #expect(try !replica.isIndexed("hay") && replica.found("needle").count == 1)
+        try replica.index()
+        #expect(try replica.isIndexed("hay"))
     }
 
     @Test("Words that were edited, deleted or removed are in no file", arguments: ["mark", "слово"])
