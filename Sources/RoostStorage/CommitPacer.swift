@@ -7,12 +7,14 @@ struct CommitPacer: Sendable {
     static let interval: UInt64 = 2_000_000
     /// A node is busy if its commits are closer than this on average.
     private static let busyGap: UInt64 = 4_000_000
+    /// A longer gap counts as this one, so that the average soon forgets a quiet night.
+    private static let maxGap: UInt64 = 40_000_000
     /// After this many commits in a row that shared nothing, pacing pauses.
     private static let maxUnshared: Int = 8
     private static let pause: UInt64 = 1_000_000_000
 
     private var lastAt: UInt64 = 0
-    private var averageGap: UInt64 = 4 * busyGap
+    private var averageGap: UInt64 = maxGap
     private var unshared: Int = 0
     private var pausedUntil: UInt64 = 0
 
@@ -25,7 +27,7 @@ struct CommitPacer: Sendable {
         unshared = isShared || nextAt == nil ? 0 : unshared + 1
         if isShared { pausedUntil = 0 }
         if unshared == Self.maxUnshared { pausedUntil = now + Self.pause }
-        averageGap = (7 * averageGap + min(now - lastAt, 4 * Self.busyGap)) / 8
+        averageGap = (7 * averageGap + min(now - lastAt, Self.maxGap)) / 8
         lastAt = now
     }
 }

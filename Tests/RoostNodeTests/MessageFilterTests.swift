@@ -92,13 +92,13 @@ import Testing
     }
 
     @Test func ignoresAnAnswerForAFilterThatWasDropped() throws {
-        send(1...2, in: 1)
-        let request = try #require(filter.takeRequests(writtenThrough: 2).first)
-        send(3...3, in: 1)
-        for number in 4...9 as ClosedRange<UInt64> { send(number...number, in: number) }
-        send(10...11, in: 1)
-        filter.answer(request, with: stored(1...2))
-        #expect(filter.mayContain(id(3), in: chat(1)))
-        #expect(filter.takeRequests(writtenThrough: 11).map(\.conversation) == [chat(1)])
+        send(2...3, in: 1)
+        let request = try #require(filter.takeRequests(writtenThrough: 3).first)
+        send(4...4, in: 1)
+        for number in 5...10 as ClosedRange<UInt64> { send(number...number, in: number) }
+        send(11...12, in: 1)
+        filter.answer(request, with: stored(1...3))
+        #expect(filter.mayContain(id(4), in: chat(1)))
+        #expect(filter.takeRequests(writtenThrough: 12).map(\.conversation) == [chat(1)])
     }
 }

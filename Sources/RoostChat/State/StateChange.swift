@@ -41,17 +41,16 @@ extension StateChange {
         case quota(UserID)
         case row(table: UInt64, [Cell])
 
-        /// The keys that every message has take `TableHash`.
+        /// See `TableHash`.
         func _rawHashValue(seed: Int) -> Int {
             switch self {
             case .cursor(let conversation, let user, let device):
                 return CursorKey(user: user, device: device, conversation: conversation)._rawHashValue(seed: seed)
             case .sendOrder(let id, let session): return id._rawHashValue(seed: session._rawHashValue(seed: seed))
-            default:
-                var hasher = Hasher()
-                hasher.combine(seed)
-                hash(into: &hasher)
-                return hasher.finalize()
+            case .conversation(let id): return id._rawHashValue(seed: seed)
+            case .member(let id, let user): return id._rawHashValue(seed: user._rawHashValue(seed: seed))
+            case .account(let user), .quota(let user): return user._rawHashValue(seed: seed)
+            case .row(let table, let cells): return cells._rawHashValue(seed: TableHash.of(table, seed: seed))
             }
         }
     }

@@ -24,6 +24,7 @@ struct BenchCommand: AsyncParsableCommand {
             the run. With --compare it measures single steps and whole visits, on 3 nodes and on 9 (default: 40 a \
             second, for 5 s).
 
+            --reading with many --pairs is the load that people make: receivers mark each message as read.
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
             --storm connects that many idle sessions to one node and kills it (kill -9) while users chat on the \

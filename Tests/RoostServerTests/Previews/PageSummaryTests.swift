@@ -53,7 +53,7 @@ import Testing
 
     private static let encoded: [(String, [UInt8], String)] = [
         ("windows-1251", [0xd7, 0xe0, 0xe9], "Чай"), ("Shift_JIS", [0x82, 0xa8, 0x92, 0x83, 0x95, 0x5c], "お茶表"),
-        ("ISO-8859-1", [0x54, 0x68, 0xe9, 0x92, 0x81], "Thé’"), ("gb2312", [0xb2, 0xe8], "茶"),
+        ("ISO-8859-1", [0x54, 0x68, 0xe9, 0x92, 0x73, 0x81], "Thé’s"), ("gb2312", [0xb2, 0xe8], "茶"),
         ("euc-kr", [0xc2, 0xf7], "차"), ("iso-8859-2", [0xa3], "Ł"), ("Shift_JIS", Array("Tea".utf8), "Tea"),
         // These two name the wrong encoding.
         ("ISO-8859-1", Array("Thé".utf8), "Thé"), ("utf-8", [0x54, 0x68, 0xe9], "Thé"),
