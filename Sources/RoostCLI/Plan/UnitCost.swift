@@ -14,7 +14,7 @@ enum UnitCost: String, CaseIterable {
 
     var value: Double {
         switch self {
-        case .messageMicroseconds: 450
+        case .messageMicroseconds: 1_600
         case .deliveryMicroseconds: 13
         case .returningVisitMicroseconds: 7_400
         case .wholeListVisitMicroseconds: 6_400
