@@ -233,15 +233,6 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     assert.equal(await page.run(() => $('textarea').value), '')
   })
 
-  test('styles that could not be loaded are asked for again', async () => {
-    await page.reload()
-    const unblock = await page.block(`${cluster.urls[0]}/styles/frame.css`)
-    await show(tokens.bob, { conversation: team.id })
-    await page.see('#waiting', 'No connection')
-    await unblock()
-    await page.see('.mine', 'welcome')
-  })
-
   test('a dialog that could not be loaded opens at the next try', async () => {
     const unblock = await page.block(`${cluster.urls[0]}/dialogs/selection.js`)
     const looks = [() => page.seeNote('No connection').then(unblock), () => page.see('dialog', 'Nothing is pinned')]
@@ -250,6 +241,16 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
       await page.click('.menu button', 'Pinned messages')
       await look()
     }
+  })
+
+  test('styles that could not be loaded are asked for again', async () => {
+    await page.reload()
+    const unblock = await page.block(`${cluster.urls[0]}/styles/frame.css`)
+    await show(tokens.bob, { conversation: team.id })
+    // Without its styles, the element inherits the page's capitals.
+    await page.see('#waiting', 'NO CONNECTION')
+    await unblock()
+    await page.see('.mine', 'welcome')
   })
 
   test('goes on when the node that served it is killed', async () => {
