@@ -48,6 +48,7 @@ private struct Fork {
         let copy: SQLiteStore = try #require(try world.cluster.copyOfDisk(others[0]))
         try write(shape.messages.first, by: "ada", on: witnesses + [others[0]], after: shape.elections.first)
         world.run(shape.compacts.first ? 7_000 : 1_500)
+        try waitForTables(ofPartitions: partitions)
         for id in witnesses { if shape.pauses { world.cluster.pause(id) } else { world.cluster.kill(id) } }
         world.cluster.putBack(copy, at: others[0])
         try write(shape.messages.second, by: "bob", on: others, after: shape.elections.second)
@@ -67,6 +68,18 @@ private struct Fork {
                 order: order)
             guard case .sent? = world.propose(.send(send), at: nodes[0]) else { throw Refused() }
         }
+    }
+
+    /// A partition without messages may have only a late election in its first history. After a crash, that counts as
+    /// committed only if the tables have it.
+    private func waitForTables(ofPartitions count: Int) throws {
+        let disk = try #require(world.cluster.disk(of: witnesses[0]))
+        for _ in 0..<50 {
+            let stored = try (0..<count).map { try disk.loadPartition(PartitionID(UInt16($0))) }
+            guard stored.contains(where: { $0.state.appliedIndex < $0.lastIndex }) else { return }
+            world.run(100)
+        }
+        Issue.record("the tables do not follow the log")
     }
 
     private struct Refused: Error {}
