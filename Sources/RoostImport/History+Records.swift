@@ -47,8 +47,9 @@ extension History {
 
     /// The placeholder accounts. They have no password, and their `created_at` is 0, unlike that of anybody who signs up.
     package func users(without present: Set<String> = []) -> [UInt8] {
-        people.filter { $0.account == nil && !present.contains(username(of: $0)) }.flatMap {
-            (#"{"record":"user","username":"\#(username(of: $0))","name":\#(JSON.quoted($0.name))}"# + "\n").utf8
+        var known: Set<String> = present
+        return people.filter { $0.account?.contains(":") != false && known.insert(username(of: $0)).inserted }.flatMap {
+            (#"{"record":"user","username":\#(JSON.quoted(username(of: $0))),"name":\#(JSON.quoted($0.name))}"# + "\n").utf8
         }
     }
 

@@ -1,4 +1,5 @@
 package import Logging
+internal import RoostChat
 package import RoostCore
 package import RoostStorageAPI
 import Synchronization
@@ -12,6 +13,7 @@ package final class NodeContext: Sendable {
     package let storage: any Storage
     /// See `ClusterConfig.judgingTime`. Every send asks for it.
     let judgingTime: UInt64?
+    let signIns: SignInPolicy
     package let logger: Logger
     /// Username -> user id; nil if it can't be a username. (Folding needs Unicode tables that pure modules lack.)
     package let userID: @Sendable (String) -> UserID?
@@ -38,6 +40,9 @@ package final class NodeContext: Sendable {
         self.transport = transport
         self.storage = storage
         judgingTime = configuration.features.judgingTime
+        signIns = SignInPolicy(
+            issuersWithLogin: configuration.auth.issuers.filter { $0.login != nil }.map(\.name),
+            allowsPasswords: configuration.auth.allowsPasswords)
         self.logger = logger
         self.userID = userID
         self.secretBytes = secretBytes

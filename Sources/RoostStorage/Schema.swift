@@ -45,7 +45,7 @@ enum Schema {
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
         migrator.registerMigration("1.3") { db in
-            for part in [replacedChanges, threadSightings] { try db.execute(sql: part) }
+            for part in [replacedChanges, threadSightings, identityLinks] { try db.execute(sql: part) }
         }
         return migrator
     }
@@ -230,6 +230,12 @@ enum Schema {
         CREATE INDEX thread_sightings_by_root ON thread_sightings (conversation, root, user);
         DROP INDEX thread_replies_in_main;
         CREATE INDEX thread_replies_in_main ON thread_replies (conversation, seq, root, sender) WHERE NOT is_aside;
+        """
+
+    private static let identityLinks: String = """
+        CREATE TABLE identity_links (
+            partition INTEGER NOT NULL, identity BLOB NOT NULL, user BLOB NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, identity)) WITHOUT ROWID;
         """
 
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.

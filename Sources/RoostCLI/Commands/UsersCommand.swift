@@ -9,7 +9,7 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, MarkBot.self, ResetPassword.self, DeleteUser.self, InviteCommand.self,
+            EnableUser.self, MarkBot.self, ResetPassword.self, DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
         ])
 }
 
@@ -211,7 +211,7 @@ private struct DeleteUser: AsyncParsableCommand {
     }
 }
 
-private struct NamedAccount: ParsableArguments {
+struct NamedAccount: ParsableArguments {
     @Option(help: "The account's name.")
     var username: String?
     @Option(help: "The account's id, instead of its name.")

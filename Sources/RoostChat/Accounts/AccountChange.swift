@@ -106,6 +106,10 @@ package enum AccountChange: Sendable, Equatable {
     /// The cleanup of a deleted account is complete.
     case cleanedUp
     case mayStream(Bool)
+    /// Lets this `issuer:subject` sign in to the account, or nobody but its own.
+    case link(String?)
+    /// Notes what the provider says of the user. A nil field is kept.
+    case signedOn(subject: String?, name: String?)
 }
 
 package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRecord {
@@ -122,6 +126,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
+        case .link, .signedOn: 4
         case .profile(let change): change.neededVersion
         default: 1
         }
@@ -166,6 +171,9 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .unblock(let other): record.blocked.removeAll { $0 == other }
         case .cleanedUp: record.cleanup = nil
         case .mayStream(let may): record.mayStream = may
+        case .link(let identity): record.signOn = SignOn(linkedTo: identity)
+        case .signedOn(let subject, let name):
+            (record.signOn.subject, record.signOn.name) = (subject ?? former.signOn.subject, name ?? former.signOn.name)
         case .deleted(let cleanup):
             record.cleanup = record.cleanup ?? cleanup
             record.dateRevocations(state.lastStamp)
@@ -176,6 +184,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.passwordHash = ""
             record.profile = UserProfile()
             record.blocked = []
+            record.signOn = SignOn()
             record.reachability = .nobody
             output.revoked.append(user)
         }
@@ -221,6 +230,8 @@ extension AccountChange: WireValue {
         case deleted = 9
         case cleanedUp = 10
         case mayStream = 11
+        case link = 12
+        case signedOn = 13
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -236,6 +247,8 @@ extension AccountChange: WireValue {
         case .deleted(let cleanup): buffer.write(Kind.deleted, cleanup)
         case .cleanedUp: buffer.writeByte(Kind.cleanedUp.rawValue)
         case .mayStream(let may): buffer.write(Kind.mayStream, may)
+        case .link(let identity): buffer.write(Kind.link, identity)
+        case .signedOn(let subject, let name): buffer.write(Kind.signedOn, subject, name)
         }
     }
 
@@ -252,6 +265,8 @@ extension AccountChange: WireValue {
         case .deleted: self = .deleted(try buffer.read())
         case .cleanedUp: self = .cleanedUp
         case .mayStream: self = .mayStream(try buffer.read())
+        case .link: self = .link(try buffer.read())
+        case .signedOn: self = try .signedOn(subject: buffer.read(), name: buffer.read())
         }
     }
 }

@@ -27,6 +27,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     package var isDeleted: Bool
     /// It may stream answers even where the application judges messages. It cannot judge their pieces.
     package var mayStream = false
+    package var signOn = SignOn()
     package init(
         user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
         hidesLastSeen: Bool = false, hidesReceipts: Bool = false, reachability: Reachability = .everyone,
@@ -51,24 +52,26 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     }
 
     package static let tag = CommandTag(2, "createAccount")
-    package var neededVersion: UInt16 { max(mayStream ? 2 : 1, profile.neededVersion) }
+    package var neededVersion: UInt16 { max(signOn != SignOn() ? 4 : mayStream ? 2 : 1, profile.neededVersion) }
     package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {
         FieldList(
             {
                 (
-                    $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
+                    $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled,
+                    WidenedFlag($0.hidesLastSeen, $0.signOn == SignOn() ? nil : $0.signOn), $0.hidesReceipts,
                     $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations,
                     Widened($0.cleanup, $0.mayStream ? true : nil), $0.isDeleted
                 )
             },
             {
                 var record = Self(
-                    user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5,
+                    user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5.first,
                     hidesReceipts: $6, reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11,
                     cleanup: $12.first, isDeleted: $13)
                 record.mayStream = $12.second == true
+                record.signOn = $5.second ?? SignOn()
                 return record
             })
     }
@@ -106,7 +109,7 @@ extension AccountRecord {
     /// Call this before revoking. An identity provider knows nothing of generations, so those of its users are times in
     /// microseconds, and its tokens belong to the generation of their `iat`.
     package mutating func dateRevocations(_ stamp: Int64) {
-        if Self.isExternal(username) { revocations.skip(to: UInt64(clamping: stamp)) }
+        if identity != nil { revocations.skip(to: UInt64(clamping: stamp)) }
     }
 
     /// For answers. Apps show it where there is no name, and nobody can register it.

@@ -21,7 +21,7 @@ package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[PushRecipient]> {
-        .answer(users.compactMap { PushRecipient($0, in: replica.state) })
+        .answer(users.compactMap { PushRecipient($0, in: replica) })
     }
 }
 

@@ -11,11 +11,12 @@ extension PartitionState {
 
 extension PushRecipient {
     /// Nil if none of the user's devices has subscribed.
-    package init?(_ user: UserID, in state: PartitionState) {
-        let subscribed = state.devices(of: user).compactMap { record in
-            record.push.map { PushRecipient.Device(record.device, $0) }
-        }
-        guard !subscribed.isEmpty, let account = state.account(user) else { return nil }
+    package init?(_ user: UserID, in replica: ReplicaView) {
+        let records: [DeviceRecord] = replica.state.devices(of: user).filter { $0.push != nil }
+        guard !records.isEmpty, let account = replica.state.account(user) else { return nil }
+        let subscribed: [Device] = records.filter { !replica.signIns.hasEnded(on: $0, of: account, at: replica.time) }
+            .compactMap { record in record.push.map { Device(record.device, $0) } }
+        guard !subscribed.isEmpty else { return nil }
         self.init(user: user, blocked: account.blocked, devices: subscribed)
     }
 }

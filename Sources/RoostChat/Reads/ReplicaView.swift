@@ -21,6 +21,7 @@ package final class ReplicaView {
     let duties: [any AnyAssignment]
     /// The version of the peer protocol that all members speak.
     let spoken: UInt16
+    package var signIns = SignInPolicy()
 
     var partition: PartitionID { state.partition }
     var isLeader: Bool { generation != nil }

@@ -20,3 +20,22 @@ public struct Widened<First: WireValue, Second: WireValue>: WireValue {
         if bits & 2 != 0 { second = try Second(reading: &buffer) }
     }
 }
+
+/// A flag of a released record, and a newer field behind it, which the flag's second bit announces.
+public struct WidenedFlag<Second: WireValue>: WireValue {
+    public var first: Bool
+    public var second: Second?
+
+    @inlinable public init(_ first: Bool, _ second: Second?) { (self.first, self.second) = (first, second) }
+
+    @inlinable public func encode(into buffer: inout ByteBuffer) {
+        buffer.writeByte((first ? 1 : 0) | (second == nil ? 0 : 2))
+        second?.encode(into: &buffer)
+    }
+
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let bits = try buffer.readBits("flag", below: 4)
+        first = bits & 1 != 0
+        if bits & 2 != 0 { second = try Second(reading: &buffer) }
+    }
+}

@@ -128,11 +128,13 @@ extension Partition {
     }
 
     var replicaView: ReplicaView {
-        ReplicaView(
+        let view = ReplicaView(
             state: state, known: filter, node: context.id, time: clusterTime,
             generation: isLeader ? Generation(term: inPlace(&raft) { $0.term }, count: readSteps) : nil,
             isGone: isRetired || isAbandoned, group: inPlace(&raft) { $0.configuration },
             persistedIndex: inPlace(&raft) { $0.persistedIndex }, searches: context.configuration.searches,
             duties: isLeader ? duties : [], spoken: node.onCore { $0.links.spoken })
+        view.signIns = context.signIns
+        return view
     }
 }

@@ -29,6 +29,8 @@ struct UserLine: ExportLine, Equatable {
     var hidesLastSeen: Bool?
     var hidesReceipts: Bool?
     var mayStream: Bool?
+    var linkedTo: String?
+    var providerSubject: String?
     var reachableBy: String?
     var blocked: [String]?
 
@@ -46,6 +48,7 @@ struct UserLine: ExportLine, Equatable {
         (disabled, hidesLastSeen, hidesReceipts) = (account.disabled, account.hidesLastSeen, account.hidesReceipts)
         (reachableBy, blocked) = ("\(account.reachability)", account.blocked.map(\.description))
         if account.mayStream { mayStream = true }
+        (linkedTo, providerSubject) = (account.signOn.linkedTo, account.signOn.subject)
         if withPassword { passwordHash = account.passwordHash }
     }
 
@@ -81,6 +84,11 @@ struct UserLine: ExportLine, Equatable {
             blocked: Set(try (blocked ?? []).map { try userID($0, "blocked") }).sorted(),
             createdAt: try pastTime(createdAt ?? 0, "created_at"), isDeleted: deleted == true)
         account.mayStream = mayStream == true
+        try require(
+            linkedTo.map { AccountRecord.isExternal($0) && UsernameRules.userID(of: $0) != nil } ?? true,
+            "linked_to must be ISSUER:SUBJECT")
+        try require(providerSubject?.unicodeScalars.count ?? 0 <= 255, "provider_subject is too long")
+        account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject)
         return account
     }
 }

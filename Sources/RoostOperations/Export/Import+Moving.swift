@@ -14,8 +14,13 @@ extension Import {
         try await client.requireUpgraded()
         let wanted = chosen.map { (name: $0, isChosen: true) } + placeholders.map { (name: $0, isChosen: false) }
         let found = try await concurrently(wanted) { name, isChosen -> (present: String?, flaw: String?) in
+            if isChosen, let linked = try await accountLinked(to: name, in: client) {
+                return (nil, "--user: \(name) is linked to the account \(linked): name that instead")
+            }
             guard let id = UsernameRules.userID(named: name), let account = try await client.ask(AccountRead(id)) else {
-                return (nil, isChosen ? "--user: there is no account \(name): create it with roost users create" : nil)
+                // A provider's user gets their account from the import, and finds it when they first sign in.
+                let isMissing: Bool = isChosen && !AccountRecord.isExternal(name)
+                return (nil, isMissing ? "--user: there is no account \(name): create it with roost users create" : nil)
             }
             if isChosen { return (name, account.isDeleted ? "--user: the account \(name) is deleted" : nil) }
             let taken = "somebody has signed up as \(name), the name of a placeholder: choose an account with --user"
@@ -23,6 +28,14 @@ extension Import {
         }
         try ImportFile.refuse(found.compactMap(\.flaw))
         return Set(found.compactMap(\.present))
+    }
+
+    private static func accountLinked(to name: String, in client: DataClient) async throws -> String? {
+        guard AccountRecord.isExternal(name), let id = UsernameRules.userID(of: name),
+            try await client.ask(AccountRead(id))?.disabled != false,
+            let user = try await client.ask(IdentityLinkRead(id)), let account = try await client.ask(AccountRead(user))
+        else { return nil }
+        return account.signOn.linkedTo == name ? account.username : nil
     }
 
     package static func conversations(in client: DataClient) async throws -> [ConversationID] {

@@ -109,6 +109,9 @@ package struct Import: Sendable {
                     "\(subject) is merged with the cluster's \(ImportReport.quoted(present.username)), "
                         + "whose password and profile stay")
             }
+            if let identity = present.signOn.linkedTo.flatMap(UsernameRules.userID(of:)) {
+                try await apply([Command(IdentityLink(from: identity, to: present.user))], subject)
+            }
             guard account.hidesReceipts, present.hidesReceipts else { continue }
             let partitions = (0..<cluster.partitions).map { PartitionID($0) }
             try await apply(partitions.map { Command(HideReceiptsCommand(account.user, true, in: $0)) }, subject)

@@ -15,6 +15,7 @@ final class AccountGate: Sendable {
         var role: AccountRole
         var disabled: Bool
         var revocations: TokenRevocations
+        var signOn: SignOn
         /// Never cached, because a list must show a conversation as soon as it is made.
         var footprint: PartitionSet?
     }
@@ -77,8 +78,14 @@ final class AccountGate: Sendable {
         return standing
     }
 
+    /// Like `account`, but follows the link of an `issuer:subject` to another account.
+    func account(behind identity: UserID, onlyReading: Bool) async throws(Problem) -> (user: UserID, Standing)? {
+        if let own = try await account(identity, onlyReading: onlyReading), !own.disabled { return (identity, own) }
+        return try await node.account(behind: identity).map { ($0.user, Self.standing(of: $0)) }
+    }
+
     private static func standing(of account: AccountRecord) -> Standing {
-        Standing(role: account.role, disabled: account.disabled, revocations: account.revocations)
+        Standing(role: account.role, disabled: account.disabled, revocations: account.revocations, signOn: account.signOn)
     }
 
     /// Drops the cached entry after the account was changed through this node.

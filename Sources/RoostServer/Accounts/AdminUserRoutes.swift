@@ -78,8 +78,13 @@ struct AdminUserRoutes: FeaturePart {
         return .object { $0.fields(of: account) }
     }
 
-    private func set(_ user: UserID, disabled: Bool) async throws -> Response {
-        try await node.apply(ChangeAccountCommand(user, .disabled(disabled)))
+    private func set(_ named: UserID, disabled: Bool) async throws -> Response {
+        let account: AccountRecord? = try await node.account(behind: named)
+        guard disabled || account?.isDeleted != true else {
+            throw Problem(.notFound, "unknown_user", "the account is deleted: see roost users readmit")
+        }
+        let user: UserID = account?.user ?? named
+        try await node.changeAccount(of: user, .disabled(disabled))
         if disabled { await node.revokeSessions(of: user) }
         return .object { $0.field("status", disabled ? "disabled" : "enabled") }
     }
@@ -110,7 +115,7 @@ struct AdminUserRoutes: FeaturePart {
 
     /// Ends all sessions and tokens of the user, who may log in again.
     private func logout(_ user: UserID) async throws -> Response {
-        try await node.apply(RevokeTokensCommand(user: user, .all))
+        try await node.apply(RevokeTokensCommand(user: node.account(behind: user)?.user ?? user, .all))
         return .object { $0.field("status", "logged out") }
     }
 
@@ -182,6 +187,7 @@ extension JSONText {
         field("role", account.role.name)
         field("disabled", account.disabled)
         field("deleted", account.isDeleted)
+        field("linked_to", ifPresent: account.signOn.linkedTo)
         field("created_at", Timestamps.rfc3339(account.createdAt))
     }
 }

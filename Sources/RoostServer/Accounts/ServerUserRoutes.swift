@@ -23,15 +23,15 @@ struct ServerUserRoutes: FeaturePart {
     /// The account, if the key of the call may manage it.
     private func account(_ user: UserID, _ request: Request) async throws -> AccountRecord? {
         let key = try request.apiKey(.write)
-        let account = try await node.ask(AccountRead(user))
+        let account = try await node.account(behind: user)
         if account?.role == .admin { try key.require(.admin) }
         return account
     }
 
     /// Writes only what differs, so a back end may repeat it at every sign-in without logging anybody out.
     private func upsert(_ request: Request) async throws -> Response {
-        let user = try request.user("user")
-        let former = try await account(user, request)
+        let former = try await account(request.user("user"), request)
+        let user = try former?.user ?? request.user("user")
         if former?.isDeleted == true {
             throw Problem(.notFound, "unknown_user", "the account was deleted, and its name cannot be used again")
         }
@@ -99,9 +99,9 @@ struct ServerUserRoutes: FeaturePart {
                 .notFound, "unknown_user",
                 "there is no such user: create it first, with PUT /api/server/users/{username}")
         }
-        request.audit.set("user=\(user)")
+        request.audit.set("user=\(account.user)")
         guard !account.disabled else { throw Problem.forbidden("the account is disabled") }
         let issued = try await services.tokens.issue(to: account, role: account.role, device: device)
-        return .json { $0.token(issued, of: user) }
+        return .json { $0.token(issued, of: account.user) }
     }
 }

@@ -40,15 +40,14 @@ struct Authenticator: Sendable {
     func caller(_ key: APIKey, as name: String?, needing scope: APIKey.Scope) async throws(Problem) -> Caller {
         try key.require(scope)
         guard let name else { throw .missing("the header Roost-As") }
-        guard let user = UsernameRules.userID(named: name),
-            let account = try await accounts.account(user, onlyReading: scope == .read)
+        guard let named = UsernameRules.userID(named: name),
+            let (user, account) = try await accounts.account(behind: named, onlyReading: scope == .read)
         else { throw Problem(.unknownUser) }
         if account.role == .admin { try key.require(.admin) }
         guard !account.disabled else { throw .forbidden("the account is disabled") }
         let now = node.wall() / 1_000_000
-        var generator = SystemRandomNumberGenerator()
         let stamp = TokenStamp(
-            id: .version4(using: &generator), generation: account.revocations.generation,
+            id: .version5(namespace: key.id, name: randomBytes(16)), generation: account.revocations.generation,
             expires: now + Self.keySessionSeconds)
         return Caller(
             user: user, role: account.role, device: nil, token: stamp, issued: Double(now),
@@ -70,11 +69,12 @@ struct Authenticator: Sendable {
         }
         let identity = try token.identity(by: provider.issuer, now: Double(node.wall()) / 1e6)
         try await provider.verifySignature(of: token)
-        let user = identity.caller.user
-        if try await accounts.account(user, onlyReading: onlyReading) == nil {
-            try await node.ensureAccount(user, username: identity.username, name: identity.name)
-        }
-        return identity.caller
+        var caller: Caller = identity.caller
+        let found = try await accounts.account(behind: caller.user, onlyReading: onlyReading)
+        if found == nil { try await node.ensureAccount(caller.user, username: identity.username, name: identity.name) }
+        caller.user = found?.user ?? caller.user
+        if found?.1.disabled != true { try await node.requireOwner(identity, of: caller.user, found?.1.signOn ?? SignOn()) }
+        return caller
     }
 }
 

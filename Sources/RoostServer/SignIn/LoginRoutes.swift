@@ -25,7 +25,7 @@ struct LoginRoutes: FeaturePart {
         let outcome: ProviderLogin.Outcome = try await chat.finish(request)
         let identity: ProviderToken.Identity = outcome.identity
         let user: UserID = identity.caller.user
-        var account: AccountRecord? = try await node.ask(AccountRead(user))
+        var account: AccountRecord? = try await node.account(behind: user)
         if account == nil {
             let invite: SignUpInvite? = try await SignUpInvite.intoGroups(in: request, for: user, at: node)
             try await node.ensureAccount(user, username: identity.username, name: identity.name, invite: invite)
@@ -34,10 +34,12 @@ struct LoginRoutes: FeaturePart {
         guard let account, !account.disabled else {
             throw Problem(.forbidden, "account_disabled", "the account \(identity.username) is disabled or deleted")
         }
+        try await node.requireOwner(identity, of: account.user, account.signOn)
+        try await node.follow(name: identity.name, in: account)
         let issued = try await services.tokens.issue(
             to: account, role: .user, device: device, isRenewable: false,
             lifetimeSeconds: outcome.issuer.login?.lifetimeSeconds)
-        return .json { $0.token(issued, of: user, username: account.username) }
+        return .json { $0.token(issued, of: account.user, username: account.username) }
     }
 
     private func signInOperator(_ request: Request) async throws -> Response {

@@ -86,6 +86,9 @@ struct ProviderToken: Sendable {
         var caller: Caller
         var username: String
         var name: String?
+        /// Where users are named by their e-mail address, this is the provider's own id of the person.
+        var subject: String?
+        var isAddressVerified: Bool
     }
 
     /// Checks everything but the signature.
@@ -117,7 +120,10 @@ struct ProviderToken: Sendable {
             expires: Int64(min(expires, now + Self.maxLifetime).rounded(.up)))
         return Identity(
             caller: Caller(user: user, role: .user, device: nil, token: stamp, issued: issued, credential: .provider),
-            username: username, name: text(issuer.nameClaim).flatMap(DisplayName.cleaned(_:)))
+            username: username, name: text(issuer.nameClaim).flatMap(DisplayName.cleaned(_:)),
+            // Entra ID's `sub` differs between applications, and its `oid` does not.
+            subject: issuer.userClaim == "email" ? (text("oid") ?? text("sub"))?.cut(to: 255) : nil,
+            isAddressVerified: isEmailVerified == true)
     }
 
     private func text(_ claim: String) -> String? { claims[claim] ?? userInfo[claim] }

@@ -1,0 +1,62 @@
+package import RoostCore
+internal import RoostModel
+
+enum SignOnFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [IdentityLink.self]
+    static let reads: [any DeclaredRead.Type] = [IdentityLinkRead.self]
+    static let rows: [any TableRow.Type] = [IdentityLink.self]
+}
+
+/// Leads from an `issuer:subject` to an account of another name. It counts only while that account's `SignOn` agrees.
+package struct IdentityLink: Sendable, Equatable, StoredCommand, WireRecord {
+    /// The most links that a partition holds.
+    private static let capacity: Int = 10_000
+
+    /// The id that is derived from the `issuer:subject`.
+    package var identity: UserID
+    package var user: UserID
+
+    package init(from identity: UserID, to user: UserID) { (self.identity, self.user) = (identity, user) }
+
+    package static let tag = CommandTag(243, "linkIdentity")
+    package static var since: UInt16 { 4 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(identity) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.identity, $0.user) }, Self.init(from:to:)) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.resident[Self.self].rows.count < Self.capacity || state.resident[Self.self].contains(self) else {
+            return .rejected(.limitExceeded)
+        }
+        state.resident[Self.self].write(self, into: &output)
+        return .done
+    }
+}
+
+extension IdentityLink: SortedRow {
+    package static let table = CheckedTable(72, "identity_links", key: ["partition", "identity"], values: ["user"])
+
+    package var keyCells: [Cell] { [.id(identity)] }
+    package var valueCells: [Cell] { [.id(user)] }
+    package func precedes(_ other: Self) -> Bool { identity < other.identity }
+
+    package init(columns row: some StoredColumns) throws {
+        try self.init(from: UserID(row.uuid(1)), to: UserID(row.uuid(2)))
+    }
+}
+
+package struct IdentityLinkRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var identity: UserID
+
+    package init(_ identity: UserID) { self.identity = identity }
+
+    static var tag: UInt8 { 245 }
+    static var since: UInt16 { IdentityLink.since }
+    static var isExport: Bool { true }
+    var home: HomePartition { .of(identity) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.identity }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<UserID?> {
+        .answer(replica.state.resident[IdentityLink.self].row(identity, by: \.identity)?.user)
+    }
+}

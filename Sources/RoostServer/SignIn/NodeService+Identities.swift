@@ -1,0 +1,43 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+
+/// These find the account that a provider's user signs in to.
+extension NodeService {
+    /// Returns the account that is linked to the `issuer:subject` with this id, or else the one with this id. Linking
+    /// disables the identity's own account, so no link need be looked up while that is in use.
+    func account(behind identity: UserID) async throws(Problem) -> AccountRecord? {
+        let own: AccountRecord? = try await ask(AccountRead(identity))
+        guard own?.disabled != false, await speaks(IdentityLink.since),
+            let user = try await ask(IdentityLinkRead(identity)), let linked = try await ask(AccountRead(user)),
+            linked.isDeleted || linked.identity.flatMap(UsernameRules.userID(of:)) == identity
+        else { return own }
+        return linked
+    }
+
+    /// Refuses somebody else who comes with the same e-mail address. The first to sign in is remembered.
+    func requireOwner(_ identity: ProviderToken.Identity, of user: UserID, _ known: SignOn) async throws(Problem) {
+        let isOther: Bool = identity.subject.map { $0 != known.subject } ?? false
+        guard known.linkedTo ?? identity.username == identity.username,
+            !isOther || known.subject == nil || identity.isAddressVerified
+        else {
+            throw Problem(
+                .forbidden, "account_taken",
+                "the account \(identity.username) belongs to somebody else: an operator can change that with "
+                    + "roost users link")
+        }
+        guard isOther, await speaks(IdentityLink.since) else { return }
+        try await apply(ChangeAccountCommand(user, .signedOn(subject: identity.subject, name: nil)))
+    }
+
+    /// Takes over a name that has changed at the provider. Until then, one that the user chose in the chat stays.
+    func follow(name: String?, in account: AccountRecord) async throws(Problem) {
+        guard let name, name != account.signOn.name, await speaks(IdentityLink.since) else { return }
+        if account.signOn.name != nil || account.profile.name == nil {
+            try await changeAccount(of: account.user, .profile(ProfileChange(name: name)))
+        }
+        try await apply(ChangeAccountCommand(account.user, .signedOn(subject: nil, name: name)))
+    }
+}
