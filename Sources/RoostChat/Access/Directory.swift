@@ -100,3 +100,24 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 }
+
+/// What strangers are shown of one conversation. The answer is nil unless it is open.
+package struct ListingRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var viewer: UserID
+
+    package init(of conversation: ConversationID, for viewer: UserID) {
+        (self.conversation, self.viewer) = (conversation, viewer)
+    }
+
+    static var tag: UInt8 { 248 }
+    static var since: UInt16 { 4 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: viewer) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init(of:for:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Listing?> {
+        let found: ConversationState? = replica.state.position(of: conversation).map { replica.state.conversations[$0] }
+        return .answer(found.flatMap { $0.isOpen && $0.canBeJoined ? Listing($0) : nil })
+    }
+}

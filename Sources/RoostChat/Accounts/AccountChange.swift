@@ -193,13 +193,15 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             state.changeDevices(of: user, into: &output) { $0.signOut() }
         }
         record.profile.revision = former.profile.revision
-        if revision >= Revisions.since, Person(record) != Person(former) { record.profile.revision += 1 }
+        let looksDifferent: Bool = Person(record).spoken(in: revision) != Person(former).spoken(in: revision)
+        if revision >= Revisions.since, looksDifferent { record.profile.revision += 1 }
         guard record != former else { return .done }
         if change == .cleanedUp { output.hasAccountsToErase = true }
         state[user: user].record = record
         state.cleanups[user] = record.cleanup
-        if Person(record) != Person(former) { output.profiles.append(Person(record)) }
-        if record.blocked != former.blocked, !record.isDeleted { output.blockers.append(Person(record)) }
+        let person: Person = Person(record).spoken(in: revision)
+        if looksDifferent { output.profiles.append(person) }
+        if record.blocked != former.blocked, !record.isDeleted { output.blockers.append(person) }
         output.changes.append(.account(record))
         return .done
     }

@@ -109,7 +109,7 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
-        .answer(users.compactMap { replica.state.account($0).map(Person.init) })
+        .answer(users.compactMap { replica.state.account($0).map { Person($0).spoken(in: replica.spoken) } })
     }
 }
 
@@ -199,6 +199,14 @@ extension Person: WireValue {
             user: account.user, username: username, name: account.profile.name, avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
         (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
+        isDisabled = account.disabled && !account.isDeleted
+    }
+
+    /// Leaves out what a node that speaks `version` could not read.
+    func spoken(in version: UInt16) -> Person {
+        var person: Person = self
+        if version < Revisions.since { person.isDisabled = false }
+        return person
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -206,7 +214,7 @@ extension Person: WireValue {
         buffer.writeText(username)
         Widened(name, about).encode(into: &buffer)
         Widened(avatar, isBot ? true : nil).encode(into: &buffer)
-        buffer.writeByte((isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0))
+        buffer.writeByte((isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0))
         if revision > 0 { buffer.writeVarint(revision) }
     }
 
@@ -217,7 +225,8 @@ extension Person: WireValue {
         let avatarAndBot: Widened<String, Bool> = try buffer.read()
         (name, about) = (nameAndAbout.first, nameAndAbout.second)
         (avatar, isBot) = (avatarAndBot.first, avatarAndBot.second == true)
-        let bits: UInt8 = try buffer.readBits("flag", below: 4)
+        let bits: UInt8 = try buffer.readBits("flag", below: 8)
+        isDisabled = bits & 4 != 0
         (isDeleted, revision) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : 0)
     }
 }

@@ -21,8 +21,12 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
             return .answer(nil)
         }
         if mustLeave {
-            return .answer(
-                Leftovers(place: .init(conversation: conversation, seq: seqs.after), mustLeave: true, messages: []))
+            let place = SyncRequest.Place(conversation: conversation, seq: seqs.after)
+            let leaving = ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove)
+            let heirs = UnfitHeirsRead(after: leaving)
+            return ReadStep.load(heirs.needs) { heirs.answer(in: $0) }.then {
+                .answer(Leftovers(place: place, mustLeave: true, messages: [], unfitHeirs: $0))
+            }
         }
         let query = MessageQuery(
             partition: replica.partition, conversation: conversation, wanted: .messages(for: nil), at: 0,
@@ -52,8 +56,13 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
     package var mustLeave: Bool
     /// Seqs of the user's messages.
     package var messages: [UInt64]
+    package var unfitHeirs: [UserID] = []
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.place, $0.mustLeave, $0.messages) }, Self.init) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.place, WidenedFlag($0.mustLeave, $0.unfitHeirs.isEmpty ? nil : $0.unfitHeirs), $0.messages) }) {
+            Self(place: $0, mustLeave: $1.first, messages: $2, unfitHeirs: $1.second ?? [])
+        }
+    }
 
     /// The commands that remove them, which are those that the user could have proposed.
     func commands(for user: UserID, using generator: inout SeededGenerator) -> [Command] {
@@ -66,7 +75,7 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
             commands.append(Command(SetMemberSettingsCommand(conversation, of: user, isGone: true)))
         } else if mustLeave {
             commands.append(
-                Command(ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove)))
+                ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove).passingOver(unfitHeirs))
         }
         return commands
     }

@@ -9,6 +9,8 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     /// From revision 2 on, only admins inherit a channel, and the actor may be an operator. From revision 3 on, a
     /// silence that has ended does not affect who inherits.
     package var revision: UInt16 = 3
+    /// These inherit only if nobody else can. They are stored with the `HandOverCommand` that sets them.
+    var unfitHeirs: [UserID] = []
     package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
         (self.conversation, self.actor, self.users, self.action) = (conversation, actor, users, action)
     }
@@ -85,7 +87,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
 
     /// Who becomes owner, if the change leaves none. Readers never inherit a channel: it has no owner then, until an
     /// operator promotes somebody. Members who are silenced come last.
-    private func heir(after users: [UserID], in conversation: ConversationState, at now: Int64) -> UserID? {
+    func heir(after users: [UserID], in conversation: ConversationState, at now: Int64) -> UserID? {
         let members = conversation.members
         let needsAdmin = revision >= 2 && conversation.type == .channel
         switch action {
@@ -94,8 +96,8 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
             let silenced: [Restraint] = conversation.access.restrictions.filter {
                 revision < 3 || $0.isSilenced(at: now)
             }
-            let passedOver = Set(users + silenced.map(\.user))
-            guard let next = members.successor(without: passedOver) ?? members.successor(without: Set(users)) else {
+            let passedOver: [[UserID]] = [unfitHeirs + silenced.map(\.user), unfitHeirs, []]
+            guard let next = passedOver.lazy.compactMap({ members.successor(without: Set(users + $0)) }).first else {
                 return nil
             }
             return needsAdmin && members.role(of: next) != .admin ? nil : next

@@ -1,11 +1,11 @@
 enum ConversationsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
-        CreateConversationCommand.self, ChangeMembersCommand.self, ChangeConversationCommand.self,
+        CreateConversationCommand.self, ChangeMembersCommand.self, HandOverCommand.self, ChangeConversationCommand.self,
         SetMemberSettingsCommand.self, SetBlockedCommand.self, ReopenDirectCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
-        ConversationCountRead.self, MembersRead.self, ConversationPageRead.self, DirectSidesRead.self,
+        ConversationCountRead.self, MembersRead.self, ConversationPageRead.self, UnfitHeirsRead.self, DirectSidesRead.self,
         BlockersConversationsRead.self, GroupsRead.self,
     ]
     static let rows: [any TableRow.Type] = [DescriptionRow.self]

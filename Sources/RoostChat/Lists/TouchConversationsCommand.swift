@@ -15,7 +15,7 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
         package init?(_ change: AccountChange) {
             switch change {
             case .profile(let profile) where profile.isPublic: self = .profile
-            case .deleted: self = .profile
+            case .deleted, .disabled: self = .profile
             case .block, .unblock: self = .blocks
             default: return nil
             }

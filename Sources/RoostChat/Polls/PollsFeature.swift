@@ -5,7 +5,7 @@ internal import RoostProtocol
 
 /// A poll is a message with options. Its votes are a `Tally`, and so is its end.
 enum PollsFeature: Feature {
-    static let reads: [any DeclaredRead.Type] = [VotesRead.self, ArchivedVotesRead.self]
+    static let reads: [any DeclaredRead.Type] = [VotesRead.self, ArchivedVotesRead.self, OpenVotesRead.self]
     static let tables: [CheckedTable] = [PollChange.table]
     static let extensions: [any MessageExtension.Type] = [PollsExtension.self]
 }
@@ -13,6 +13,8 @@ enum PollsFeature: Feature {
 private enum PollsExtension: MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [Poll.self, PollChange.self] }
     static var tables: [(table: CheckedTable, column: String)] { [(PollChange.table, "target")] }
+
+    static func isOwn(_ change: SendCommand) -> Bool { change.withdrawsVote }
 
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
         if change.change?.kind == .edit, let poll = message.details?.poll {

@@ -75,6 +75,10 @@ extension SendCommand {
 }
 
 package protocol TallyStore {
+    /// The messages for which each of these users has a choice, newest first and up to `limit` in all.
+    func targets(
+        in table: CheckedTable, partition: PartitionID, conversation: ConversationID, of users: Set<UserID>, limit: Int
+    ) throws(StoreError) -> [UserID: [UInt64]]
     /// Up to `limit` choices for a message, of the users above `after`, sorted by user.
     func choices(
         in table: CheckedTable, partition: PartitionID, conversation: ConversationID, target: UInt64, after: UserID?,

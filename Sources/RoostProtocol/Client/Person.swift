@@ -9,6 +9,8 @@ package struct Person: Sendable, Equatable {
     package var isDeleted: Bool
     package var about: String?
     package var isBot: Bool = false
+    /// They cannot sign in. It is not set for a deleted account.
+    package var isDisabled: Bool = false
     /// It rises with each change of the other fields.
     package var revision: UInt64 = 0
     package init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
@@ -30,6 +32,7 @@ extension Person: JSONRecord {
         json.field("revision", revision)
         if let about { json.field("about", about) }
         if isBot { json.field("bot", true) }
+        if isDisabled { json.field("disabled", true) }
         if isDeleted { json.field("deleted", true) }
     }
 }

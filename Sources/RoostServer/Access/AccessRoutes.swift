@@ -14,6 +14,12 @@ struct AccessRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/api/directory", .user) { try await directory($0, $0.caller(calls: node.callsOfAll).user) }
+        table.get("/api/directory/:id", .user) { request in
+            guard let listing = try await node.ask(ListingRead(of: request.id("id"), for: request.caller().user)) else {
+                throw Problem(.unknownConversation)
+            }
+            return .json { $0.value(listing) }
+        }
         table.post("/api/conversations/:id/join", .user) {
             try await node.join(JoinCommand($0.id("id"), as: $0.caller().user))
         }

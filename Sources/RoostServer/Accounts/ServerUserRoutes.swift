@@ -75,7 +75,7 @@ struct ServerUserRoutes: FeaturePart {
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
         return .object {
             $0.profile(of: account)
-            $0.field("disabled", account.disabled)
+            if !account.disabled { $0.field("disabled", false) }
             if account.mayStream { $0.field("may_stream", true) }
             $0.field("created", former == nil)
         }

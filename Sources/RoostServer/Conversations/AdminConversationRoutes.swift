@@ -22,14 +22,13 @@ struct AdminConversationRoutes: FeaturePart {
         let users = change.users.map(\.description).joined(separator: ",")
         request.audit.set("action=\(change.action.name) users=\(users)")
         try change.requireUsers(among: await node.people(change.users))
-        let command = change.command(in: id, by: ChangeMembersCommand.theOperator)
         let notMember = Problem(.forbidden, "not_member", "only members can be promoted or demoted: add them first")
         let notAllowed = Problem(
             .forbidden, "not_allowed",
             id.isDerived
                 ? "the members of a direct conversation cannot be changed"
                 : "a group needs an owner: add another member before you demote this one")
-        try await node.apply(command, explaining: [.notMember: notMember, .notAllowed: notAllowed])
+        try await change.apply(in: id, by: ChangeMembersCommand.theOperator, at: node, explaining: [.notMember: notMember, .notAllowed: notAllowed])
         return .object { $0.field("status", "updated") }
     }
 

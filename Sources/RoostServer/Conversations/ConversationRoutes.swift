@@ -108,7 +108,7 @@ struct ConversationRoutes: FeaturePart {
         case .change: break
         case .restrict: try change.requireUsers(among: await node.people(change.users))
         }
-        try await node.apply(change.command(in: id, by: caller))
+        try await change.apply(in: id, by: caller, at: node)
         return .object { $0.field("status", "updated") }
     }
 }

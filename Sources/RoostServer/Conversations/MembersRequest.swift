@@ -1,6 +1,7 @@
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostModel
+internal import RoostNode
 internal import RoostProtocol
 
 /// The body of `POST …/members`, on either port.
@@ -47,13 +48,32 @@ struct MembersRequest {
         return time
     }
 
-    func command(in conversation: ConversationID, by actor: UserID) -> Command {
+    /// It can be repeated after a failure.
+    func apply(
+        in conversation: ConversationID, by actor: UserID, at node: any NodeService, explaining: [Rejection: Problem] = [:]
+    ) async throws {
+        var change = ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: .remove)
         switch action {
         case .change(let action):
-            Command(ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: action))
+            change.action = action
+            try await node.apply(change.passingOver(unfitHeirs(after: change, at: node)), explaining: explaining)
         case .restrict(let restriction):
-            Command(RestrictCommand(conversation: conversation, actor: actor, users: users, restriction, until: until))
+            if restriction == .ban, change.isByOperator {
+                let unfit: [UserID] = try await unfitHeirs(after: change, at: node)
+                if !unfit.isEmpty { try await node.apply(change.passingOver(unfit)) }
+            }
+            try await node.apply(
+                RestrictCommand(conversation: conversation, actor: actor, users: users, restriction, until: until),
+                explaining: explaining)
+            if restriction == .ban { try await node.withdrawVotes(of: users, in: conversation) }
         }
+    }
+
+    private func unfitHeirs(after change: ChangeMembersCommand, at node: any NodeService) async throws -> [UserID] {
+        guard [.remove, .demote].contains(change.action), change.isByOperator || users.contains(change.actor),
+            await node.speaks(HandOverCommand.since)
+        else { return [] }
+        return try await node.ask(UnfitHeirsRead(after: change))
     }
 
     /// - Throws: 404 naming those who have no account, or only a deleted one and are to be added.

@@ -9,7 +9,7 @@ import Synchronization
 /// rebuilt. `ConversationIndex` reads and writes its rows.
 final class SearchIndex: Sendable {
     /// Raise it when the tables change, or `SearchWords` gives other tokens. A file of another format is deleted.
-    private static let format = 3
+    private static let format = 4
     private static let name = "search.db"
     private static let pagesAStep = 256
 

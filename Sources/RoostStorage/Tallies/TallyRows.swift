@@ -32,6 +32,25 @@ struct TallyRows {
 }
 
 extension TableStore {
+    package func targets(
+        in table: CheckedTable, partition: PartitionID, conversation: ConversationID, of users: Set<UserID>, limit: Int
+    ) throws(StoreError) -> [UserID: [UInt64]] {
+        try readState(of: partition) { reader in
+            let id = ConversationKey(partition: partition, id: conversation)
+            guard let key = try ConversationKeys.select(id, reader.db) else { return [:] }
+            let rows: RowCursor = try reader.db.rows(table.select("conversation = ? ORDER BY target DESC"), key)
+            var (found, room): ([UserID: [UInt64]], Int) = ([:], limit)
+            while room > 0, let row = try rows.next() {
+                try row.check(table, of: partition)
+                let user = UserID(try row.uuid(2))
+                guard users.contains(user) else { continue }
+                found[user, default: []].append(try row.bits(1))
+                room -= 1
+            }
+            return found
+        }
+    }
+
     package func choices(
         in table: CheckedTable, partition: PartitionID, conversation: ConversationID, target: UInt64, after: UserID?,
         limit: Int

@@ -37,10 +37,10 @@ package struct SearchPattern: Sendable {
         }
     }
 
-    /// What is searched of a message: its text, and the names of its files.
+    /// What is searched of a message: its text, the names of its files, and the options of its poll.
     package static func texts(_ content: ByteBuffer, _ details: MessageDetails?) -> [String] {
         var texts = [JSONBody.text(of: content) ?? ""]
-        if let details { texts += details.attachments.map(\.name) }
+        if let details { texts += details.attachments.map(\.name) + (details.poll?.options ?? []) }
         return texts
     }
 

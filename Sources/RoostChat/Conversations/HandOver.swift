@@ -1,0 +1,65 @@
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// A change by which an owner leaves or steps down, and the members who should not take their place.
+package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var change: ChangeMembersCommand
+    package var unfitHeirs: [UserID]
+
+    package static let tag = CommandTag(244, "handOver")
+    package static var since: UInt16 { 4 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { change.home }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { change.loads }
+    package var extendedConversation: ConversationID? { change.conversation }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.change, $0.unfitHeirs) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard change.action != .add else { return .rejected(.invalid) }
+        var whole: ChangeMembersCommand = change
+        whole.unfitHeirs = unfitHeirs
+        return whole.apply(to: &state, stamp: stamp, into: &output)
+    }
+}
+
+extension ChangeMembersCommand {
+    package func passingOver(_ unfitHeirs: [UserID]) -> Command {
+        unfitHeirs.isEmpty ? Command(self) : Command(HandOverCommand(change: self, unfitHeirs: unfitHeirs))
+    }
+}
+
+/// The bots and disabled people who would inherit a group after a change, before anybody who can look after it. Their
+/// accounts are in other partitions, so the command itself cannot know.
+package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    /// The most members who are passed over.
+    private static let limit: Int = 200
+
+    package var change: ChangeMembersCommand
+
+    package init(after change: ChangeMembersCommand) { self.change = change }
+
+    static var tag: UInt8 { 246 }
+    static var since: UInt16 { HandOverCommand.since }
+    var home: HomePartition { change.home }
+    var needs: StateNeeds { .conversations([change.conversation], for: change.actor) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.change }, Self.init(after:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
+        let (state, unfit): (PartitionState, [UserID]) = (replica.state, change.unfitHeirs)
+        guard replica.spoken >= Self.since, unfit.count < Self.limit,
+            change.earlyAnswer(in: state, at: replica.time) == nil, let position = state.position(of: change.conversation),
+            let heir = change.heir(after: change.users, in: state.conversations[position], at: replica.time),
+            !unfit.contains(heir)
+        else { return .answer(unfit) }
+        let read = AccountRead(heir)
+        return .ask(read.request) { answer in
+            guard case .success(let account) = read.result(answer) else { return { _ in .refuse(.unavailable) } }
+            guard let account, account.disabled || account.profile.isBot else { return { _ in .answer(unfit) } }
+            var next: Self = self
+            next.change.unfitHeirs.append(heir)
+            return { [next] in next.answer(in: $0) }
+        }
+    }
+}
