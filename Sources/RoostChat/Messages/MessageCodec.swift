@@ -73,7 +73,7 @@ struct MessageParts: WireValue {
 
 extension MessageDetails: WireValue {
     var neededVersion: UInt16 {
-        guard extensions.isEmpty else { return thread?.isRevised == true ? Revisions.since : 3 }
+        guard extensions.isEmpty else { return extensions.all.reduce(0) { max($0, $1.neededVersion) } }
         return isForwarded || stream != nil || attachments.contains { $0.neededVersion > 1 } ? 2 : 1
     }
 
@@ -159,7 +159,7 @@ extension MessageChange.Kind {
         case .hide: (.hide, 1)
         case .members: (.members, 1)
         case .conversation: (.conversation, 1)
-        case .extended: (.extended, 3)
+        case .extended(let change): (.extended, change.value.neededVersion)
         }
     }
 

@@ -9,6 +9,8 @@ extension VoiceCall {
         case decline = 2
         case declineAsBusy = 3
         case hangUp = 4
+        /// The device hangs up a call that has never connected.
+        case fail = 5
     }
 
     /// The call after the action, or nil if the action changes nothing.
@@ -26,6 +28,8 @@ extension VoiceCall {
         case (.ringing, .declineAsBusy) where isCalled: return ended(.busy, at: time)
         case (.ringing, .hangUp) where party == caller: return ended(.missed, at: time)
         case (.active, .hangUp) where parties.contains(party): return ended(.answered, at: time)
+        case (.active, .fail) where parties.contains(party): return ended(.missed, at: time)
+        case (.ringing, .fail): return after(.hangUp, by: party, at: time)
         default: return nil
         }
     }

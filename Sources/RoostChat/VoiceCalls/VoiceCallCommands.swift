@@ -78,6 +78,7 @@ package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
 
     package static let tag: CommandTag = CommandTag(231, "actOnCall")
     package static var since: UInt16 { 3 }
+    package var neededVersion: UInt16 { action == .fail ? 4 : Self.since }
     package var home: HomePartition { .of(key.conversation) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.action, $0.key, $0.party, $0.answerID) }, Self.init)

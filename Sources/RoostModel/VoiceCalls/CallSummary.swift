@@ -17,6 +17,8 @@ public struct CallSummary: Sendable, Equatable {
     public var isVideo: Bool
     /// Whole seconds. It is 0 unless the call was answered.
     public var duration: UInt32
+    /// It was answered, but the two devices never reached each other. Its outcome is `missed`.
+    public package(set) var hasFailed: Bool = false
     /// Set in what stays of a deleted message, which is not shown to clients.
     package var isErased: Bool = false
 
@@ -32,7 +34,7 @@ public struct CallSummary: Sendable, Equatable {
         let kind: String = isVideo ? "video call" : "voice call"
         return switch outcome {
         case .answered: "\(isVideo ? "Video" : "Voice") call (\(clockText))"
-        case .missed: "Missed \(kind)"
+        case .missed: "\(hasFailed ? "Failed" : "Missed") \(kind)"
         case .declined: "Declined \(kind)"
         case .busy: "Missed \(kind) (busy)"
         }
@@ -56,11 +58,12 @@ extension CallSummary: ExtensionValue {
     }
 
     package var movesReadMark: Bool { false }
+    package var neededVersion: UInt16 { hasFailed ? 4 : 3 }
 }
 
 extension CallSummary: Codable {
     private enum CodingKeys: String, CodingKey {
-        case outcome, duration
+        case outcome, duration, failed
         case isVideo = "video"
     }
 
@@ -71,6 +74,7 @@ extension CallSummary: Codable {
             Outcome(name: fields.decode(String.self, forKey: .outcome)) ?? .missed,
             isVideo: fields.decode(Bool.self, forKey: .isVideo), duration: fields.decode(UInt32.self, forKey: .duration)
         )
+        hasFailed = try fields.decodeIfPresent(Bool.self, forKey: .failed) ?? false
     }
 
     public func encode(to encoder: any Encoder) throws {
@@ -78,6 +82,7 @@ extension CallSummary: Codable {
         try fields.encode(outcome.name, forKey: .outcome)
         try fields.encode(isVideo, forKey: .isVideo)
         try fields.encode(duration, forKey: .duration)
+        if hasFailed { try fields.encode(true, forKey: .failed) }
     }
 }
 

@@ -62,6 +62,9 @@ package struct VoiceCall: Sendable, Equatable {
 
     package var state: State { end != nil ? .ended : answer != nil ? .active : .ringing }
 
+    /// Whether it was answered, but never connected.
+    package var hasFailed: Bool { answer != nil && end?.outcome == .missed }
+
     /// The users who may know of the call.
     package var audience: [UserID] { isHidden ? [caller.user] : [caller.user, callee] }
 
@@ -76,7 +79,9 @@ package struct VoiceCall: Sendable, Equatable {
     /// Nil until the call has ended.
     package var summary: CallSummary? {
         guard let end else { return nil }
-        let length: Int64 = answer.map { end.at &- $0.at } ?? 0
-        return CallSummary(end.outcome, isVideo: isVideo, duration: UInt32(clamping: length / 1_000_000))
+        let length: Int64 = hasFailed ? 0 : answer.map { end.at &- $0.at } ?? 0
+        var summary = CallSummary(end.outcome, isVideo: isVideo, duration: UInt32(clamping: length / 1_000_000))
+        summary.hasFailed = hasFailed
+        return summary
     }
 }

@@ -25,6 +25,7 @@ package struct CallStateFrame: TextFrame, Sendable {
         json.field("started_at", microseconds: call.startedAt)
         json.field("answered_at", microseconds: call.answer?.at)
         json.field("outcome", call.end?.outcome.name)
+        if call.hasFailed { json.field("failed", true) }
     }
 }
 

@@ -12,6 +12,7 @@ extension CallSummary: JSONExtension, NestedRecord {
 
     init(_ json: JSONObject) throws(FrameError) {
         try self.init(json.required("outcome"), isVideo: json.required("video"), duration: json.required("duration"))
+        hasFailed = try json.optional("failed") ?? false
     }
 
     package func writeFields(in place: JSONPlace, of details: MessageDetails, to json: inout JSONText) {
@@ -22,5 +23,6 @@ extension CallSummary: JSONExtension, NestedRecord {
         json.field("outcome", outcome.name)
         json.field("video", isVideo)
         json.field("duration", duration)
+        if hasFailed { json.field("failed", true) }
     }
 }

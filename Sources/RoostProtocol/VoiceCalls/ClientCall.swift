@@ -8,7 +8,7 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
         case start(MessageID, to: String, isVideo: Bool)
         case answer(VoiceCall.Key, id: MessageID?)
         case decline(VoiceCall.Key, isBusy: Bool)
-        case end(VoiceCall.Key)
+        case end(VoiceCall.Key, hasFailed: Bool = false)
         /// The device is still there, and wants to know the call's state.
         case alive(VoiceCall.Key)
         /// Any JSON value for the call's other device.
@@ -27,7 +27,7 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
     package var id: MessageID {
         switch kind {
         case .start(let id, _, _): id
-        case .answer(let key, _), .decline(let key, _), .end(let key), .alive(let key), .signal(let key, _): key.id
+        case .answer(let key, _), .decline(let key, _), .end(let key, _), .alive(let key), .signal(let key, _): key.id
         }
     }
 
@@ -52,7 +52,7 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
                 json.required("id"), to: json.required("to_user"), isVideo: json.optional("video") ?? false)
         case "call.answer": kind = try .answer(VoiceCall.Key(json), id: json.optional("answer_id"))
         case "call.decline": kind = try .decline(VoiceCall.Key(json), isBusy: json.optional("busy") ?? false)
-        case "call.end": kind = .end(try VoiceCall.Key(json))
+        case "call.end": kind = try .end(VoiceCall.Key(json), hasFailed: json.optional("failed") ?? false)
         case "call.alive": kind = .alive(try VoiceCall.Key(json))
         default:
             let data: ByteBuffer = try json.required("data")
@@ -75,7 +75,10 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
         case .decline(let key, let isBusy):
             key.writeFields(to: &json)
             json.field("busy", isBusy)
-        case .end(let key), .alive(let key): key.writeFields(to: &json)
+        case .end(let key, let hasFailed):
+            key.writeFields(to: &json)
+            if hasFailed { json.field("failed", true) }
+        case .alive(let key): key.writeFields(to: &json)
         case .signal(let key, let data):
             key.writeFields(to: &json)
             json.field("data", data)

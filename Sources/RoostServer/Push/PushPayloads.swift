@@ -127,7 +127,14 @@ extension Push {
     }
 
     /// It replaces a notification, or a push that still waits, with the same tag.
-    var tag: String { urgent?.message.id.description ?? conversationID.description + (line.map { "/\($0)" } ?? "") }
+    /// A missed call has the id of its ring.
+    var tag: String {
+        let call: Message? = urgent?.message ?? (message?.details?.call == nil ? nil : message)
+        return call?.id.description ?? conversationID.description + (line.map { "/\($0)" } ?? "")
+    }
+
+    /// Whether a sleeping device is woken for it. The end of a ring shows nothing, but must not wait.
+    var wakesDevice: Bool { message != nil || urgent != nil }
 
     /// The conversation whose notification it replaces or removes. A correction of the badge names one that does not
     /// exist, because an app that knows no `reason` removes the notification on every `push.read`.

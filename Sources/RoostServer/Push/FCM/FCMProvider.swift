@@ -50,7 +50,7 @@ struct FCMProvider: PushProvider {
                 message.field("data", payloads.fcm(push))
                 message.object("android") {
                     // Android demotes an app whose urgent messages show nothing.
-                    $0.field("priority", push.message == nil ? "normal" : "high")
+                    $0.field("priority", push.wakesDevice ? "high" : "normal")
                     // Only the last badge matters, and the others would count among the 100 pushes that FCM keeps.
                     if push.notice == .badge { $0.field("collapse_key", "badge") }
                     $0.field("ttl", "\(push.secondsToLive(now: now))s")

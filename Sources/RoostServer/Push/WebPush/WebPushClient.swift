@@ -45,7 +45,7 @@ final class WebPushClient: Sendable {
             var headers: HTTPHeaders = [
                 "authorization": authorization, "content-type": "application/octet-stream",
                 "content-encoding": "aes128gcm", "ttl": String(push.secondsToLive(now: now)),
-                "urgency": push.message == nil ? "normal" : "high",
+                "urgency": push.wakesDevice ? "high" : "normal",
             ]
             if endpoint.takesTopics {
                 headers.add(name: "topic", value: keys.topic(push.tag))
