@@ -249,6 +249,11 @@ struct MessageReader {
             if command.removedHash != nil { isBehind = true }
             (message.type, message.content) = (command.type, command.content)
             (message.details, state.editedAt) = (command.details, time)
+            if let unchanged = command.details?.extensions[UnchangedText.self] {
+                state.editedAt = unchanged.editedAt
+                message.details?.extensions[UnchangedText.self] = nil
+                if message.details?.isEmpty == true { message.details = nil }
+            }
         }
         let kinds: [MessageChange.Kind] = try changes.values.sorted { $0.seq < $1.seq }.map {
             try decode($0.value).kind

@@ -33,7 +33,7 @@ extension SQLiteStore {
     {
         try readSnapshot { db in
             let row = try find(ConversationKey(partition: partition, id: conversation), sender, id, db)
-            return row?.target == 0 ? row?.seq : nil
+            return row?.target == 0 ? row?.seq : row?.target
         }
     }
 

@@ -43,7 +43,7 @@ package protocol ReplacedChangeStore {
 
 enum ChangesFeature: Feature {
     static let rows: [any TableRow.Type] = [ReplacedChange.self]
-    static let extensions: [any MessageExtension.Type] = [ReplacedChangesExtension.self]
+    static let extensions: [any MessageExtension.Type] = [ReplacedChangesExtension.self, EditsExtension.self]
 }
 
 private enum ReplacedChangesExtension: MessageExtension {

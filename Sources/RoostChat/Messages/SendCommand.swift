@@ -210,6 +210,10 @@ extension ClientChange {
             // Whether it ends a streamed message is for the leader to say, unless its sender gives up.
             command.details =
                 stream == .interrupted ? MessageDetails(stream: stream) : mentions.map { MessageDetails(mentions: $0) }
+            guard !edited.tags.isEmpty else { return command }
+            command.details = command.details ?? MessageDetails()
+            command.details?.extensions = edited.details.extensions
+            command.details?.extensions.insert(EditScope(tags: edited.tags, namesMentions: mentions != nil))
         }
         return command
     }

@@ -34,7 +34,8 @@ struct GoneMessages: Sendable {
     var count: Int { fates.count + cleared.count + edits.count }
 
     mutating func learn(_ event: Message) {
-        if let time = event.change?.kind == .edit ? event.sentAt : event.state?.editedAt {
+        let editedAt: Int64? = event.details?.extensions[UnchangedText.self].map(\.editedAt) ?? event.sentAt
+        if let time = event.change?.kind == .edit ? editedAt : event.state?.editedAt {
             let edit = Edit(
                 time: time, seq: event.change == nil ? 0 : event.seq, type: event.type, content: event.content,
                 mentions: event.change == nil ? event.details?.mentions ?? [] : event.details?.mentions)

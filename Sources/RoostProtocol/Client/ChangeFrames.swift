@@ -25,6 +25,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
     /// In a vote, the poll's question as the user saw it. If it has been edited since, the vote is refused.
     public var question: String?
     public var trace: TraceParent?
+    package var edited = EditedExtensions()
     public init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind, mentions: [UserID]? = nil) {
         self.id = id
         self.conversation = conversation
@@ -55,6 +56,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case "edit":
             kind = try .edit(type: input.type(in: json), content: input.content(in: json))
             mentions = try input.mentions(in: json)
+            edited = try EditedExtensions(in: json)
             stream = try StreamStage(json).flatMap { $0 == .open ? nil : $0 }
         case "delete": kind = .delete
         case "react": kind = .react(try UserReactions.emoji(in: json))
@@ -74,6 +76,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
             json.field("type", type)
             json.field("content", content)
             if let mentions { json.field(mentions: mentions) }
+            edited.writeFields(to: &json)
             stream?.writeFields(to: &json)
         case .delete: break
         case .react(let emoji): json.field("emoji", emoji)

@@ -36,7 +36,7 @@ package protocol JSONChange: ExtensionValue {
 /// Frames are read and written by these lists, in nodes and in the Swift SDK.
 package enum JSONExtensions {
     static let values: [any JSONExtension.Type] = [
-        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self,
+        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self,
     ]
     package static let changes: [any JSONChange.Type] = [PollChange.self]
 }

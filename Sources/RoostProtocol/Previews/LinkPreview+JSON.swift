@@ -1,6 +1,8 @@
 package import RoostModel
 
-extension LinkPreview: JSONExtension, NestedRecord {
+extension LinkPreview: EditableExtension, NestedRecord {
+    package static var field: StaticString { "preview" }
+
     package static func read(sent json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard json["preview"]?.span.kind != .null, let given = try json.optional("preview", "an object", \.object)
         else { return }
