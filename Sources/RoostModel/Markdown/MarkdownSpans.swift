@@ -11,32 +11,35 @@ struct MarkdownSpans {
     private let line: Text
     private let isRow: Bool
     private let keepsAddresses: Bool
+    /// The labels that the text defines, in lower case and with their brackets.
+    private let labels: Set<String>
     /// The words so far. A sign becomes nil when its partner is found, and a line feed separates cells.
     private var words: [Unicode.Scalar?] = []
     /// The places in `words` of the signs of emphasis that wait for a partner.
     private var openers: [Unicode.Scalar: [Int]] = [:]
     /// The lengths of backticks for which the rest of the line has no end.
     private var unclosedTicks: Set<Int> = []
-    private var brackets: [(places: Range<Int>, followsWord: Bool)] = []
+    private var brackets: [Range<Int>] = []
 
-    static func words(of line: Text, isRow: Bool, keepingAddresses: Bool) -> Text {
-        var spans: MarkdownSpans = MarkdownSpans(line: line, isRow: isRow, keepsAddresses: keepingAddresses)
+    static func words(of line: Text, isRow: Bool, keepingAddresses: Bool, labels: Set<String>) -> Text {
+        var spans: MarkdownSpans = MarkdownSpans(line: line, isRow: isRow, keepsAddresses: keepingAddresses, labels: labels)
         var rest: Text = line
         while let first = rest.first { rest = rest.dropFirst(spans.read(first, in: rest) ?? spans.keep([first])) }
         let cells: [Text] = spans.words.compactMap(\.self).split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty }
         return Text(cells.joined(separator: " · ".unicodeScalars))
     }
 
-    private init(line: Text, isRow: Bool, keepsAddresses: Bool) {
-        (self.line, self.isRow, self.keepsAddresses) = (line, isRow, keepsAddresses)
+    private init(line: Text, isRow: Bool, keepsAddresses: Bool, labels: Set<String>) {
+        (self.line, self.isRow, self.keepsAddresses, self.labels) = (line, isRow, keepsAddresses, labels)
     }
 
     /// Returns how many scalars it has taken, or nil if the first one is no sign here.
     private mutating func read(_ first: Unicode.Scalar, in rest: Text) -> Int? {
+        if let formula = MarkdownFormula.beginning(rest), !(isRow && formula.contains("|")) { return keep(formula) }
         switch first {
         case "\\":
             let escaped: Text = rest.dropFirst().prefix(1)
-            return escaped.allSatisfy(\.isPunctuation) ? 1 + keep(escaped) : nil
+            return escaped.first?.isPunctuation == true ? 1 + keep(escaped) : nil
         case "|": return isRow ? keep(["\n"]) : nil
         case "`": return readCode(rest)
         case "<": return readAddress(rest)
@@ -91,9 +94,7 @@ struct MarkdownSpans {
     private mutating func openBracket(_ rest: Text) -> Int? {
         let signs: Text = rest.prefix(rest.first == "!" ? 2 : 1)
         guard signs.last == "[" else { return nil }
-        let before: Unicode.Scalar = scalar(before: rest)
-        let followsWord: Bool = (before.isASCII && before.isLetterOrDigit) || before.isOne(of: "_]")
-        brackets.append((words.count..<words.count + signs.count, followsWord))
+        brackets.append(words.count..<words.count + signs.count)
         return keep(signs)
     }
 
@@ -101,23 +102,24 @@ struct MarkdownSpans {
         let after: Text = rest.dropFirst()
         let isInline: Bool = after.first == "("
         let target: Text = isInline ? Self.destination(after) : Self.reference(after)
-        // In a[1][2], the second pair of brackets names no link.
-        guard let bracket = brackets.popLast(), !target.isEmpty, isInline || !bracket.followsWord else {
-            return keep(rest.prefix(1 + target.count))
+        guard let bracket = brackets.popLast(), isInline ? !target.isEmpty : labels.contains(target.lowercased) else {
+            return nil
         }
-        for place in bracket.places { words[place] = nil }
+        for place in bracket { words[place] = nil }
         if keepsAddresses { _ = keep([" "] + target) }
         return 1 + target.count
     }
 
-    /// Up to the closing parenthesis, or the end of the line.
+    /// An address and perhaps a title, with the parentheses around them. It is empty if the text begins with none.
     private static func destination(_ text: Text) -> Text {
         var depth: Int = 0
-        let end: Int? = text.firstIndex {
-            depth += $0 == "(" ? 1 : $0 == ")" ? -1 : 0
-            return depth == 0
+        let end: Int? = text.indices.first {
+            depth += text[$0] == "(" ? 1 : text[$0] == ")" ? -1 : 0
+            // Stopping at the next link keeps the time linear.
+            return depth == 0 || text[$0] == "]" && text[$0...].dropFirst().first == "("
         }
-        return end.map { text[...$0] } ?? text
+        guard let end, depth == 0, text[..<end].dropFirst().trimmed.isAddressAndTitle else { return [] }
+        return text[...end]
     }
 
     private static func reference(_ text: Text) -> Text {
@@ -146,14 +148,16 @@ struct MarkdownSpans {
 
     /// Whether a sign of emphasis can belong to the character on one of its sides.
     private static func faces(_ sign: Unicode.Scalar, _ inner: Unicode.Scalar, outer: Unicode.Scalar) -> Bool {
-        !inner.isSpace && !(outer.isLetterOrDigit && (sign == "_" || inner.isPunctuation))
+        !inner.isSpace && !(outer.isLetterOrDigit && (sign == "_" || inner.isPunctuation && !outer.isEastAsian))
     }
 
     private func scalar(before rest: Text) -> Unicode.Scalar { line[..<rest.startIndex].last ?? " " }
 }
 
 extension Unicode.Scalar {
-    fileprivate var isLetterOrDigit: Bool { properties.isAlphabetic || properties.numericType != nil }
+    var isLetterOrDigit: Bool { properties.isAlphabetic || properties.numericType != nil }
+    /// Chinese, Japanese and Korean go on after a bracket or a quotation mark without a space.
+    fileprivate var isEastAsian: Bool { (0x3040...0x9fff).contains(value) || (0xac00...0xd7a3).contains(value) }
     /// Only that of ASCII counts, so that emphasis can end with a Japanese full stop.
     fileprivate var isPunctuation: Bool { ("!"..."~").contains(self) && !isLetterOrDigit }
 }

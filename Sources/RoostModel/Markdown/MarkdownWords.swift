@@ -9,16 +9,21 @@ package struct MarkdownWords {
     package static let type: String = "markdown"
 
     private let keepsAddresses: Bool
+    private let labels: Set<String>
     /// The signs that opened the block of code, while the lines are in one.
     private var fence: Text = []
     private var isFenceQuoted: Bool = false
     private var isInTable: Bool = false
+    /// The line that ends the formula, while the lines are in one.
+    private var formulaEnd: Text?
+    /// Whether the next line underlines a heading or a table's header.
+    private var isUnderlined: Bool = false
 
     /// The text without its signs and empty lines.
     /// - Parameter keepingAddresses: whether a link's address follows its label, in brackets.
     package static func of(_ text: String, keepingAddresses: Bool = false) -> String {
         let lines: [Text] = Array(text.unicodeScalars).split(separator: "\n", omittingEmptySubsequences: false)
-        var reader: MarkdownWords = MarkdownWords(keepsAddresses: keepingAddresses)
+        var reader: MarkdownWords = MarkdownWords(keepsAddresses: keepingAddresses, labels: Set(lines.compactMap { label(definedBy: $0.trimmed) }))
         var words: String.UnicodeScalarView = String.UnicodeScalarView()
         for (index, line) in lines.enumerated() {
             let read: Text = reader.read(line.trimmed, before: lines.dropFirst(index + 1).first ?? []).trimmed
@@ -35,16 +40,25 @@ package struct MarkdownWords {
             fence = []
             return []
         }
+        if exchange(&isUnderlined, with: false) { return [] }
+        if let end = formulaEnd ?? MarkdownFormula.end(ofBlock: line) {
+            formulaEnd = formulaEnd != nil && (line == end || line.isEmpty) ? nil : end
+            return line
+        }
         var (item, body): (Text, Text) = Self.splitAfterMarks(line)
-        isInTable = !body.isEmpty && (isInTable || body.first == "|" || (Self.isRule(next) && next.contains("|")))
+        let below: Text = next.drop(while: \.isSpaceOrQuote).trimmed
+        let isHeader: Bool = !isInTable && body.contains("|") && Self.isTableRule(below)
+        isInTable = !body.isEmpty && (isInTable || isHeader)
         (fence, isFenceQuoted) = (Self.fence(opening: body), line[..<body.startIndex].contains(">"))
         if !fence.isEmpty || body.isEmpty || Self.isRule(line) { return [] }
-        if Self.isDefinition(body) { return keepsAddresses ? body : [] }
+        if Self.label(definedBy: body) != nil { return keepsAddresses ? body : [] }
+        isUnderlined = isHeader || item.isEmpty && below.first?.isOne(of: "=-") == true && below.allSatisfy { $0 == below.first }
+        if !below.isEmpty, body.last == "\\" { body = body.dropLast() }
         if !item.isEmpty, let box = ["[ ] ", "[x] ", "[X] "].first(where: { body.starts(with: $0.unicodeScalars) }) {
             (item, body) = ([box == "[ ] " ? "☐" : "☑"], body.dropFirst(4))
         }
         let words: Text = MarkdownSpans.words(
-            of: Self.withoutHeadingSigns(body), isRow: isInTable, keepingAddresses: keepsAddresses)
+            of: Self.withoutHeadingSigns(body), isRow: isInTable, keepingAddresses: keepsAddresses, labels: labels)
         return item + [" "] + words
     }
 
@@ -68,18 +82,24 @@ package struct MarkdownWords {
         return signs.first == "~" || (signs.first == "`" && !body.dropFirst(signs.count).contains("`")) ? signs : []
     }
 
-    /// A horizontal rule, the underline of a heading, or the line below a table's header.
     private static func isRule(_ line: Text) -> Bool {
-        let signs: Text = line.drop(while: \.isSpaceOrQuote)
-        return !signs.isEmpty && signs.allSatisfy { $0.isOne(of: "-*_=|:") || $0.isSpace }
+        let signs: [Unicode.Scalar] = line.drop(while: \.isSpaceOrQuote).filter { !$0.isSpace }
+        return signs.count >= 3 && signs[0].isOne(of: "-*_") && signs.allSatisfy { $0 == signs[0] }
     }
 
-    /// Whether the line gives the address of a reference, as in `[1]: https://example.org "Title"`.
-    private static func isDefinition(_ body: Text) -> Bool {
+    private static func isTableRule(_ line: Text) -> Bool {
+        line.contains("-") && line.contains("|") && line.allSatisfy { $0.isOne(of: "-|:") || $0.isSpace }
+    }
+
+    /// The label of a line that gives the address of a reference, as in `[1]: https://example.org "Title"`.
+    private static func label(definedBy body: Text) -> String? {
+        guard body.first == "[" else { return nil }
         let rest: Text = body.drop { $0 != "]" }
-        guard body.first == "[", body.count - rest.count > 1, rest.starts(with: ["]", ":"]) else { return false }
         let address: Text = rest.dropFirst(2).trimmed
-        return !address.isEmpty && address.drop { !$0.isSpace }.trimmed.first?.isOne(of: "\"'(") != false
+        guard body.count - rest.count > 1, rest.starts(with: ["]", ":"]), address.isAddressAndTitle,
+            ["http:", "https:", "mailto:"].contains(where: address.drop { $0 == "<" }.prefix(7).lowercased.hasPrefix)
+        else { return nil }
+        return body[...rest.startIndex].lowercased
     }
 
     private static func withoutHeadingSigns(_ body: Text) -> Text {
@@ -91,6 +111,10 @@ package struct MarkdownWords {
 }
 
 extension ArraySlice<Unicode.Scalar> {
+    var lowercased: String { String(String.UnicodeScalarView(self)).lowercased() }
+    /// Whether nothing but a title in quotation marks or parentheses follows the first word.
+    var isAddressAndTitle: Bool { first == "<" || drop { !$0.isSpace }.trimmed.first?.isOne(of: "\"'(") != false }
+
     /// Without the white space at both ends.
     var trimmed: Self {
         var rest: Self = drop(while: \.isSpace)

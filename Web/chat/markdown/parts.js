@@ -3,7 +3,7 @@ import { targetOf } from '../text/links.js'
 import { characterOf } from '../text/markdown-words.js'
 import { findNames } from '../text/names.js'
 import { cut } from '../text/parse.js'
-import { TAB } from './lexer.js'
+import { FILLER, TAB } from './lexer.js'
 
 /**
  * @typedef {import('./lexer.js').Token} Token
@@ -18,6 +18,8 @@ const MAX_SPANS = 20_000
 const SAFE_ADDRESS = /^(?:https?:\/\/|mailto:)\P{Cc}{1,4096}$/iu
 /** @type {Record<string, string>} */
 const STYLES = { strong: 'bold', em: 'italic', del: 'struck' }
+
+const asWritten = (/** @type {string} */ text) => text.replaceAll(TAB, '\t').replaceAll(FILLER, '')
 
 /**
  * Turns tokens into what the page draws. Throws if there is more of it, or it is nested deeper, than a page can bear.
@@ -50,13 +52,14 @@ export function partsOf(tokens, { names, entities }) {
       case 'paragraph': case 'text': return span('paragraph', inlines(token.tokens))
       case 'heading': return span('heading', inlines(token.tokens), token.depth)
       case 'blockquote': return span('quote', blocks(token.tokens))
+      case 'formula': return span('paragraph', [asWritten(token.raw)])
       case 'hr': return span('rule', [])
       case 'list': return token.ordered ? span('numbers', token.items.map(item), token.start)
         : span('bullets', token.items.map(item))
       case 'table': return span('table', [row(token.header, 'header', token.align),
         ...token.rows.map((/** @type {Token[]} */ cells) => row(cells, 'cell', token.align))])
       case 'code': {
-        const code = token.text.replaceAll(TAB, '\t')
+        const code = asWritten(token.text)
         return { ...span('block', code ? [code] : [], /^[\w+#.-]{0,30}/.exec(token.lang ?? '')?.[0]), code }
       }
       default: return []
@@ -88,6 +91,7 @@ export function partsOf(tokens, { names, entities }) {
     if (type in STYLES) return span(STYLES[type], inlines(token.tokens))
     switch (type) {
       case 'codespan': return span('code', [decoded(token.text)])
+      case 'formula': return asWritten(raw)
       case 'br': return '\n'
       case 'escape': return raw.slice(1)
       case 'image': return link(decoded(href), () => [decoded(token.text)])
@@ -114,7 +118,7 @@ export function partsOf(tokens, { names, entities }) {
 
   /** @param {string} text */
   function decoded(text) {
-    return text.replaceAll(TAB, '\t').replace(/&(#?\w{1,32});/g,
+    return asWritten(text).replace(/&(#?\w{1,32});/g,
       (whole, name) => characterOf(name) ?? entities[whole] ?? whole)
   }
 

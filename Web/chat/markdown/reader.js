@@ -1,5 +1,5 @@
-/** A long answer takes the parser some milliseconds. */
-const PATIENCE_MS = 3000
+/** A long answer takes the parser some milliseconds. A text that takes longer goes to a second worker. */
+const [FIRST_PATIENCE_MS, PATIENCE_MS] = [150, 3000]
 const START_PATIENCE_MS = 30_000
 const PAUSE_AFTER_FAILURE_MS = 5000
 const MAX_ENTITIES = 200
@@ -12,27 +12,33 @@ let policy
 /** For pages that demand Trusted Types. The policy sees only the worker's address and the names of entities. */
 const trusted = () => policy ??= Reflect.get(globalThis, 'trustedTypes')?.createPolicy('roost', rules) ?? rules
 
-/** @type {Worker | undefined} */
-let worker
 let failedAt = -Infinity
-/** @type {Promise<unknown>} */
-let lastTurn = Promise.resolve()
 
 /**
- * Has the worker read one text at a time. `question` is called when its turn has come, and may then return nothing.
- * The answer is null if the parser cannot be loaded, or gives up on the text.
- * @param {() => Omit<import('./read.js').Question, 'entities'> | undefined} question
- * @returns {Promise<import('./read.js').Answer | null>}
+ * @typedef {() => Omit<import('./read.js').Question, 'entities'> | undefined} Question
+ * @typedef {{ patience: number, lastTurn: Promise<unknown>, worker?: Worker }} Lane a worker that reads one text at a time
  */
-export function ask(question) {
-  const turn = lastTurn.then(async () => {
-    const reader = worker ??= await start()
+
+/** @type {Lane[]} */
+const [quick, slow] = [FIRST_PATIENCE_MS, PATIENCE_MS].map(patience => ({ patience, lastTurn: Promise.resolve() }))
+
+/**
+ * `question` is called when its turn has come, and may then return nothing. The answer is null if the parser cannot be
+ * loaded, or gives up on the text.
+ * @param {Question} question @returns {Promise<import('./read.js').Answer | null>}
+ */
+export const ask = question => askIn(quick, question).catch(() => askIn(slow, question)).catch(() => null)
+
+/** @param {Lane} lane @param {Question} question */
+function askIn(lane, question) {
+  const turn = lane.lastTurn.then(async () => {
+    lane.worker ??= await start()
     const asked = question()
     if (!asked) return null
-    reader.postMessage({ ...asked, entities: entitiesIn(asked.text) })
-    return await nextMessage(reader, PATIENCE_MS)
-  }).catch(() => null)
-  lastTurn = turn
+    lane.worker.postMessage({ ...asked, entities: entitiesIn(asked.text) })
+    return await nextMessage(lane.worker, lane.patience)
+  })
+  lane.lastTurn = turn.catch(() => { lane.worker = undefined })
   return turn
 }
 
@@ -69,7 +75,6 @@ function nextMessage(sender, patience) {
     function giveUp() {
       clearTimeout(timer)
       sender.terminate()
-      worker = undefined
       reject(new Error('the parser has not answered'))
     }
   })

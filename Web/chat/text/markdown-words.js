@@ -8,12 +8,20 @@ const MAX_LENGTH = 2000
 /** The marks of quotes and list items, and then the rest of the line. */
 export const LINE = /^((?:[\s>]|(?:[-*+]|\d{1,9}[.)])[ \t])*)(.*)/s
 export const FENCE = /^(?:`{3,}(?!.*`)|~{3,})/
-/** A horizontal rule, the underline of a heading, or the line below a table's header. */
-const RULE = /^[\s>]*[-*_=|:][-*_=|:\s]*$/
-const DEFINITION = /^\[[^\]]+\]: *\S+(?: +["'(].*)?$/
+const RULE = /^[\s>]*([-*_])(?:\s*\1){2,}\s*$/
+const TABLE_RULE = /^(?=.*-)(?=.*\|)[-|:\s]+$/
+export const DEFINITION = /^ *(\[[^\]]+\]): *<?(?:https?|mailto):\S+(?: +["'(].*)?\s*$/i
+/** In "$5 or $6", the second sign closes nothing. Square brackets are more often escaped so that they make no link. */
+export const FORMULA = new RegExp([
+  /\$\$[^$`]+\$\$/, /\$[^$`\s](?:[^$`\n]*[^$`\s])?\$(?![a-zA-Z\d])/, /\\\((?:[^\\]|\\(?![()[\]]))*\\\)/,
+  /\\\[(?=[^=+*^_\\]*(?:[=+*^_]|\\(?!\])))(?:[^\\]|\\(?![()[\]]))*\\\]/,
+].map(({ source }) => source).join('|'))
+/** Chinese, Japanese and Korean go on after a bracket or a quotation mark without a space. */
+export const EAST_ASIAN = /[\u3040-\u9fff\uac00-\ud7a3]/
 const SIGNS = new RegExp([
-  /\\([!-/:-@[-`{-~]|$)/, /(?<ticks>`{1,4})(?!`)(.*?[^`])\k<ticks>(?!`)/, /<([^\s<>]+[:@][^\s<>]+)>/,
-  /&(#?\w{1,8});/, /!?\[|\](?:\((?:[^()]|\([^()]*\))*(?:\)|$)|\[[^[\]]*\])?/, /\||(\*+|_+|~+|`+)/,
+  FORMULA, /\\([!-/:-@[-`{-~])/, /(?<ticks>`{1,4})(?!`)(.*?[^`])\k<ticks>(?!`)/, /<([^\s<>]+[:@][^\s<>]+)>/,
+  /&(#?\w{1,8});/, /!?\[|\](?:\( ?(?:<[^<>]*>|(?:[^()\s]|\([^()\s]*\))*)(?: +["'][^()]*| )?\)|\[[^[\]]*\])?/,
+  /\||(\*+|_+|~+|`+)/,
 ].map(({ source }) => source).join('|'), 'g')
 /** @type {Record<string, string>} */
 const ENTITIES = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: '\xa0' }
@@ -26,21 +34,31 @@ const [LETTER, PUNCTUATION] = [/[\p{L}\p{N}]/u, /[!-/:-@[-`{-~]/]
 export function markdownWords(text, goesOn = false) {
   /** @type {string[]} */
   const lines = cut(text, MAX_LENGTH).split(/\r?\n/)
-  let [fence, isQuoted, isTable] = ['', false, false]
+  const labels = new Set(lines.map(line => DEFINITION.exec(line)?.[1].toLowerCase()))
+  let [fence, formulaEnd, isQuoted, isTable, underline] = ['', '', false, false, -1]
   return lines.map((line, index) => {
     if (fence) {
       const code = line.replace(isQuoted ? /^[\s>]+/ : /^\s+/, '')
       return closes(fence, code) ? fence = '' : code
     }
+    if (index === underline) return ''
+    if (formulaEnd || /^\s*(\$\$|\\\[)\s*$/.test(line)) {
+      formulaEnd = [formulaEnd, ''].includes(line.trim()) ? '' : formulaEnd || line.trim().replace('[', ']')
+      return line
+    }
     const [, marks, body] = /** @type {string[]} */ (LINE.exec(line.trimEnd()))
-    const next = lines[index + 1] ?? ''
-    isTable = body !== '' && (isTable || body[0] === '|' || (RULE.test(next) && next.includes('|')))
+    const below = (lines[index + 1] ?? '').replace(/^[\s>]+/, '').trim()
+    const isHeader = !isTable && body.includes('|') && TABLE_RULE.test(below)
+    isTable = body !== '' && (isTable || isHeader || (goesOn && body[0] === '|'))
     ;[fence, isQuoted] = [FENCE.exec(body)?.[0] ?? '', marks.includes('>')]
     if (fence || !body || RULE.test(line) || DEFINITION.test(body)) return ''
     const item = marks.match(/[-*+]|\d+[.)]/g)?.at(-1)?.replace(/[-*+]/, '•') ?? ''
+    if (isHeader || (!item && /^(=+|-+)$/.test(below))) underline = index + 1
     const task = item && /^\[([ xX])\] /.exec(body)?.[1]
     const bare = (task ? body.slice(4) : body).replace(/^#{1,6}(?: +(.*?)(?: +#+)?)?$/s, '$1')
-    const { words } = readLine(bare, goesOn && index === lines.length - 1, isTable)
+    const isOpen = goesOn && index === lines.length - 1
+    const whole = isOpen ? bare.replace(/\]\([^\s)]*$/, '$&)') : below ? bare.replace(/\\$/, '') : bare
+    const { words } = readLine(whole, isOpen, isTable, labels)
     return `${task ? (task === ' ' ? '☐' : '☑') : item} ${words}`
   }).map(line => line.trim()).filter(Boolean).join('\n')
 }
@@ -50,12 +68,12 @@ export const closes = (fence, code) => code.startsWith(fence) && !code.replaceAl
 
 /**
  * The words of one line, and the signs that it leaves open, in their order.
- * @param {string} line
+ * @param {string} line @param {Set<string | undefined>} labels those that the text defines, with their brackets
  */
-export function readLine(line, dropsOpenSigns = false, isRow = false) {
+export function readLine(line, dropsOpenSigns = false, isRow = false, labels = new Set()) {
   /** @type {string[]} */
   const pieces = []
-  /** @type {number[]} The places of open brackets, negative for one that follows a word. */
+  /** @type {number[]} The places of open brackets. */
   const brackets = []
   /** @type {{ place: number, sign: string }[]} */
   const open = []
@@ -66,11 +84,10 @@ export function readLine(line, dropsOpenSigns = false, isRow = false) {
     const [place, run] = [pieces.length, signs?.[0]]
     pieces.push(escaped ?? code ?? address ?? (entity && characterOf(entity)) ?? sign)
     if (sign === '|' && isRow) pieces[place] = '\n'
-    else if (/^!?\[/.test(sign)) brackets.push(/[\w\]]/.test(line[index - 1] ?? '') ? -place : place)
+    else if (/^!?\[/.test(sign)) brackets.push(place)
     else if (sign[0] === ']') {
-      // In a[1][2], the second pair of brackets names no link.
       const start = brackets.pop() ?? 0
-      if (sign[1] === '(' ? start : sign[1] && start > 0) pieces[Math.abs(start)] = pieces[place] = ''
+      if (start && (sign[1] === '(' || labels.has(sign.slice(1).toLowerCase()))) pieces[start] = pieces[place] = ''
     } else if (run === '`') open.push({ place, sign: run })
     else if (run && (run !== '~' || sign.length === 2)) {
       const [before, after] = [line[index - 1] ?? ' ', line[from] ?? ' ']
@@ -93,7 +110,7 @@ export function readLine(line, dropsOpenSigns = false, isRow = false) {
  * @param {string} sign @param {string} inner @param {string} outer
  */
 const faces = (sign, inner, outer) =>
-  /\S/.test(inner) && !(LETTER.test(outer) && (sign === '_' || PUNCTUATION.test(inner)))
+  /\S/.test(inner) && !(LETTER.test(outer) && (sign === '_' || (PUNCTUATION.test(inner) && !EAST_ASIAN.test(outer))))
 
 /**
  * The character of a numeric entity or of one of the commonest names.
