@@ -1,5 +1,5 @@
 package import Logging
-internal import RoostChat
+package import RoostChat
 package import RoostCore
 package import RoostStorageAPI
 import Synchronization
@@ -17,6 +17,7 @@ package final class NodeContext: Sendable {
     package let logger: Logger
     /// Username -> user id; nil if it can't be a username. (Folding needs Unicode tables that pure modules lack.)
     package let userID: @Sendable (String) -> UserID?
+    let zoneOffset: ZoneOffset
     /// Bytes that nobody can guess, for keys.
     package let secretBytes: @Sendable (Int) -> [UInt8]
     /// All actors of the node live on this executor and enter one another synchronously.
@@ -32,8 +33,10 @@ package final class NodeContext: Sendable {
         configuration: ClusterConfig, id: NodeID, clock: any NodeClock, transport: any Transport,
         storage: any Storage, logger: Logger,
         userID: @escaping @Sendable (String) -> UserID?,
-        secretBytes: @escaping @Sendable (Int) -> [UInt8], executor: any SerialExecutor
+        secretBytes: @escaping @Sendable (Int) -> [UInt8], executor: any SerialExecutor,
+        zoneOffset: @escaping ZoneOffset = { _, _ in 0 }
     ) {
+        self.zoneOffset = zoneOffset
         self.configuration = configuration
         self.id = id
         self.clock = clock

@@ -1,79 +1,7 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 internal import RoostProtocol
-
-/// The details that users choose for themselves.
-package struct UserProfile: Sendable, Equatable, WireRecord {
-    /// Shown instead of the username.
-    package var name: String?
-    /// Whatever clients agree upon: an address, the id of a file.
-    package var avatar: String?
-    /// One JSON value for the user's own clients, as it was written.
-    package var meta: String?
-    /// A few words that everybody can read.
-    package var about: String?
-    /// A program uses the account. Only an API key or an operator may say so.
-    package var isBot: Bool
-    /// It counts the changes of what others see, from `Revisions.since` on.
-    package var revision: UInt64 = 0
-    package init(
-        name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
-    ) {
-        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
-    }
-
-    /// The version of the peer protocol that can carry it.
-    package var neededVersion: UInt16 { revision > 0 ? Revisions.since : about != nil || isBot ? 3 : 1 }
-
-    package func changed(by change: ProfileChange) -> Self {
-        var changed = Self(
-            name: change.name ?? name, avatar: change.avatar ?? avatar, meta: change.meta ?? meta,
-            about: change.about ?? about, isBot: change.isBot ?? isBot)
-        changed.revision = revision
-        return changed
-    }
-
-    package static var fields: some WireFields<Self> {
-        FieldList({
-            (
-                Widened($0.name, $0.about), Widened($0.avatar, $0.isBot ? true : nil),
-                Widened($0.meta, $0.revision > 0 ? $0.revision : nil)
-            )
-        }) {
-            var profile = Self(
-                name: $0.first, avatar: $1.first, meta: $2.first, about: $0.second, isBot: $1.second == true)
-            profile.revision = $2.second ?? 0
-            return profile
-        }
-    }
-}
-
-/// A nil field is kept. An inner nil removes the value.
-package struct ProfileChange: Sendable, Equatable, WireRecord {
-    package var name: String??
-    package var avatar: String??
-    package var meta: String??
-    package var about: String??
-    package var isBot: Bool?
-    package init(
-        name: String?? = nil, avatar: String?? = nil, meta: String?? = nil, about: String?? = nil, isBot: Bool? = nil
-    ) {
-        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
-    }
-
-    var neededVersion: UInt16 { about != nil || isBot != nil ? 3 : 1 }
-    /// Whether it concerns what other users see.
-    var isPublic: Bool { name != nil || avatar != nil || about != nil || isBot != nil }
-
-    package static var fields: some WireFields<Self> {
-        FieldList({
-            (Widened<String?, String?>($0.name, $0.about), Widened<String?, Bool>($0.avatar, $0.isBot), $0.meta)
-        }) {
-            Self(name: $0.first, avatar: $1.first, meta: $2, about: $0.second, isBot: $1.second)
-        }
-    }
-}
 
 /// Who may write to somebody first, or put them into a group.
 package enum Reachability: UInt8, Sendable, NamedCase, JSONReadable, WireTag {
@@ -110,6 +38,8 @@ package enum AccountChange: Sendable, Equatable {
     case link(String?)
     /// Notes what the provider says of the user. A nil field is kept.
     case signedOn(subject: String?, name: String?)
+    case quietUntil(Int64?)
+    case quietHours(QuietHours?)
 }
 
 package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRecord {
@@ -126,7 +56,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
-        case .link, .signedOn: 4
+        case .link, .signedOn, .quietUntil, .quietHours: 4
         case .profile(let change): change.neededVersion
         default: 1
         }
@@ -171,6 +101,8 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .unblock(let other): record.blocked.removeAll { $0 == other }
         case .cleanedUp: record.cleanup = nil
         case .mayStream(let may): record.mayStream = may
+        case .quietUntil(let end): record.quiet.until = end
+        case .quietHours(let hours): record.quiet.hours = hours
         case .link(let identity): record.signOn = SignOn(linkedTo: identity)
         case .signedOn(let subject, let name):
             (record.signOn.subject, record.signOn.name) = (subject ?? former.signOn.subject, name ?? former.signOn.name)
@@ -184,7 +116,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.passwordHash = ""
             record.profile = UserProfile()
             record.blocked = []
-            record.signOn = SignOn()
+            (record.signOn, record.quiet) = (SignOn(), QuietRule())
             record.reachability = .nobody
             output.revoked.append(user)
         }
@@ -199,8 +131,8 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         if change == .cleanedUp { output.hasAccountsToErase = true }
         state[user: user].record = record
         state.cleanups[user] = record.cleanup
-        let person: Person = Person(record).spoken(in: revision)
-        if looksDifferent { output.profiles.append(person) }
+        let person: Person = Person(record).spoken(in: revision).current(at: stamp)
+        if looksDifferent || record.quiet != former.quiet { output.profiles.append(person) }
         if record.blocked != former.blocked, !record.isDeleted { output.blockers.append(person) }
         output.changes.append(.account(record))
         return .done
@@ -234,6 +166,8 @@ extension AccountChange: WireValue {
         case mayStream = 11
         case link = 12
         case signedOn = 13
+        case quietUntil = 14
+        case quietHours = 15
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -251,6 +185,8 @@ extension AccountChange: WireValue {
         case .mayStream(let may): buffer.write(Kind.mayStream, may)
         case .link(let identity): buffer.write(Kind.link, identity)
         case .signedOn(let subject, let name): buffer.write(Kind.signedOn, subject, name)
+        case .quietUntil(let end): buffer.write(Kind.quietUntil, end)
+        case .quietHours(let hours): buffer.write(Kind.quietHours, hours)
         }
     }
 
@@ -269,6 +205,8 @@ extension AccountChange: WireValue {
         case .mayStream: self = .mayStream(try buffer.read())
         case .link: self = .link(try buffer.read())
         case .signedOn: self = try .signedOn(subject: buffer.read(), name: buffer.read())
+        case .quietUntil: self = .quietUntil(try buffer.read())
+        case .quietHours: self = .quietHours(try buffer.read())
         }
     }
 }

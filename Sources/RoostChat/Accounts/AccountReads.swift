@@ -1,5 +1,6 @@
 package import NIOCore
 package import RoostCore
+internal import RoostModel
 package import RoostProtocol
 
 package struct AccountRead: Sendable, Equatable, DeclaredRead {
@@ -109,7 +110,7 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
-        .answer(users.compactMap { replica.state.account($0).map { Person($0).spoken(in: replica.spoken) } })
+        .answer(users.compactMap { replica.state.account($0).map { Person($0).spoken(in: replica.spoken).current(at: replica.time) } })
     }
 }
 
@@ -148,7 +149,7 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
         } then: { users, _ in
             .load(StateNeeds(rows: StateRequest(accounts: users), user: viewer)) { replica in
                 // Only users who accept messages from everybody.
-                .answer(users.compactMap(replica.state.account).filter { $0.isFound(by: viewer) }.map(Person.init))
+                .answer(users.compactMap(replica.state.account).filter { $0.isFound(by: viewer) }.map { Person($0).current(at: replica.time) })
             }
         }
     }
@@ -199,7 +200,7 @@ extension Person: WireValue {
             user: account.user, username: username, name: account.profile.name, avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
         (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
-        isDisabled = account.disabled && !account.isDeleted
+        (isDisabled, status) = (account.disabled && !account.isDeleted, account.profile.status)
     }
 
     /// Leaves out what a node that speaks `version` could not read.
@@ -214,7 +215,8 @@ extension Person: WireValue {
         buffer.writeText(username)
         Widened(name, about).encode(into: &buffer)
         Widened(avatar, isBot ? true : nil).encode(into: &buffer)
-        buffer.writeByte((isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0))
+        buffer.writeByte((isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0) | (status == nil ? 0 : 8))
+        status?.encode(into: &buffer)
         if revision > 0 { buffer.writeVarint(revision) }
     }
 
@@ -225,7 +227,8 @@ extension Person: WireValue {
         let avatarAndBot: Widened<String, Bool> = try buffer.read()
         (name, about) = (nameAndAbout.first, nameAndAbout.second)
         (avatar, isBot) = (avatarAndBot.first, avatarAndBot.second == true)
-        let bits: UInt8 = try buffer.readBits("flag", below: 8)
+        let bits: UInt8 = try buffer.readBits("flag", below: 16)
+        if bits & 8 != 0 { status = try UserStatus(reading: &buffer) }
         isDisabled = bits & 4 != 0
         (isDeleted, revision) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : 0)
     }

@@ -28,6 +28,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     /// It may stream answers even where the application judges messages. It cannot judge their pieces.
     package var mayStream = false
     package var signOn = SignOn()
+    package var quiet = QuietRule()
     package init(
         user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
         hidesLastSeen: Bool = false, hidesReceipts: Bool = false, reachability: Reachability = .everyone,
@@ -52,7 +53,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     }
 
     package static let tag = CommandTag(2, "createAccount")
-    package var neededVersion: UInt16 { max(signOn != SignOn() ? 4 : mayStream ? 2 : 1, profile.neededVersion) }
+    package var neededVersion: UInt16 { max(signOn != SignOn() || quiet != QuietRule() ? 4 : mayStream ? 2 : 1, profile.neededVersion) }
     package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {
@@ -60,7 +61,8 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
             {
                 (
                     $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled,
-                    WidenedFlag($0.hidesLastSeen, $0.signOn == SignOn() ? nil : $0.signOn), $0.hidesReceipts,
+                    WidenedFlag($0.hidesLastSeen, $0.signOn == SignOn() ? nil : $0.signOn),
+                    WidenedFlag($0.hidesReceipts, $0.quiet == QuietRule() ? nil : $0.quiet),
                     $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations,
                     Widened($0.cleanup, $0.mayStream ? true : nil), $0.isDeleted
                 )
@@ -68,10 +70,11 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
             {
                 var record = Self(
                     user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5.first,
-                    hidesReceipts: $6, reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11,
+                    hidesReceipts: $6.first, reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11,
                     cleanup: $12.first, isDeleted: $13)
                 record.mayStream = $12.second == true
                 record.signOn = $5.second ?? SignOn()
+                record.quiet = $6.second ?? QuietRule()
                 return record
             })
     }

@@ -102,6 +102,7 @@ extension PushRules {
         let reasons = [
             (message.sender == mark.target.user, "it is the user's own message"),
             (message.details?.isSilent == true, "it was sent as silent"),
+            (subscription.since == PushSubscription.never, "the user has paused notifications, or has quiet hours now"),
             (message.sentAt < subscription.since, "the device subscribed later"),
             (message.details?.stream == .open, "it is still being written"),
             (!message.isInMainLine && !thread.isFollowing, "the user does not follow its thread"),

@@ -14,9 +14,13 @@ extension PushRecipient {
     package init?(_ user: UserID, in replica: ReplicaView) {
         let records: [DeviceRecord] = replica.state.devices(of: user).filter { $0.push != nil }
         guard !records.isEmpty, let account = replica.state.account(user) else { return nil }
-        let subscribed: [Device] = records.filter { !replica.signIns.hasEnded(on: $0, of: account, at: replica.time) }
+        var subscribed: [Device] = records.filter { !replica.signIns.hasEnded(on: $0, of: account, at: replica.time) }
             .compactMap { record in record.push.map { Device(record.device, $0) } }
         guard !subscribed.isEmpty else { return nil }
+        // The marks pass what comes meanwhile, so the morning brings no flood.
+        if replica.isQuiet(account) {
+            for place in subscribed.indices { subscribed[place].subscription.since = PushSubscription.never }
+        }
         self.init(user: user, blocked: account.blocked, devices: subscribed)
     }
 }

@@ -20,6 +20,8 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
     package var clears: Bool
     /// Earlier messages are not pushed. Microseconds since 1970, set by the log.
     package var since: Int64
+    /// It stands in for `since` while the user is quiet.
+    static let never: Int64 = .max
 
     package init(_ provider: Provider, token: String, keys: ByteBuffer = .init(), clears: Bool = true, since: Int64 = 0)
     {

@@ -22,6 +22,7 @@ package final class ReplicaView {
     /// The version of the peer protocol that all members speak.
     let spoken: UInt16
     package var signIns = SignInPolicy()
+    package var zoneOffset: ZoneOffset = { _, _ in 0 }
 
     var partition: PartitionID { state.partition }
     var isLeader: Bool { generation != nil }

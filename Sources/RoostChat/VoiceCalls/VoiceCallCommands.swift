@@ -13,6 +13,8 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package var isVideo: Bool
     /// The callee has a call with somebody else. That is in another partition, so the caller's node finds it out.
     package var isCalleeBusy: Bool
+    /// Likewise, the callee does not want to be disturbed now.
+    package var isCalleeQuiet: Bool = false
 
     package init(
         _ key: VoiceCall.Key, from caller: VoiceCall.Party, to callee: UserID, isVideo: Bool, isCalleeBusy: Bool
@@ -23,12 +25,17 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
 
     package static let tag: CommandTag = CommandTag(230, "startCall")
     package static var since: UInt16 { 3 }
+    package var neededVersion: UInt16 { isCalleeQuiet ? QuietRead.since : Self.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(key.conversation) }
     package var isLimited: Bool { true }
     package var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, caller.user) }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.key, $0.caller, $0.callee, $0.isVideo, $0.isCalleeBusy) }, Self.init)
+        FieldList({ ($0.key, $0.caller, $0.callee, $0.isVideo, WidenedFlag($0.isCalleeBusy, $0.isCalleeQuiet ? true : nil)) }) {
+            var command = Self($0, from: $1, to: $2, isVideo: $3, isCalleeBusy: $4.first)
+            command.isCalleeQuiet = $4.second == true
+            return command
+        }
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
@@ -50,8 +57,8 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
             return .rejected(.rateLimited)
         } else if isBlocked(in: state) {
             call.isHidden = true
-        } else if isCalleeBusy {
-            call = call.ended(.busy, at: stamp)
+        } else if isCalleeBusy || isCalleeQuiet {
+            call = call.ended(isCalleeQuiet ? .missed : .busy, at: stamp)
         }
         state.resident[VoiceCall.self].write(call, into: &output)
         return .done

@@ -54,6 +54,7 @@ package struct PresenceWatch: Sendable {
         /// When that was read.
         var readAt: UInt64?
         var isAsked = false
+        var isQuiet: Bool = false
     }
 
     enum Told: Sendable, Equatable { case nothing, online, offline }
@@ -61,6 +62,8 @@ package struct PresenceWatch: Sendable {
     struct Subscriber: Sendable {
         /// What was told last.
         var told: [UserID: Told] = [:]
+        /// Those who were last reported as quiet.
+        var quiet: Set<UserID> = []
         var waiting = UniqueQueue<UserID>()
         /// Users last reported as online whom the session may no longer watch.
         var endings: [UserID] = []
@@ -108,8 +111,8 @@ package struct PresenceWatch: Sendable {
     package mutating func revoke(_ users: [UserID], from slot: UInt32) {
         for user in users.sorted() {
             guard let told = subscribers[slot]?.told[user] else { continue }
+            if told == .online || isQuiet(user, for: slot) { subscribers[slot]?.endings.append(user) }
             leave(user, slot)
-            if told == .online { subscribers[slot]?.endings.append(user) }
         }
         guard let subscriber = subscribers[slot] else { return }
         if subscriber.hasSomething { ready.append(slot) } else { ready.remove(slot) }
@@ -145,6 +148,7 @@ package struct PresenceWatch: Sendable {
     private mutating func leave(_ user: UserID, _ slot: UInt32) {
         guard subscribers[slot]?.told.removeValue(forKey: user) != nil else { return }
         subscribers[slot]?.waiting.remove(user)
+        subscribers[slot]?.quiet.remove(user)
         subscriptions -= 1
         guard let place = watched[user]?.sessions.place(of: slot), place < watched[user]?.sessions.count ?? 0 else {
             return
@@ -173,6 +177,15 @@ package struct PresenceWatch: Sendable {
             dues.append((due, user))
         }
     }
+
+    package mutating func changed(_ user: UserID, isQuiet: Bool) {
+        guard let state = watched[user], state.isQuiet != isQuiet else { return }
+        watched[user]?.isQuiet = isQuiet
+        tell(state.sessions, of: user)
+    }
+
+    /// Whether the last frame about the user that `take` has returned for this session calls them quiet.
+    package func isQuiet(_ user: UserID, for slot: UInt32) -> Bool { subscribers[slot]?.quiet.contains(user) == true }
 
     /// A device of a user went.
     package mutating func gone(_ user: UserID, now: UInt64) {
@@ -241,7 +254,7 @@ package struct PresenceWatch: Sendable {
         var unread: [UserID] = []
         while frames.count < limit, unread.count < limit, let user = subscriber.waiting.popFirst() {
             guard let state = watched[user], let counts = state.counts,
-                subscriber.told[user] != (counts ? .online : .offline)
+                subscriber.told[user] != (counts ? .online : .offline) || subscriber.quiet.contains(user) != state.isQuiet
             else { continue }
             if counts {
                 frames.append((user, .online))
@@ -256,6 +269,7 @@ package struct PresenceWatch: Sendable {
                 continue
             }
             subscriber.told[user] = counts ? .online : .offline
+            if state.isQuiet { subscriber.quiet.insert(user) } else { subscriber.quiet.remove(user) }
         }
         for user in unread { subscriber.waiting.append(user) }
         if subscriber.hasSomething { ready.append(slot) }

@@ -20,6 +20,8 @@ final class Watchers: NodePart {
     private let leaders: LeaderCalls
     private(set) var watch: PresenceWatch
     private var alarm = Alarm()
+    /// When to ask again whether a watched user is quiet, on the node's clock. Only users with a rule are listed.
+    private var quietChecks: [UserID: UInt64] = [:]
 
     init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ leaders: LeaderCalls) {
         (self.life, self.users, self.gossip, self.leaders) = (life, users, gossip, leaders)
@@ -32,7 +34,11 @@ final class Watchers: NodePart {
 
     /// False if the node's subscription limit is reached.
     func subscribe(_ slot: UInt32, to watched: [UserID]) -> Bool {
-        defer { scheduleTelling() }
+        let new: [UserID] = watched.filter { !watch.isWatched($0) }
+        defer {
+            readQuiet(of: new)
+            scheduleTelling()
+        }
         return watch.subscribe(slot, to: watched, now: now, isOnline: isOnline)
     }
 
@@ -62,6 +68,39 @@ final class Watchers: NodePart {
         for user in watch.watchedUsers { changed(user) }
     }
 
+    // MARK: Who is quiet
+
+    /// Call this once a second. News of a change can be lost, so everybody is looked up again now and then.
+    func tick(second: UInt64) {
+        let (now, period): (UInt64, Int) = (now, max(1, configuration.timing.presenceRecheckSeconds))
+        readQuiet(of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
+    }
+
+    func readQuiet(of users: [UserID]) {
+        guard !users.isEmpty, leaders.spoken >= QuietRead.since else { return }
+        for user in users { quietChecks[user] = nil }
+        for (_, some) in batches(of: users.filter(watch.isWatched)) {
+            leaders.ask(QuietRead(of: some), callback { $0.quietRead(some, $1) })
+        }
+    }
+
+    private func quietRead(_ users: [UserID], _ answer: Result<[QuietRead.Found], Rejection>) {
+        guard case .success(let found) = answer else {
+            for user in users { quietChecks[user] = now }
+            return
+        }
+        for entry in found { quietChecks[entry.user] = now &+ UInt64(clamping: entry.lifetime) &* 1_000 }
+        let quiet = Set(found.filter(\.isQuiet).map(\.user))
+        for user in users { watch.changed(user, isQuiet: quiet.contains(user)) }
+        scheduleTelling()
+    }
+
+    private func batches(of users: [UserID]) -> [(PartitionID, [UserID])] {
+        Dictionary(grouping: users, by: context.partition).sorted { $0.key < $1.key }.flatMap { partition, users in
+            users.chunks(of: Self.usersARead).map { (partition, $0) }
+        }
+    }
+
     // MARK: Telling
 
     private func scheduleTelling() {
@@ -82,7 +121,11 @@ final class Watchers: NodePart {
                 continue
             }
             let frames = watch.take(slot, limit: min(room, Self.framesASession), now: now, asks: &asks)
-                .map(PresenceFrame.init)
+                .map { user, status in
+                    var frame = PresenceFrame(user: user, status: status)
+                    frame.isQuiet = watch.isQuiet(user, for: slot)
+                    return frame
+                }
             room -= frames.count
             if !frames.isEmpty { device.onCore { $0.tell(frames) } }
         }
@@ -92,10 +135,8 @@ final class Watchers: NodePart {
 
     /// If the read fails, the time is omitted.
     private func readLastSeen(_ users: [UserID]) {
-        for (partition, users) in Dictionary(grouping: users, by: context.partition).sorted(by: { $0.key < $1.key }) {
-            for some in users.chunks(of: Self.usersARead) {
-                leaders.ask(LastSeenRead(of: some), of: partition, callback { $0.lastSeenRead(some, $1) })
-            }
+        for (partition, some) in batches(of: users) {
+            leaders.ask(LastSeenRead(of: some), of: partition, callback { $0.lastSeenRead(some, $1) })
         }
     }
 

@@ -17,6 +17,7 @@ extension Node {
                 continue
             }
             people[user] = replica.onCore { inPlace(&$0.state) { $0.cachedPerson(user) } }
+            if people[user]?.status != nil { people[user] = people[user]?.current(at: context.clusterTime) }
             if people[user] == nil { uncached.append(user) }
         }
         guard !uncached.isEmpty else { return people }

@@ -57,11 +57,9 @@ extension Node {
         }
     }
 
-    /// Has the leaders of these partitions tell the devices of the person's contacts.
-    func spread(_ person: Person, in partitions: [PartitionID]) {
-        for leader in Set(partitions.compactMap(streams.leader)).sorted() {
-            links.send(signal: .profiles([person]), to: leader)
-        }
+    /// Has leaders tell the devices of the person's contacts, and every node those who watch their presence.
+    func spread(_ person: Person) {
+        for node in links.nodes { links.send(signal: .profiles([person]), to: node) }
     }
 
     /// Reads from the local replica if it has everything up to `head`, otherwise from the leader: a lagging replica

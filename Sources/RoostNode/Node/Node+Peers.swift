@@ -157,6 +157,7 @@ extension Node {
         case .news(let list):
             for news in list { for slot in news.slots { users.device(slot)?.onCore { $0.tell(news) } } }
         case .profiles(let people):
+            watchers.readQuiet(of: people.map(\.user))
             for person in people {
                 let home = context.partition(of: person.user)
                 for partition in replicas.all { partition.onCore { $0.tellProfile(person, isHome: $0.id == home) } }

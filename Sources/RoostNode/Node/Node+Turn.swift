@@ -55,6 +55,7 @@ extension Node {
         if ticks % 5 == 0 { departure.handOverLeaderships() }
         if ticks % 10 == 0 {
             clock.compare()
+            watchers.tick(second: ticks / 10)
             recentPeople.removeOld(now: now())
             signing.tend(time: clock.time)
             keeper.askForRemovals()

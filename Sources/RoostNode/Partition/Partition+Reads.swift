@@ -134,7 +134,7 @@ extension Partition {
             isGone: isRetired || isAbandoned, group: inPlace(&raft) { $0.configuration },
             persistedIndex: inPlace(&raft) { $0.persistedIndex }, searches: context.configuration.searches,
             duties: isLeader ? duties : [], spoken: node.onCore { $0.links.spoken })
-        view.signIns = context.signIns
+        (view.signIns, view.zoneOffset) = (context.signIns, context.zoneOffset)
         return view
     }
 }

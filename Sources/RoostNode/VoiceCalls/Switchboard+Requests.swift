@@ -38,12 +38,20 @@ extension Switchboard {
             return device.refuse(call: id, "a user may start 10 calls a minute", for: wait)
         }
         let key: VoiceCall.Key = VoiceCall.Key(id, in: ConversationID(direct: caller.user, callee))
-        let ring: @Sendable () -> Void = callback { board in
+        let start: @Sendable (Bool) -> Void = callback { board, isQuiet in
             let isBusy: Bool = board.known.calls(of: callee, now: board.now).contains {
                 $0.key.conversation != key.conversation
             }
-            let command = StartCallCommand(key, from: caller, to: callee, isVideo: isVideo, isCalleeBusy: isBusy)
+            var command = StartCallCommand(key, from: caller, to: callee, isVideo: isVideo, isCalleeBusy: isBusy)
+            command.isCalleeQuiet = isQuiet
             board.propose(Command(command), about: key, from: device)
+        }
+        let ring: @Sendable () -> Void = callback { board in
+            guard board.parts.leaders.spoken >= QuietRead.since else { return start(false) }
+            board.parts.leaders.ask(QuietRead(of: [callee])) {
+                guard case .success(let found) = $0 else { return device.refuse(call: id, for: .unavailable) }
+                start(found.contains(where: \.isQuiet))
+            }
         }
         Contacts(life: life, leaders: parts.leaders, replicas: parts.replicas).knock(caller.user, at: callee) {
             switch $0 {

@@ -29,6 +29,9 @@ struct UserLine: ExportLine, Equatable {
     var hidesLastSeen: Bool?
     var hidesReceipts: Bool?
     var mayStream: Bool?
+    var status: UserStatus?
+    var quietUntil: Int64?
+    var quietHours: QuietHours?
     var linkedTo: String?
     var providerSubject: String?
     var reachableBy: String?
@@ -49,6 +52,7 @@ struct UserLine: ExportLine, Equatable {
         (reachableBy, blocked) = ("\(account.reachability)", account.blocked.map(\.description))
         if account.mayStream { mayStream = true }
         (linkedTo, providerSubject) = (account.signOn.linkedTo, account.signOn.subject)
+        (status, quietUntil, quietHours) = (account.profile.status, account.quiet.until, account.quiet.hours)
         if withPassword { passwordHash = account.passwordHash }
     }
 
@@ -88,6 +92,8 @@ struct UserLine: ExportLine, Equatable {
             linkedTo.map { AccountRecord.isExternal($0) && UsernameRules.userID(of: $0) != nil } ?? true,
             "linked_to must be ISSUER:SUBJECT")
         try require(providerSubject?.unicodeScalars.count ?? 0 <= 255, "provider_subject is too long")
+        account.profile.status = try status.flatMap(QuietSettings.checked)
+        account.quiet = QuietRule(until: quietUntil, hours: try quietHours.map(QuietSettings.checked))
         account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject)
         return account
     }

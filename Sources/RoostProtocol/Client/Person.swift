@@ -9,6 +9,7 @@ package struct Person: Sendable, Equatable {
     package var isDeleted: Bool
     package var about: String?
     package var isBot: Bool = false
+    package var status: UserStatus?
     /// They cannot sign in. It is not set for a deleted account.
     package var isDisabled: Bool = false
     /// It rises with each change of the other fields.
@@ -21,6 +22,12 @@ package struct Person: Sendable, Equatable {
         self.isDeleted = isDeleted
     }
 
+    /// Leaves out a status that has ended. That does not raise the revision.
+    package func current(at time: Int64) -> Person {
+        var person: Person = self
+        if status?.hasEnded(at: time) == true { person.status = nil }
+        return person
+    }
 }
 
 extension Person: JSONRecord {
@@ -32,6 +39,7 @@ extension Person: JSONRecord {
         json.field("revision", revision)
         if let about { json.field("about", about) }
         if isBot { json.field("bot", true) }
+        json.field("status", ifPresent: status)
         if isDisabled { json.field("disabled", true) }
         if isDeleted { json.field("deleted", true) }
     }

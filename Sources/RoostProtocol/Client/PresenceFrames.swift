@@ -60,6 +60,8 @@ public struct SubscribedFrame: TextFrame, Sendable, Equatable {
 public struct PresenceFrame: TextFrame, Sendable, Equatable {
     public var user: UserID
     public var status: PresenceStatus
+    /// Whether the user has paused notifications, or has quiet hours now.
+    public var isQuiet: Bool = false
     public init(user: UserID, status: PresenceStatus) {
         self.user = user
         self.status = status
@@ -69,6 +71,7 @@ public struct PresenceFrame: TextFrame, Sendable, Equatable {
 
     init(_ json: JSONObject) throws(FrameError) {
         user = try json.required("user_id")
+        isQuiet = try json.optional("quiet") ?? false
         switch try json.required("status") as String {
         case "online": status = .online
         case "offline": status = .offline(lastSeen: try json.optional("last_seen", "a time", \.microseconds))
@@ -80,5 +83,6 @@ public struct PresenceFrame: TextFrame, Sendable, Equatable {
         json.field("user_id", user)
         json.field("status", status == .online ? "online" : "offline")
         if case .offline(let lastSeen?) = status { json.field("last_seen", microseconds: lastSeen) }
+        if isQuiet { json.field("quiet", true) }
     }
 }

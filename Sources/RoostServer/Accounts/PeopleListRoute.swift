@@ -32,7 +32,7 @@ struct PeopleListRoute: FeaturePart {
         let people: [ListedPerson] = found.value.flatMap(\.answer).sorted { $0.place < $1.place }
         let page: ArraySlice<ListedPerson> = people.prefix(Int(limit))
         return .object {
-            $0.field("users", page.map(\.person))
+            $0.field("users", page.map { $0.person.current(at: node.wall()) })
             $0.field("next_cursor", people.count > page.count ? page.last?.place.base64URL : nil)
             if isIncomplete { $0.field("incomplete", true) }
         }

@@ -20,7 +20,8 @@ struct ProfileRoutes: FeaturePart {
     private func get(_ caller: Caller) async throws -> Response {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
         return .object {
-            $0.profile(of: account)
+            $0.profile(of: account, at: node.wall())
+            $0.fields(of: account.quiet, at: node.wall())
             $0.uploadLimit(of: node.configuration)
         }
     }
@@ -40,12 +41,14 @@ struct ProfileRoutes: FeaturePart {
         let hides: Bool? = try body.optional("hide_receipts")
         let caller = try request.caller(calls: hides == nil ? 1 : node.callsOfAll)
         let change = try body.profileChange()
+        let quiet: [AccountChange] = try QuietSettings.changes(in: body)
         // A client may send back the profile as it got it.
         if let isBot: Bool = try body.optional("bot"),
             try await node.ask(AccountRead(caller.user))?.profile.isBot != isBot
         {
             throw Problem.forbidden("only an API key or an operator can change bot")
         }
+        for change in quiet { try await node.apply(ChangeAccountCommand(caller.user, change)) }
         if let hides { try await hideReceipts(hides, of: caller.user) }
         try await node.changing(avatar: change.avatar, of: .user(caller.user), by: caller.user) {
             try await node.changeAccount(of: caller.user, .profile(change))
@@ -73,19 +76,21 @@ struct ProfileRoutes: FeaturePart {
 }
 
 extension JSONBody {
-    /// `name`, `avatar`, `meta` and `about` of the body.
+    /// `name`, `avatar`, `meta`, `about` and `status` of the body.
     func profileChange() throws -> ProfileChange {
         let meta: ByteBuffer?? = try changed("meta")
         let about: String?? = try changed("about")
-        return try ProfileChange(
+        var change = try ProfileChange(
             name: changedName(), avatar: changed("avatar"), meta: meta.map { $0.map { String(buffer: $0) } },
             about: about.map { try $0.flatMap(About.checked) })
+        change.status = try QuietSettings.status(in: self)
+        return change
     }
 }
 
 extension JSONText {
-    mutating func profile(of account: AccountRecord) {
-        Person(account).writeFields(to: &self)
+    mutating func profile(of account: AccountRecord, at time: Int64) {
+        Person(account).current(at: time).writeFields(to: &self)
         key("meta")
         raw(account.profile.meta ?? "null")
         field("role", account.role.name)

@@ -74,7 +74,7 @@ struct ServerUserRoutes: FeaturePart {
         if disabled == true { await node.revokeSessions(of: user) }
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
         return .object {
-            $0.profile(of: account)
+            $0.profile(of: account, at: node.wall())
             if !account.disabled { $0.field("disabled", false) }
             if account.mayStream { $0.field("may_stream", true) }
             $0.field("created", former == nil)

@@ -35,6 +35,7 @@ struct PresenceRoutes: FeaturePart {
         }
         let isHidden = seen.isHidden && !seesAll
         let rows = await node.whereabouts(of: seen.devices, user)
+        let isQuiet: Bool = try await node.ask(AccountRead(user))?.quiet.isQuiet(at: node.wall(), offset: QuietSettings.offset) ?? false
         guard seesAll else {
             // A refusal would give a block away.
             let isBlocked = try await node.ask(WelcomesRead(by: [user], of: caller.user), of: partition).contains(
@@ -45,6 +46,7 @@ struct PresenceRoutes: FeaturePart {
                 $0.objects([isOnline]) { json, isOnline in
                     json.field("status", isOnline ? "online" : "offline")
                     json.field("last_online", last.map(Timestamps.rfc3339))
+                    if isQuiet, !isBlocked { json.field("quiet", true) }
                 }
             }
         }
@@ -54,6 +56,7 @@ struct PresenceRoutes: FeaturePart {
                 json.field("node_id", row.node?.name)
                 json.field("status", row.node == nil ? "offline" : "online")
                 json.field("last_online", Timestamps.rfc3339(row.last))
+                if isQuiet { json.field("quiet", true) }
             }
         }
     }

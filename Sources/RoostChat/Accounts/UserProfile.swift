@@ -1,0 +1,79 @@
+package import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+/// The details that users choose for themselves.
+package struct UserProfile: Sendable, Equatable, WireRecord {
+    /// Shown instead of the username.
+    package var name: String?
+    /// Whatever clients agree upon: an address, the id of a file.
+    package var avatar: String?
+    /// One JSON value for the user's own clients, as it was written.
+    package var meta: String?
+    /// A few words that everybody can read.
+    package var about: String?
+    /// A program uses the account. Only an API key or an operator may say so.
+    package var isBot: Bool
+    package var status: UserStatus?
+    /// It counts the changes of what others see, from `Revisions.since` on.
+    package var revision: UInt64 = 0
+    package init(
+        name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
+    ) {
+        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
+    }
+
+    /// The version of the peer protocol that can carry it.
+    package var neededVersion: UInt16 { revision > 0 || status != nil ? Revisions.since : about != nil || isBot ? 3 : 1 }
+
+    package func changed(by change: ProfileChange) -> Self {
+        var changed = Self(
+            name: change.name ?? name, avatar: change.avatar ?? avatar, meta: change.meta ?? meta,
+            about: change.about ?? about, isBot: change.isBot ?? isBot)
+        (changed.revision, changed.status) = (revision, change.status ?? status)
+        return changed
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({
+            (
+                Widened($0.name, $0.about), Widened($0.avatar, $0.isBot || $0.status != nil ? WidenedFlag($0.isBot, $0.status) : nil),
+                Widened($0.meta, $0.revision > 0 ? $0.revision : nil)
+            )
+        }) {
+            var profile = Self(
+                name: $0.first, avatar: $1.first, meta: $2.first, about: $0.second, isBot: $1.second?.first == true)
+            (profile.revision, profile.status) = ($2.second ?? 0, $1.second?.second)
+            return profile
+        }
+    }
+}
+
+/// A nil field is kept. An inner nil removes the value.
+package struct ProfileChange: Sendable, Equatable, WireRecord {
+    package var name: String??
+    package var avatar: String??
+    package var meta: String??
+    package var about: String??
+    package var isBot: Bool?
+    package var status: UserStatus??
+    package init(
+        name: String?? = nil, avatar: String?? = nil, meta: String?? = nil, about: String?? = nil, isBot: Bool? = nil
+    ) {
+        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
+    }
+
+    var neededVersion: UInt16 { status != nil ? 4 : about != nil || isBot != nil ? 3 : 1 }
+    /// Whether it concerns what other users see.
+    var isPublic: Bool { name != nil || avatar != nil || about != nil || isBot != nil || status != nil }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({
+            (Widened<String?, String?>($0.name, $0.about), Widened<String?, Bool>($0.avatar, $0.isBot), Widened<String?, UserStatus?>($0.meta, $0.status))
+        }) {
+            var change = Self(name: $0.first, avatar: $1.first, meta: $2.first, about: $0.second, isBot: $1.second)
+            change.status = $2.second
+            return change
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package import RoostCore
+package import RoostModel
+
+enum QuietFeature: Feature {
+    static let reads: [any DeclaredRead.Type] = [QuietRead.self]
+}
+
+/// Returns the seconds by which a time zone is ahead of UTC at a moment, which is given in UNIX seconds.
+package typealias ZoneOffset = @Sendable (_ zone: String, _ seconds: Int64) -> Int64
+
+/// When a user is not disturbed. No timer changes it: it is evaluated whenever something is due.
+package struct QuietRule: Sendable, Equatable, WireRecord {
+    /// The end of a pause, in UNIX seconds.
+    package var until: Int64?
+    package var hours: QuietHours?
+
+    package init(until: Int64? = nil, hours: QuietHours? = nil) { (self.until, self.hours) = (until, hours) }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.until, $0.hours) }, Self.init) }
+
+    /// - Parameter time: microseconds since 1970.
+    package func isQuiet(at time: Int64, offset: ZoneOffset) -> Bool {
+        let now: Int64 = time / 1_000_000
+        return now < until ?? 0 || hours.map { $0.contain(localSeconds: now + offset($0.zone, now)) } ?? false
+    }
+
+    /// The microseconds after which `isQuiet` may give another answer, or nil if it never does.
+    func lifetime(at time: Int64) -> Int64? {
+        let now: Int64 = time / 1_000_000
+        if let until, now < until { return min(until - now, 86_400) * 1_000_000 - time % 1_000_000 }
+        return hours.map { _ in 60_000_000 - time % 60_000_000 }
+    }
+}
+
+/// Which of these users of one partition are quiet now. Those who never will be are left out.
+package struct QuietRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package struct Found: Sendable, Equatable, WireRecord {
+        package var user: UserID
+        package var isQuiet: Bool
+        /// The microseconds for which that holds, unless the user changes it.
+        package var lifetime: Int64
+
+        package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isQuiet, $0.lifetime) }, Self.init) }
+    }
+
+    package var users: [UserID]
+
+    package init(of users: [UserID]) { self.users = users }
+
+    static var tag: UInt8 { 249 }
+    package static var since: UInt16 { 4 }
+    var home: HomePartition { users.first.map { .of($0) } ?? .given }
+    var needs: StateNeeds { .accounts(users) }
+    func audience(in state: PartitionState) -> ReadAudience { .leader }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init(of:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Found]> {
+        .answer(
+            users.compactMap(replica.state.account).compactMap { account in
+                account.quiet.lifetime(at: replica.time).map {
+                    Found(user: account.user, isQuiet: replica.isQuiet(account), lifetime: $0)
+                }
+            })
+    }
+}
+
+extension ReplicaView {
+    func isQuiet(_ account: AccountRecord) -> Bool { account.quiet.isQuiet(at: time, offset: zoneOffset) }
+}
+
+extension QuietHours: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.zone, $0.ranges) }, Self.init(zone:ranges:)) }
+}
+
+extension QuietHours.Range: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.days.map(\.rawValue), $0.from, $0.to) }) {
+            Self(days: $0.compactMap(QuietHours.Day.init(rawValue:)), from: $1, to: $2)
+        }
+    }
+}
+
+extension UserStatus: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.emoji, $0.text, $0.until) }, Self.init(emoji:text:until:))
+    }
+}

@@ -1,0 +1,46 @@
+/// The times of each week at which a user is not disturbed.
+public struct QuietHours: Sendable, Equatable, Codable {
+    public enum Day: String, Sendable, CaseIterable, Codable {
+        case mon, tue, wed, thu, fri, sat, sun
+    }
+
+    /// It belongs to the day on which it begins, and ends on the next unless `to` is later than `from`.
+    public struct Range: Sendable, Equatable, Codable {
+        public var days: [Day]
+        /// A time of day such as `18:00`.
+        public var from: String
+        public var to: String
+
+        public init(days: [Day], from: String, to: String) { (self.days, self.from, self.to) = (days, from, to) }
+    }
+
+    public static let maxRanges: Int = 14
+    private static let minutesPerDay: Int = 24 * 60
+
+    /// The name of a time zone, such as `Europe/Berlin`.
+    public var zone: String
+    public var ranges: [Range]
+
+    public init(zone: String, ranges: [Range]) { (self.zone, self.ranges) = (zone, ranges) }
+
+    /// - Parameter localSeconds: UNIX seconds plus the zone's offset at that moment.
+    package func contain(localSeconds: Int64) -> Bool {
+        let (day, week): (Int, Int) = (Self.minutesPerDay, 7 * Self.minutesPerDay)
+        // The first day of 1970 was a Thursday.
+        let sinceMonday: Int = (Int(localSeconds / 60) + 3 * day) % week
+        return ranges.contains { range in
+            guard let from = Self.minutes(range.from), let to = Self.minutes(range.to) else { return false }
+            return Day.allCases.enumerated().contains { number, name in
+                range.days.contains(name)
+                    && (sinceMonday + week - number * day - from) % week < to - from + (to > from ? 0 : day)
+            }
+        }
+    }
+
+    /// Returns the minutes since midnight, or nil unless the text is a time from `00:00` to `24:00`.
+    package static func minutes(_ text: String) -> Int? {
+        let parts: [Int] = text.split(separator: ":").compactMap { $0.count == 2 && $0.allSatisfy(\.isNumber) ? Int($0) : nil }
+        guard text.utf8.count == 5, parts.count == 2, parts[1] < 60, parts[0] * 60 + parts[1] <= minutesPerDay else { return nil }
+        return parts[0] * 60 + parts[1]
+    }
+}
