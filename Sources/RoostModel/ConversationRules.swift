@@ -33,6 +33,8 @@ public struct ConversationRules: Sendable, Equatable {
     public var history: History
     /// How long a plain member must wait between two messages. 0 turns slow mode off.
     public var slowSeconds: UInt32
+    /// Whether every member may add people and make invite links.
+    public var membersAdd: Bool = false
 
     public init(visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0) {
         (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)

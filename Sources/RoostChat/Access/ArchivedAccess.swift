@@ -18,6 +18,7 @@ package struct ArchivedAccess: Sendable, Equatable, StoredCommand, WireRecord {
 
     package static let tag = CommandTag(144, "importAccess")
     package static var since: UInt16 { 2 }
+    package var neededVersion: UInt16 { rules.membersAdd ? 4 : Self.since }
     package var home: HomePartition { .of(conversation) }
     package var conversations: [ConversationID] { [conversation] }
     package static var fields: some WireFields<Self> {

@@ -65,6 +65,11 @@ extension PartitionState {
         relist(at: position, into: &output)
     }
 
+    /// Whether a user who cannot manage the conversation may still make invites, and see and revoke their own.
+    func mayInvite(_ user: UserID, to id: ConversationID) -> Bool {
+        position(of: id).map { conversations[$0].access.rules.membersAdd } == true && isMember(user, of: id)
+    }
+
     /// Why somebody may not manage a group or channel; nil for its owner, an admin and an operator.
     func refusal(ofManaging id: ConversationID, by user: UserID) -> Rejection? {
         guard let position = position(of: id) else { return .noConversation(id) }
@@ -82,7 +87,11 @@ extension ConversationState {
 
 extension ConversationRules: WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.visibility, $0.history, $0.slowSeconds) }, Self.init)
+        FieldList({ ($0.visibility, WidenedFlag($0.history == .all, $0.membersAdd ? true : nil), $0.slowSeconds) }) {
+            var rules = Self(visibility: $0, history: $1.first ? .all : .joined, slowSeconds: $2)
+            rules.membersAdd = $1.second == true
+            return rules
+        }
     }
 }
 
@@ -94,21 +103,27 @@ package struct RulesChange: Sendable, Equatable, WireRecord {
     package var visibility: ConversationRules.Visibility?
     package var history: ConversationRules.History?
     package var slowSeconds: UInt32?
+    package var membersAdd: Bool?
 
     package init(
         visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
-        slowSeconds: UInt32? = nil
+        slowSeconds: UInt32? = nil, membersAdd: Bool? = nil
     ) {
+        self.membersAdd = membersAdd
         (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)
     }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.visibility, $0.history, $0.slowSeconds) }, Self.init)
+        FieldList({ ($0.visibility, $0.history, Widened($0.slowSeconds, $0.membersAdd)) }) {
+            Self(visibility: $0, history: $1, slowSeconds: $2.first, membersAdd: $2.second)
+        }
     }
 
     func applied(to rules: ConversationRules) -> ConversationRules {
-        ConversationRules(
+        var changed = ConversationRules(
             visibility: visibility ?? rules.visibility, history: history ?? rules.history,
             slowSeconds: slowSeconds ?? rules.slowSeconds)
+        changed.membersAdd = membersAdd ?? rules.membersAdd
+        return changed
     }
 }

@@ -29,7 +29,10 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let conversation, let refusal = state.refusal(ofManaging: conversation, by: actor) {
-            return .rejected(refusal)
+            guard state.mayInvite(actor, to: conversation) else { return .rejected(refusal) }
+            if case .revoke(let id) = step, state.invite(id, to: conversation)?.creator != actor {
+                return .rejected(.unknownInvite)
+            }
         }
         switch step {
         case .create(let invite):

@@ -19,12 +19,14 @@ package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Invite]> {
-        if let conversation, let refusal = replica.state.refusal(ofManaging: conversation, by: viewer) {
+        let refusal: Rejection? = conversation.flatMap { replica.state.refusal(ofManaging: $0, by: viewer) }
+        if let conversation, let refusal, !replica.state.mayInvite(viewer, to: conversation) {
             return .refuse(refusal)
         }
         return .answer(
             replica.state.invites(to: conversation).filter {
                 !$0.isExpired(at: replica.time) && !replica.state.isCreatorBanned(of: $0, to: conversation)
+                    && (refusal == nil || $0.creator == viewer)
             })
     }
 }

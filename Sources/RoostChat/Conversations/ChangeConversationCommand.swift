@@ -13,8 +13,8 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     package var ttl: UInt32?
     package var rules: RulesChange?
     /// From revision 2 on, every change is an event, not only one of name or avatar. Revision 3 adds the description,
-    /// whose change is no event.
-    package var revision: UInt16 = 3
+    /// whose change is no event, and revision 4 `membersAdd`, likewise.
+    package var revision: UInt16 = 4
 
     package init(
         _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
@@ -26,13 +26,13 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
 
     package static let tag = CommandTag(21, "changeConversation")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [
-        (2, CommandTag(145, "changeConversation2")), (3, CommandTag(216, "changeConversation3")),
+        (2, CommandTag(145, "changeConversation2")), (3, CommandTag(216, "changeConversation3")), (4, CommandTag(245, "changeConversation4")),
     ]
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
     package var extendedConversation: ConversationID? { conversation }
-    var oldestRevision: UInt16 { description != nil ? 3 : rules != nil ? 2 : 1 }
+    var oldestRevision: UInt16 { rules?.membersAdd != nil ? 4 : description != nil ? 3 : rules != nil ? 2 : 1 }
     package static var fields: some WireFields<Self> {
         FieldList(
             { ($0.conversation, $0.actor, $0.name, Widened($0.avatar, $0.description), Widened($0.ttl, $0.rules)) },
@@ -59,11 +59,17 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         }
         if let description, description != state.conversations[position].description {
             state.setDescription(description, at: position, into: &output)
-        } else if changed.isEmpty {
+        } else if changed.isEmpty, rules == formerRules {
             return .done
         }
         if rules != formerRules {
             state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
+        }
+        if formerRules.membersAdd, !rules.membersAdd {
+            for invite in state.invites(to: conversation) {
+                guard let creator = invite.creator, state.refusal(ofManaging: conversation, by: creator) != nil else { continue }
+                state.delete(invite, to: conversation, into: &output)
+            }
         }
         if changed.contains(.visibility), rules.visibility == .private {
             // Strangers may have come in. Only writing to them from now on makes them contacts.

@@ -17,6 +17,7 @@ extension JSONText {
             $0.field("visibility", rules.visibility.name)
             $0.field("history", rules.history.name)
             $0.field("slow_seconds", rules.slowSeconds)
+            $0.field("members_add", rules.membersAdd)
             $0.field("silenced_until", microseconds: conversation.access?.silencedUntil)
             $0.field("created_at", time: conversation.createdAt)
             $0.field("last_seq", conversation.lastSeq)

@@ -57,7 +57,7 @@ extension PartitionState {
     }
 
     func refusal(ofAdding users: [UserID], by role: MemberRole, to conversation: ConversationState) -> Rejection? {
-        guard role != .member else { return .notAllowed }
+        guard role != .member || conversation.access.rules.membersAdd else { return .notAllowed }
         let members = conversation.members
         let added = users.filter { !members.isCurrent($0) }
         if added.contains(where: { conversation.access[$0].isBanned }), !limits.planted.contains(.banIgnored) {

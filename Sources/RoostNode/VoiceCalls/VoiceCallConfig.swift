@@ -14,6 +14,8 @@ package struct VoiceCallConfig: Sendable, Equatable {
     package var turn: Relay?
     /// Clients are told to send all media through the relay, which hides their addresses from each other.
     package var isRelayOnly: Bool = false
+    /// The address of a room at the operator's meeting server, with `{room}` in place of its name.
+    package var groupURL: String?
 
     package init() {}
 }

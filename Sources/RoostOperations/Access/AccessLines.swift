@@ -57,6 +57,7 @@ extension ConversationLine {
         if access.rules != ConversationRules() {
             (visibility, history) = (access.rules.visibility.name, access.rules.history.name)
             slowSeconds = access.rules.slowSeconds
+            if access.rules.membersAdd { membersAdd = true }
         }
         let items = access.invites.map { InviteLine($0) }
         let restricted = access.restrictions.map {
@@ -71,6 +72,7 @@ extension ConversationLine {
         access.rules = ConversationRules(
             visibility: try choice(visibility ?? "private", "visibility"),
             history: try choice(history ?? "joined", "history"), slowSeconds: slowSeconds ?? 0)
+        access.rules.membersAdd = membersAdd == true
         access.invites = try (invites ?? []).map { try $0.invite() }
         access.restrictions = try (restrictions ?? []).map {
             try Restraint(

@@ -112,6 +112,7 @@ struct ConversationLine: ExportLine {
     var visibility: String?
     var history: String?
     var slowSeconds: UInt32?
+    var membersAdd: Bool?
     var invites: [InviteLine]?
     var restrictions: [RestrictionItem]?
 

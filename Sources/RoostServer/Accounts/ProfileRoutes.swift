@@ -23,6 +23,7 @@ struct ProfileRoutes: FeaturePart {
             $0.profile(of: account, at: node.wall())
             $0.fields(of: account.quiet, at: node.wall())
             $0.uploadLimit(of: node.configuration)
+            $0.field("group_call_url", ifPresent: node.configuration.features.calls.groupURL)
         }
     }
 

@@ -31,14 +31,14 @@ struct ConversationRoutes: FeaturePart {
         let body = try request.json()
         // A typo would silently create the wrong conversation.
         try body.refuseFields(except: [
-            "id", "type", "name", "user_ids", "description", "visibility", "history", "slow_seconds",
+            "id", "type", "name", "user_ids", "description", "visibility", "history", "slow_seconds", "members_add",
         ])
         let type: ConversationType = try body.required("type")
         let name = try body.changedName() ?? nil
         let setup: GroupSetup = try GroupSetup(
             description: body.changedDescription() ?? nil, rules: body.changedRules())
         guard setup.isDefault || type == .group || type == .channel else {
-            throw Problem.invalid("only groups and channels have description, visibility, history and slow_seconds")
+            throw Problem.invalid("only groups and channels have description, visibility, history, slow_seconds and members_add")
         }
         let written: [String] = try body.optional("user_ids") ?? []
         let caller = try request.caller(calls: Self.calls(changing: written.count))

@@ -102,6 +102,6 @@ extension JSONBody {
         let slow: UInt32? = try optional("slow_seconds", in: 0...ConversationRules.maxSlowSeconds)
         return try RulesChange(
             visibility: optional("visibility"), history: optional("history"),
-            slowSeconds: has("slow_seconds") ? slow ?? 0 : nil)
+            slowSeconds: has("slow_seconds") ? slow ?? 0 : nil, membersAdd: optional("members_add"))
     }
 }

@@ -1,3 +1,4 @@
+internal import RoostModel
 internal import RoostNode
 
 extension ServerFeature {
@@ -19,6 +20,9 @@ private enum VoiceCallKeys {
         calls.stun = try section.take("stun")?.strings(rule) { IceAddress($0)?.isRelay == false } ?? []
         calls.turn = try section.take("turn").map(relay)
         calls.isRelayOnly = try section.take("relay_only")?.bool() ?? false
+        calls.groupURL = try section.take("group_url")?.string("must be a URL such as https://meet.example.com/{room}") {
+            $0.contains("{room}") && WebLink($0.replacing("{room}", with: "room")) != nil
+        }
         try section.finish()
         guard !calls.isRelayOnly || calls.turn != nil else {
             throw section.failure("relay_only", "needs calls.turn, or no call could connect")
