@@ -10,17 +10,24 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// Only what was sent earlier; microseconds since 1970.
     package var before: Int64
     package var limit: UInt32
+    /// With a filter, `text` may be empty.
+    package var filter: SearchFilter?
     package init(for text: String, by user: UserID, in conversation: ConversationID?, before: Int64, limit: UInt32) {
         (self.text, self.user, self.conversation, self.before, self.limit) = (text, user, conversation, before, limit)
     }
 
     static var tag: UInt8 { 40 }
+    var neededVersion: UInt16 { filter == nil ? 1 : 4 }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     var needs: StateNeeds {
         StateNeeds(rows: StateRequest(conversations: conversation.map { [$0] } ?? [], memberships: [user]), user: user)
     }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.text, $0.user, $0.conversation, $0.before, $0.limit) }, Self.init)
+        FieldList({ ($0.text, $0.user, Widened($0.conversation, $0.filter), $0.before, $0.limit) }) {
+            var read = Self(for: $0, by: $1, in: $2.first, before: $3, limit: $4)
+            read.filter = $2.second
+            return read
+        }
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<SearchPage> {
@@ -37,7 +44,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let query = SearchQuery(
             partition: replica.partition, text: text,
             readers: conversations.compactMap { replica.reader(of: $0, for: user) }, before: before,
-            limit: min(Int(limit), Self.maxFound))
+            limit: min(Int(limit), Self.maxFound), filter: filter)
         return .lookUp(for: user, .messages(in: conversations)) { store in
             // On a full disk, search what is indexed already.
             try? store.indexMessages(for: query, maxBytes: Self.indexedFirst)
@@ -74,9 +81,12 @@ package struct SearchQuery: Sendable {
     /// Only what was sent earlier.
     package var before: Int64
     package var limit: Int
+    package var filter: SearchFilter?
     package init(
-        partition: PartitionID, text: String, readers: [ConversationReader], before: Int64 = .max, limit: Int
+        partition: PartitionID, text: String, readers: [ConversationReader], before: Int64 = .max, limit: Int,
+        filter: SearchFilter? = nil
     ) {
+        self.filter = filter
         (self.partition, self.text, self.readers, self.before, self.limit) = (partition, text, readers, before, limit)
     }
 }

@@ -4,11 +4,14 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostStorageAPI
 
 /// `GET /conversations`: a page of the caller's list, or of what has changed in it, most recently active first.
 struct ConversationListRoute: FeaturePart {
     /// This many members in a list count as one more call.
     private static let membersPerCall: Int = 32
+    /// A search by name reads this many pages of the list before it answers with a cursor.
+    private static let pagesPerSearch: Int = 20
     /// The cursor of a page of changes begins with this. Any other cursor continues the whole list.
     fileprivate static let changesPrefix: String = "~"
 
@@ -22,6 +25,9 @@ struct ConversationListRoute: FeaturePart {
             throw Problem.invalid("pinned must be true or false")
         }
         if onlyPinned { page.isPinned = true }
+        if let text = request.query("q"), !text.isEmpty {
+            return try await offLoop { [page] in try await find(text, from: page, request) }
+        }
         let given: ListState? = try request.listState()
         let isFirst: Bool = page.after == nil
         let wantsChanges: Bool = isFirst || request.query("cursor")?.hasPrefix(Self.changesPrefix) == true
@@ -44,6 +50,38 @@ struct ConversationListRoute: FeaturePart {
                 if isFirst, given != nil, list.isWhole { $0.field("reset", true) }
                 if isIncomplete { $0.field("incomplete", true) }
             }
+        }
+    }
+
+    /// The name of a direct conversation is in another partition, so this reads through the list.
+    private func find(_ text: String, from first: ConversationListRead, _ request: Request) async throws -> Response {
+        guard text.utf8.count <= DisplayName.maxBytes, request.query("since") == nil else {
+            throw Problem.invalid("q must have at most \(DisplayName.maxBytes) bytes, and does not go with since")
+        }
+        let (pattern, footprint) = (SearchPattern(text), try await request.footprint(at: node))
+        var (page, isIncomplete): (ConversationListRead, Bool) = (first, false)
+        var matches: [(place: ConversationPlace?, json: JSONText)] = []
+        page.limit = UInt32(ReadLimits.conversations)
+        for _ in 0..<Self.pagesPerSearch where matches.count <= first.limit {
+            let found: Gathered<ShownList> = await node.show(page, in: footprint)
+            let (list, people): (ConversationList, [UserID: Person]) = (found.value.list, found.value.people)
+            request.limits?.charge(page.user, calls: list.conversations.count / Self.membersPerCall)
+            if try request.isIncomplete(found.failure) { isIncomplete = true }
+            for conversation in list.conversations {
+                let others: [Person] = conversation.members.compactMap { $0.user == page.user ? nil : people[$0.user] }
+                let names: [String] = conversation.name.map { [$0] } ?? others.flatMap { [$0.name ?? "", $0.username] }
+                guard pattern.termCount > 0 ? pattern.matches(names) : names.contains(where: { $0.contains(text) }) else { continue }
+                let place: ConversationPlace? = list.places.first { $0.conversation == conversation.id }
+                matches.append((place, JSONText { $0.conversation(conversation, people) }))
+            }
+            page.after = list.nextCursor(after: page) == nil ? nil : list.places.last
+            if page.after == nil { break }
+        }
+        let shown = matches.prefix(Int(first.limit))
+        return .object {
+            $0.field("conversations", shown.map(\.json))
+            $0.field("next_cursor", (shown.count < matches.count ? shown.last?.place : page.after)?.base64URL)
+            if isIncomplete { $0.field("incomplete", true) }
         }
     }
 }

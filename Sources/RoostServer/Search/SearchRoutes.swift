@@ -32,28 +32,49 @@ struct SearchRoutes: FeaturePart {
         guard node.configuration.searches else {
             throw Problem(.notFound, "search_off", "this cluster does not index messages")
         }
-        guard let text = request.query("q") else { throw Problem.missing("q") }
+        let filter: SearchFilter? = try filter(of: request, for: caller.user)
+        guard let text = request.query("q") ?? filter.map({ _ in "" }) else { throw Problem.missing("q") }
         let pattern = SearchPattern(text.unicodeScalars.count <= Self.maxLength ? text : "")
-        guard (1...Self.maxWords).contains(pattern.termCount) else {
+        guard (1...Self.maxWords).contains(pattern.termCount) || text.isEmpty && filter != nil else {
             throw Problem.invalid("q must have 1 to \(Self.maxWords) words in at most \(Self.maxLength) characters")
         }
         let limit = try request.query("limit", in: 1...Self.maxFound) ?? 20
-        let read = SearchRead(
+        var read = SearchRead(
             for: text, by: caller.user, in: try request.query("conversation_id", as: ConversationID.self),
-            before: try request.query("cursor", in: 1...Int64.max) ?? .max, limit: limit)
+            before: try min(request.query("cursor", in: 1...Int64.max) ?? .max, time("before", in: request) ?? .max), limit: limit)
+        read.filter = filter
+        if filter != nil, await !node.speaks(read.request.since) { throw Problem.unavailable(Rejection.awaitsUpgrade) }
+        let blocked: [UserID] = filter?.mentioned == nil ? [] : try await node.ask(AccountRead(caller.user))?.blocked ?? []
         let footprint = try await request.footprint(at: node)
         let named = read.request.partition(count: node.configuration.partitions)
-        let pages = await node.gather(from: named.map { [$0] } ?? footprint) { _ in read }
+        let pages = await node.gather(from: named.map { [$0] } ?? footprint) { [read] _ in read }
         let isIncomplete = try request.isIncomplete(pages.failure)
         let page = Self.merge(pages.value.map(\.answer), limit: Int(limit))
         return .object {
-            $0.objects("messages", page.messages) { json, message in
+            $0.objects("messages", page.messages.filter { !blocked.contains($0.sender) }) { json, message in
                 message.writeFields(to: &json)
                 json.field("excerpt", pattern.excerpt(of: message))
             }
             $0.field("next_cursor", page.reached.map(String.init))
             if isIncomplete { $0.field("incomplete", true) }
         }
+    }
+
+    /// Nil if the query has none of the filters.
+    private func filter(of request: Request, for user: UserID) throws(Problem) -> SearchFilter? {
+        let (from, has): (String, String) = (request.query("from") ?? "", request.query("has") ?? "")
+        let filter = try SearchFilter(
+            sender: UsernameRules.userID(named: from), part: SearchFilter.Part(name: has),
+            mentioned: request.flag("mentions") ? user : nil, after: time("after", in: request) ?? 0)
+        guard from.isEmpty || filter.sender != nil else { throw .invalid("from must be a user's id or username") }
+        guard has.isEmpty || filter.part != nil else { throw .invalid("has must be file, link or poll") }
+        return filter != SearchFilter() || ["before", "after"].contains { request.query($0)?.isEmpty == false } ? filter : nil
+    }
+
+    private func time(_ name: String, in request: Request) throws(Problem) -> Int64? {
+        guard let text = request.query(name), !text.isEmpty else { return nil }
+        guard let seconds = Double(text), (0..<1e11).contains(seconds) else { throw .invalid("\(name) must be UNIX seconds") }
+        return Timestamps.microseconds(seconds)
     }
 
     /// Goes back only as far as every partition has searched, or the results would have gaps.

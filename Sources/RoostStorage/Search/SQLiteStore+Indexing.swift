@@ -190,6 +190,7 @@ private struct IndexingStep {
 
 extension SendCommand {
     fileprivate func writeWords(into buffer: inout ByteBuffer) {
+        SearchLabels.write(of: self, into: &buffer)
         // Most contents are a string without escapes. Its quotation marks are gaps, so it needs no decoding.
         let isWritten: Bool = content.withUnsafeReadableBytes { json in
             guard details == nil, json.first == UInt8(ascii: "\""), !json.contains(UInt8(ascii: "\\")) else {

@@ -21,8 +21,8 @@ extension SQLiteStore {
 
     package func search(_ query: SearchQuery) throws(StoreError) -> SearchPage {
         let pattern = SearchPattern(query.text)
-        let words = pattern.beginnings
-        guard !words.isEmpty, query.limit > 0 else { return SearchPage() }
+        let words = pattern.beginnings + (query.filter?.labels ?? [])
+        guard !words.isEmpty || query.filter != nil, query.limit > 0 else { return SearchPage() }
         return try readSnapshot { db in
             var (found, page) = ([Found](), SearchPage())
             for reader in query.readers {
@@ -44,18 +44,18 @@ extension SQLiteStore {
                     found.append(Found(reader: reader, key: key, seq: seq, sentAt: sentAt, isIndexed: seq <= indexed))
                 }
                 // There may be more.
-                if seqs.count == query.limit, let last = found.last {
+                if seqs.count == query.limit, let last = found.last, last.sentAt > query.filter?.after ?? 0 {
                     page.reached = max(page.reached ?? 0, last.sentAt)
                 }
             }
             var (bytes, passed): (Int, Int) = (0, 0)
-            for item in found.sorted(by: { $0.sentAt > $1.sentAt }) where item.sentAt >= page.reached ?? 0 {
+            for item in found.sorted(by: { $0.sentAt > $1.sentAt }) where item.sentAt >= page.reached ?? query.filter?.after ?? 0 {
                 let reader = try MessageReader(db, query.partition, item.reader.conversation, item.key)
                 guard let single = item.reader.message(item.seq),
                     let message = try reader.page(single).messages.first?.message
                 else { continue }
                 // The index knows no order of words, and may not know yet that the message was changed.
-                let matches: Bool = pattern.matches(SearchPattern.texts(message.content, message.details))
+                let matches: Bool = query.filter?.passes(message) != false && pattern.matches(SearchPattern.texts(message.content, message.details))
                 if matches { page.messages.append(message) }
                 if matches || item.isIndexed { bytes += message.payloadBytes } else { passed += message.payloadBytes }
                 if page.messages.count == query.limit || bytes > Self.pageBytes || passed > Self.tailBytes {

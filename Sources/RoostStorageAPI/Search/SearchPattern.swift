@@ -72,7 +72,7 @@ package struct SearchPattern: Sendable {
         return texts.lazy.compactMap(excerpt(of:)).first ?? []
     }
 
-    /// Nil if no term occurs.
+    /// Nil if no term occurs. Without terms, it is the beginning of the text.
     func excerpt(of text: String) -> [String]? {
         let words = SearchWords.of(text)
         let ranges = words.indices.lazy.flatMap { start in
@@ -80,7 +80,8 @@ package struct SearchPattern: Sendable {
                 range(ofTerm: $0, words[start...], in: text)
             }
         }
-        guard let first = ranges.first(where: { _ in true })?.lowerBound else { return nil }
+        let beginning: String.Index? = terms.isEmpty && !text.isEmpty ? text.startIndex : nil
+        guard let first = ranges.first(where: { _ in true })?.lowerBound ?? beginning else { return nil }
         let start = text.index(first, offsetBy: -Self.excerptLead, limitedBy: text.startIndex) ?? text.startIndex
         let end = text.index(start, offsetBy: Self.excerptLength, limitedBy: text.endIndex) ?? text.endIndex
         let shown = Array(ranges.prefix { $0.lowerBound < end })

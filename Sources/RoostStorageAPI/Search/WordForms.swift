@@ -31,6 +31,11 @@ package struct WordForms: Sendable, Hashable {
         }
     }
 
+    /// Stands for any of these beginnings, which all contain `core`.
+    package init(anyOf beginnings: [String], core: String) {
+        (forms, self.core) = (beginnings.map { Form(text: $0, isWhole: false) }, core)
+    }
+
     /// The form with which a folded word of a text begins, if any.
     func match(_ word: String) -> String? {
         if word.utf8.starts(with: forms[0].text.utf8) { return forms[0].text }
