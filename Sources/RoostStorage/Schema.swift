@@ -45,7 +45,7 @@ enum Schema {
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
         migrator.registerMigration("1.3") { db in
-            for part in [replacedChanges, threadSightings, identityLinks] { try db.execute(sql: part) }
+            for part in [replacedChanges, threadSightings, identityLinks, incomingHooks] { try db.execute(sql: part) }
         }
         return migrator
     }
@@ -236,6 +236,13 @@ enum Schema {
         CREATE TABLE identity_links (
             partition INTEGER NOT NULL, identity BLOB NOT NULL, user BLOB NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, identity)) WITHOUT ROWID;
+        """
+
+    private static let incomingHooks: String = """
+        CREATE TABLE incoming_hooks (
+            partition INTEGER NOT NULL, conversation BLOB NOT NULL, id BLOB NOT NULL, user BLOB NOT NULL,
+            creator BLOB NOT NULL, created_at INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, conversation, id)) WITHOUT ROWID;
         """
 
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.

@@ -107,7 +107,8 @@ extension PartitionState {
     private func refusal(of command: SendCommand, in conversation: ConversationState) -> Rejection? {
         // A direct message must never end up in a group that has taken its conversation's id.
         if command.peer != nil && !conversation.isDirect { return .conflict }
-        guard let role = conversation.members.role(of: command.sender) else { return .notMember }
+        guard let role = conversation.members.role(of: command.sender) else {
+ return isHook(command.sender, of: conversation) ? nil : .notMember }
         if let seq = command.details?.replyTo, !canRead(command.sender, conversation.id, seq) { return .unknownMessage }
         if conversation.isDirect, conversation.members.isClosed { return .unknownUser }
         // They would not see their own message on another device.
@@ -194,6 +195,8 @@ extension PartitionState {
         _ command: SendCommand, _ seq: UInt64, at position: Int, into output: inout ApplyOutput
     ) {
         let sender: UserID = command.sender
+        // An incoming hook is no member, and has no mark.
+        guard conversations[position].members.isCurrent(sender) else { return }
         if conversations[position].members.noteWriting(of: sender) {
             memberChanged(sender, at: position, into: &output)
         }

@@ -21,7 +21,7 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
         -> MessagePage
     /// The latest pin or unpin of each message that the query's reader can read.
     func pinChanges(_ query: MessageQuery) throws(StoreError) -> MessagePage
-    /// Nil if there is no such message.
+    /// The seq of the message with this id, or of the one that the change with this id has changed.
     func seq(of id: MessageID, by sender: UserID, in conversation: ConversationID, partition: PartitionID)
         throws(StoreError) -> UInt64?
     /// Rows of messages with this id (an id may be used by several senders).

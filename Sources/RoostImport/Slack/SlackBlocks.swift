@@ -4,17 +4,21 @@ internal import Foundation
 struct SlackBlocks {
     /// Is told the type of each block that has nothing to show as text.
     let unreadable: (String) -> Void
+    /// Whether titles are bold and linked, and plain texts are escaped, for `SlackMarkdown`.
+    var keepsLayout: Bool = false
 
     /// A card is what Slack calls an attachment.
     func text(ofCard card: JSON) -> String {
-        let title = card["title"].text.map { Markup.link(card["title_link"].text ?? $0, label: $0) }
-        let fields = card["fields"].items.map { "\($0["title"].text ?? ""): \($0["value"].text ?? "")" }
+        let title = card["title"].text.map {
+            keepsLayout ? bold(link(card["title_link"], label: literal($0))) : Markup.link(card["title_link"].text ?? $0, label: $0)
+        }
+        let fields = card["fields"].items.map { ($0["title"].text.map { bold(literal($0) + ":") + " " } ?? "") + ($0["value"].text ?? "") }
         let shared =
             card["text"].text == nil ? card["message_blocks"].items.flatMap { $0["message"]["blocks"].items } : []
         let body: [String] =
             [card["pretext"].text, title, card["text"].text].compactMap(\.self) + fields
             + (card["blocks"].items + shared).map(source).filter { !$0.isEmpty }
-        let buttons = card["actions"].items.map { link($0["url"], label: $0["text"].text) }
+        let buttons = card["actions"].items.filter { !keepsLayout || $0["url"].text != nil }.map { link($0["url"], label: $0["text"].text) }
         let main = body.isEmpty ? card["fallback"].text : Self.joined(body)
         let image = link(card["image_url"], label: nil)
         return Self.joined([card["author_name"].text, main, image, Self.joined(buttons), card["footer"].text])
@@ -28,7 +32,7 @@ struct SlackBlocks {
                 block["style"][$0.0].isTrue
             }
             let text = (block["text"].text ?? "").replacing("&", with: "&amp;").replacing("<", with: "&lt;")
-            return signs.reduce(text) { Markup.styled($0, $1.1) }
+            return signs.reduce(block["style"]["code"].isTrue ? text : literal(text)) { Markup.styled($0, $1.1) }
         case "link": return link(block["url"], label: block["text"].text)
         case "user": return "<@\(block["user_id"].text ?? "")>"
         case "usergroup": return "@" + (block["usergroup_id"].text ?? "")
@@ -46,6 +50,12 @@ struct SlackBlocks {
             let isNumbered = block["style"].text == "ordered"
             return inner.enumerated().map { (isNumbered ? "\($0 + 1). " : "- ") + $1 }.joined(separator: "\n")
         case "divider": return ""
+        case "plain_text": return literal(block["text"].text ?? "")
+        case "header" where keepsLayout: return bold(layout(of: block))
+        case "context" where keepsLayout, "actions" where keepsLayout:
+            // Icons say nothing, and only a control with an address does anything here.
+            let shown = block["elements"].items.filter { $0["url"].text != nil || $0["text"].text != nil }
+            return shown.map(source).joined(separator: " · ")
         default: return block == .null ? "" : layout(of: block)
         }
     }
@@ -53,7 +63,7 @@ struct SlackBlocks {
     /// Slack keeps adding types of blocks, so this goes by the fields that they have in common.
     private func layout(of block: JSON) -> String {
         let words = ["title", "caption", "label", "subtitle", "text", "description", "body", "placeholder", "alt_text"]
-            .map { block[$0].text ?? block[$0]["text"].text }
+            .map { block[$0]["type"].text == "plain_text" ? source(of: block[$0]) : block[$0].text ?? block[$0]["text"].text }
         let label = Self.joined(words)
         let address = ["url", "title_url", "video_url", "image_url"].map { block[$0] }.first { $0.text != nil }
         let rows = block["rows"].items.map { row in
@@ -65,6 +75,9 @@ struct SlackBlocks {
         if text.isEmpty { unreadable(block["type"].text ?? "") }
         return text
     }
+
+    private func bold(_ text: String) -> String { keepsLayout ? Markup.styled(text, "*") : text }
+    private func literal(_ text: String) -> String { keepsLayout ? SlackMarkdown.literal(text) : text }
 
     private func link(_ address: JSON, label: String?) -> String {
         address.text.map { "<\($0)|\((label ?? "").replacing("<", with: "&lt;").replacing(">", with: "&gt;"))>" }

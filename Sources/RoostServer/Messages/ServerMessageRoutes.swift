@@ -19,20 +19,6 @@ struct ServerMessageRoutes: FeaturePart {
         }
     }
 
-    private struct Accepted {
-        var conversation: ConversationID
-        var seq: UInt64
-        var sentAt: Int64
-        var expiresAt: Int64?
-
-        func write(to json: inout JSONText) {
-            json.field("conversation_id", conversation.description)
-            json.field("seq", seq)
-            json.field("sent_at", microseconds: sentAt)
-            if let expiresAt { json.field("expires_at", microseconds: expiresAt) }
-        }
-    }
-
     private func post(_ request: Request, _ key: APIKey) async throws -> Response {
         let body = try request.json()
         let users: [String]? = try body.optional("to_users")
@@ -49,7 +35,7 @@ struct ServerMessageRoutes: FeaturePart {
         guard users == nil, conversations == nil else {
             return try await send(copies(of: message, users ?? [], conversations ?? []), id, from: sender)
         }
-        let accepted = try await send(message, id, from: sender)
+        let accepted = try await node.send(message, id, from: sender)
         return .object {
             $0.field("id", id.description)
             accepted.write(to: &$0)
@@ -74,8 +60,8 @@ struct ServerMessageRoutes: FeaturePart {
 
     /// Each copy succeeds or fails by itself. An id counts per conversation, so all share one, and a retry is safe.
     private func send(_ copies: [ClientSend], _ id: MessageID, from sender: UserID) async throws -> Response {
-        let outcomes = try await concurrently(copies) { copy -> Result<Accepted, Problem> in
-            do { return .success(try await send(copy, id, from: sender)) } catch let problem as Problem {
+        let outcomes = try await concurrently(copies) { copy -> Result<AcceptedSend, Problem> in
+            do { return .success(try await node.send(copy, id, from: sender)) } catch let problem as Problem {
                 return .failure(problem)
             }
         }
@@ -94,36 +80,5 @@ struct ServerMessageRoutes: FeaturePart {
                 }
             }
         }
-    }
-
-    private func send(_ message: ClientSend, _ id: MessageID, from sender: UserID) async throws -> Accepted {
-        let (conversation, peer) = try await destination(of: message, from: sender)
-        // Calls have no order among each other: each is the first send of a session of its own.
-        let order = SendOrder(session: SessionID(.random(in: 1 ... .max)), run: 0, counter: 1, base: 1)
-        var command = SendCommand(
-            conversation: conversation, peer: peer, sender: sender, device: .server, id: id, type: message.type,
-            content: message.content, order: order, details: message.details)
-        command.yieldsToTimer = message.yieldsToTimer
-        let result = try await TraceParent.$current.withValue(message.trace ?? TraceParent.current) {
-            try await node.apply(.send(command))
-        }
-        guard case .sent(_, let seq, let sentAt, let expiresAt) = result else {
-            throw Problem(Rejection.unavailable)
-        }
-        return Accepted(conversation: conversation, seq: seq, sentAt: sentAt, expiresAt: expiresAt)
-    }
-
-    private func destination(of message: ClientSend, from sender: UserID) async throws -> (ConversationID, UserID?) {
-        guard let name = message.toUser else {
-            guard let conversation = message.conversation else { throw Problem.missing("conversation_id or to_user") }
-            return (conversation, nil)
-        }
-        guard let peer = UsernameRules.userID(named: name) else { throw Problem(.unknownUser) }
-        let conversation = ConversationID(direct: sender, peer)
-        guard message.conversation ?? conversation == conversation else {
-            throw Problem.invalid("conversation_id is not the conversation with to_user")
-        }
-        if peer != sender { try await node.requireWelcome(sender, by: peer, as: name) }
-        return (conversation, peer)
     }
 }

@@ -1,0 +1,114 @@
+package import RoostCore
+package import RoostModel
+
+enum IncomingHooksFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [IncomingHook.self, EndHookCommand.self]
+    static let reads: [any DeclaredRead.Type] = [IncomingHooksRead.self]
+    static let rows: [any TableRow.Type] = [IncomingHook.self]
+}
+
+/// Lets a bot account post into a group without being a member, so it reads nothing and has no receipts.
+package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
+    package static let maxOfConversation: Int = 25
+    private static let maxOfPartition: Int = 2_000
+
+    package var conversation: ConversationID
+    /// The hash of its code.
+    package var id: InviteID
+    package var user: UserID
+    package var creator: UserID
+    /// Microseconds since 1970.
+    package var createdAt: Int64
+
+    package init(in conversation: ConversationID, id: InviteID, user: UserID, creator: UserID, createdAt: Int64) {
+        (self.conversation, self.id, self.user, self.creator, self.createdAt) = (conversation, id, user, creator, createdAt)
+    }
+
+    package static let tag = CommandTag(246, "createIncomingHook")
+    package static var since: UInt16 { 4 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, creator) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.id, $0.user, $0.creator, $0.createdAt) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let refusal = state.refusal(ofManaging: conversation, by: creator) { return .rejected(refusal) }
+        guard state.hooks(of: conversation).count < Self.maxOfConversation, state.resident[Self.self].rows.count < Self.maxOfPartition
+        else { return .rejected(.limitExceeded) }
+        state.resident[Self.self].write(self, into: &output)
+        return .done
+    }
+}
+
+extension IncomingHook: SortedRow {
+    package static let table = CheckedTable(
+        73, "incoming_hooks", key: ["partition", "conversation", "id"], values: ["user", "creator", "created_at"])
+
+    package var keyCells: [Cell] { [.id(conversation), .id(id)] }
+    package var valueCells: [Cell] { [.id(user), .id(creator), .integer(createdAt)] }
+    package func precedes(_ other: Self) -> Bool { (conversation, id) < (other.conversation, other.id) }
+
+    package init(columns row: some StoredColumns) throws {
+        try self.init(
+            in: ConversationID(row.uuid(1)), id: InviteID(row.uuid(2)), user: UserID(row.uuid(3)),
+            creator: UserID(row.uuid(4)), createdAt: row.integer(5))
+    }
+}
+
+extension PartitionState {
+    func hooks(of conversation: ConversationID) -> ArraySlice<IncomingHook> {
+        let all: [IncomingHook] = resident[IncomingHook.self].rows
+        return all[all.lowerBound { $0.conversation < conversation }...].prefix { $0.conversation == conversation }
+    }
+
+    /// A hook ends with the last member, because nobody would read its messages.
+    func isHook(_ user: UserID, of conversation: ConversationState) -> Bool {
+        conversation.canBeJoined && !conversation.access[user].isBanned && hooks(of: conversation.id).contains { $0.user == user }
+    }
+}
+
+package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var id: InviteID
+    package var conversation: ConversationID
+    package var actor: UserID
+
+    package init(_ id: InviteID, in conversation: ConversationID, by actor: UserID) {
+        (self.id, self.conversation, self.actor) = (id, conversation, actor)
+    }
+
+    package static let tag = CommandTag(247, "endIncomingHook")
+    package static var since: UInt16 { IncomingHook.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.conversation, $0.actor) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let refusal = state.refusal(ofManaging: conversation, by: actor) { return .rejected(refusal) }
+        guard let hook = state.hooks(of: conversation).first(where: { $0.id == id }) else { return .rejected(.unknownKey) }
+        state.resident[IncomingHook.self].delete(hook, into: &output)
+        return .done
+    }
+}
+
+/// A conversation's hooks for somebody who manages it. Without a conversation, it gives all of the partition's.
+package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID?
+    package var viewer: UserID
+
+    package init(of conversation: ConversationID?, for viewer: UserID) { (self.conversation, self.viewer) = (conversation, viewer) }
+
+    static var tag: UInt8 { 250 }
+    static var since: UInt16 { IncomingHook.since }
+    var home: HomePartition { conversation.map { .of($0) } ?? .given }
+    var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: viewer) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init(of:for:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[IncomingHook]> {
+        guard let conversation else { return .answer(replica.state.resident[IncomingHook.self].rows) }
+        if let refusal = replica.state.refusal(ofManaging: conversation, by: viewer) { return .refuse(refusal) }
+        return .answer(Array(replica.state.hooks(of: conversation)))
+    }
+}
