@@ -255,6 +255,7 @@ struct MessageReader {
                 if message.details?.isEmpty == true { message.details = nil }
             }
         }
+        try showButtons(of: &message, after: changes)
         let kinds: [MessageChange.Kind] = try changes.values.sorted { $0.seq < $1.seq }.map {
             try decode($0.value).kind
         }
@@ -276,7 +277,8 @@ struct MessageReader {
         }
         let changes = try changes(of: change.target)
         let kind = change.kind.traits.tag
-        if changes[kind]?.seq != seq { return true }
+        // No press replaces another: a bot that was away must get them all.
+        if changes[kind]?.seq != seq, change.press == nil { return true }
         guard kind != .delete else { return false }
         return try changes[.delete] != nil || expiry(of: change.target).map { $0 <= query.time } ?? false
     }

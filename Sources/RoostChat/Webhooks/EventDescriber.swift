@@ -9,6 +9,7 @@ package enum EventType: String, CaseIterable {
     case messagePinned = "message.pinned"
     case messageReactions = "message.reactions"
     case messagePoll = "message.poll"
+    case messagePressed = "message.pressed"
     case messageSkipped = "message.skipped"
     case memberAdded = "member.added"
     case memberRemoved = "member.removed"

@@ -48,7 +48,7 @@ extension Partition {
                 var query: MessageQuery = MessageQuery(
                     partition: partition, conversation: target.conversation, wanted: .messages(for: nil), at: 0,
                     after: target.seq - 1, before: target.seq + 1, limit: 1, maxBytes: .max)
-                query.asksExtensions = false
+                (query.asksExtensions, query.maxRevision) = (false, .max)
                 var stored = try Stored(
                     message: store.page(query).messages.first?.message,
                     replaced: store.replacedChanges(

@@ -5,7 +5,7 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// Exports and imports call all of these alike.
-let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines(), PreviewLines(), CallLines()]
+let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines()]
 
 /// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only
 /// what it needs. See docs/decisions/0050-message-extensions.md.
@@ -68,10 +68,12 @@ struct ImportedMessage {
     }
 
     /// Reads and checks fields as a node does those of a client's send.
-    mutating func read(_ kind: any JSONExtension.Type, in line: ByteBuffer) throws(Problem) {
+    /// - Parameter asReceived: reads instead what only a node may write.
+    mutating func read(_ kind: any JSONExtension.Type, in line: ByteBuffer, asReceived: Bool = false) throws(Problem) {
         var whole: MessageDetails = details
         do throws(FrameError) {
-            try JSONObject.read(line) { (json: JSONObject) throws(FrameError) in try kind.read(sent: json, into: &whole)
+            try JSONObject.read(line) { (json: JSONObject) throws(FrameError) in
+ try asReceived ? kind.read(received: json, into: &whole) : kind.read(sent: json, into: &whole)
             }
         } catch {
             throw .invalid(error.detail)

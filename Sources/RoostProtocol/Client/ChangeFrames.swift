@@ -56,7 +56,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case "edit":
             kind = try .edit(type: input.type(in: json), content: input.content(in: json))
             mentions = try input.mentions(in: json)
-            edited = try EditedExtensions(in: json)
+            edited = try EditedExtensions(in: json, userID: input.userID)
             stream = try StreamStage(json).flatMap { $0 == .open ? nil : $0 }
         case "delete": kind = .delete
         case "react": kind = .react(try UserReactions.emoji(in: json))

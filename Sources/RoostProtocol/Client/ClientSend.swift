@@ -110,7 +110,7 @@ extension ClientInput {
             } ?? [],
             isForwarded: json.optional("forwarded") ?? false,
             stream: json.optional("streaming") == true ? .open : nil)
-        try details.readExtensions(sent: json)
+        try details.readExtensions(sent: json, userID: userID)
         return details.isEmpty ? nil : details
     }
 

@@ -22,10 +22,10 @@ package struct EditedExtensions: Sendable, Equatable {
         details.extensions[Value.self] = value
     }
 
-    init(in json: JSONObject) throws(FrameError) {
+    init(in json: JSONObject, userID: (String) -> UserID?) throws(FrameError) {
         for kind in Self.kinds where json[kind.field] != nil {
             tags.append(kind.tag)
-            try kind.read(sent: json, into: &details)
+            try kind.read(sent: json, userID: userID, into: &details)
         }
     }
 

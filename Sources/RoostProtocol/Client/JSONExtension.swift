@@ -4,9 +4,17 @@ package import RoostModel
 package protocol JSONExtension: ExtensionValue {
     /// Reads a client's send, and checks what can be checked without the conversation.
     static func read(sent json: JSONObject, into details: inout MessageDetails) throws(FrameError)
+    /// A value that may name users by their usernames implements this too.
+    static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails) throws(FrameError)
     /// Reads a message or a change as a node has written it.
     static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError)
     func writeFields(in place: JSONPlace, of details: MessageDetails, to json: inout JSONText)
+}
+
+extension JSONExtension {
+    package static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails) throws(FrameError) {
+        try read(sent: json, into: &details)
+    }
 }
 
 /// The kinds of JSON object in which an extension's fields can stand.
@@ -36,14 +44,14 @@ package protocol JSONChange: ExtensionValue {
 /// Frames are read and written by these lists, in nodes and in the Swift SDK.
 package enum JSONExtensions {
     static let values: [any JSONExtension.Type] = [
-        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self,
+        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self, Buttons.self,
     ]
-    package static let changes: [any JSONChange.Type] = [PollChange.self]
+    package static let changes: [any JSONChange.Type] = [PollChange.self, ButtonPress.self]
 }
 
 extension MessageDetails {
-    mutating func readExtensions(sent json: JSONObject) throws(FrameError) {
-        for kind in JSONExtensions.values { try kind.read(sent: json, into: &self) }
+    mutating func readExtensions(sent json: JSONObject, userID: (String) -> UserID?) throws(FrameError) {
+        for kind in JSONExtensions.values { try kind.read(sent: json, userID: userID, into: &self) }
     }
 
     mutating func readExtensions(received json: JSONObject) throws(FrameError) {

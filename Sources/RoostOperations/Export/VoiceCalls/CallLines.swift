@@ -8,14 +8,6 @@ struct CallLines: LineExtension {
     let messageFields: [String] = ["call"]
 
     func read(message line: ByteBuffer, into item: inout ImportedMessage) throws {
-        var details: MessageDetails = item.details
-        do throws(FrameError) {
-            try JSONObject.read(line) { (json: JSONObject) throws(FrameError) in
-                try CallSummary.read(received: json, into: &details)
-            }
-        } catch {
-            throw Problem.invalid(error.detail)
-        }
-        item.details = details
+        try item.read(CallSummary.self, in: line, asReceived: true)
     }
 }

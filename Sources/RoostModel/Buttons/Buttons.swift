@@ -1,0 +1,86 @@
+/// The buttons below a message.
+public struct Buttons: Sendable, Equatable {
+    /// A button has either an `id`, with which it is pressed, or a `url`, which it opens.
+    public struct Item: Sendable, Equatable, Codable {
+        public var label: String
+        public var id: String?
+        public var url: String?
+        /// `primary` or `danger`.
+        public var style: String?
+
+        public init(_ label: String, id: String? = nil, url: String? = nil, style: String? = nil) {
+            (self.label, self.id, self.url, self.style) = (label, id, url, style)
+        }
+    }
+
+    public struct Pressed: Sendable, Equatable, Codable {
+        public var button: String
+        public var user: UserID
+
+        package init(_ button: String, by user: UserID) { (self.button, self.user) = (button, user) }
+
+        private enum CodingKeys: String, CodingKey { case button, user = "user_id" }
+    }
+
+    public static let maxItems: Int = 10
+
+    public var items: [Item]
+    /// Whether only the first press counts.
+    public var isOnce: Bool
+    /// Who may press. If it is empty, every member may.
+    public var users: [UserID]
+    /// The press that has won, if only the first counts.
+    public package(set) var pressed: Pressed?
+    /// Presses up to this seq were of buttons that an edit has replaced.
+    package var replacedAfter: UInt64 = 0
+    /// The seq of the message's last edit. It is filled in when the message is read, and stays at that node.
+    package var lastEdit: UInt64 = 0
+
+    public init(_ items: [Item], isOnce: Bool = false, for users: [UserID] = []) {
+        (self.items, self.isOnce, self.users) = (items, isOnce, users)
+    }
+}
+
+extension Buttons: Codable {
+    private enum CodingKeys: String, CodingKey { case items, isOnce = "once", users = "for", pressed }
+}
+
+extension Buttons: ExtensionValue {
+    package static var tag: UInt8 { 25 }
+    package var neededVersion: UInt16 { 4 }
+    package var payloadBytes: Int {
+        items.reduce(16 * users.count) { $0 + $1.label.utf8.count + ($1.id ?? $1.url ?? "").utf8.count }
+    }
+
+    package var asSent: Self? {
+        var sent: Self = self
+        sent.lastEdit = 0
+        return sent
+    }
+}
+
+/// The sender of this change has pressed a button.
+package struct ButtonPress: ExtensionValue {
+    package var button: String
+    /// The revision of the message that they saw.
+    package var revision: UInt64?
+
+    package init(_ button: String, revision: UInt64?) { (self.button, self.revision) = (button, revision) }
+
+    package static var tag: UInt8 { 26 }
+    package var neededVersion: UInt16 { 4 }
+}
+
+extension MessageDetails {
+    public var buttons: Buttons? {
+        get { extensions[Buttons.self] }
+        set { extensions[Buttons.self] = newValue }
+    }
+}
+
+extension MessageChange {
+    /// The id of the button, if the change is a press.
+    public var pressedButton: String? { press?.button }
+
+    package var press: ButtonPress? { if case .extended(let change) = kind { change.value as? ButtonPress } else { nil } }
+}
