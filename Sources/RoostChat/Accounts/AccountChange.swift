@@ -40,6 +40,8 @@ package enum AccountChange: Sendable, Equatable {
     case signedOn(subject: String?, name: String?)
     case quietUntil(Int64?)
     case quietHours(QuietHours?)
+    case addAgent(AgentToken)
+    case removeAgent(InviteID)
 }
 
 package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRecord {
@@ -56,7 +58,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
-        case .link, .signedOn, .quietUntil, .quietHours: 4
+        case .link, .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent: 4
         case .profile(let change): change.neededVersion
         default: 1
         }
@@ -103,6 +105,12 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .mayStream(let may): record.mayStream = may
         case .quietUntil(let end): record.quiet.until = end
         case .quietHours(let hours): record.quiet.hours = hours
+        case .addAgent(let token):
+            record.agentTokens = former.agentTokens(validAt: stamp) + [token]
+            guard record.agentTokens.count <= AgentToken.maxOfUser else { return .rejected(.limitExceeded) }
+        case .removeAgent(let id):
+            record.agentTokens.removeAll { $0.id == id }
+            guard record != former else { return .rejected(.unknownKey) }
         case .link(let identity): record.signOn = SignOn(linkedTo: identity)
         case .signedOn(let subject, let name):
             (record.signOn.subject, record.signOn.name) = (subject ?? former.signOn.subject, name ?? former.signOn.name)
@@ -116,7 +124,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.passwordHash = ""
             record.profile = UserProfile()
             record.blocked = []
-            (record.signOn, record.quiet) = (SignOn(), QuietRule())
+            (record.signOn, record.quiet, record.agentTokens) = (SignOn(), QuietRule(), [])
             record.reachability = .nobody
             output.revoked.append(user)
         }
@@ -168,6 +176,8 @@ extension AccountChange: WireValue {
         case signedOn = 13
         case quietUntil = 14
         case quietHours = 15
+        case addAgent = 16
+        case removeAgent = 17
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -187,6 +197,8 @@ extension AccountChange: WireValue {
         case .signedOn(let subject, let name): buffer.write(Kind.signedOn, subject, name)
         case .quietUntil(let end): buffer.write(Kind.quietUntil, end)
         case .quietHours(let hours): buffer.write(Kind.quietHours, hours)
+        case .addAgent(let token): buffer.write(Kind.addAgent, token)
+        case .removeAgent(let id): buffer.write(Kind.removeAgent, id)
         }
     }
 
@@ -207,6 +219,8 @@ extension AccountChange: WireValue {
         case .signedOn: self = try .signedOn(subject: buffer.read(), name: buffer.read())
         case .quietUntil: self = .quietUntil(try buffer.read())
         case .quietHours: self = .quietHours(try buffer.read())
+        case .addAgent: self = .addAgent(try buffer.read())
+        case .removeAgent: self = .removeAgent(try buffer.read())
         }
     }
 }

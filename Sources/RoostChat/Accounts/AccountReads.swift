@@ -35,8 +35,8 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.accounts))
         return .lookUp(for: nil, .messages(in: [])) { store in
             var accounts = try store.accounts(partition: partition, after: after, limit: limit)
-            // Without their revocations, so that a thousand fit a frame.
-            for place in accounts.indices { accounts[place].revocations = TokenRevocations() }
+            // Without their revocations and tokens, so that a thousand fit a frame.
+            for place in accounts.indices { (accounts[place].revocations, accounts[place].agentTokens) = (TokenRevocations(), []) }
             return accounts
         }
     }

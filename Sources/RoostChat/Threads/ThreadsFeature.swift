@@ -67,6 +67,7 @@ private enum ThreadsExtension: MessageExtension {
             let isForAll: Bool = mentionsAll || isDirect && reply.isRevised
             note(.follow(after: row.seq - 1), for: isForAll ? Array(members.users) : reply.mentioned)
             note(.follow(after: row.seq), for: [send.sender])
+            guard send.details?.agent == nil else { return }
             note(.read(row.seq), for: [send.sender])
             noteSighting(.seen(row.seq))
         case .edit: note(.follow(after: row.target - 1), for: mentionsAll ? Array(members.users) : reply.mentioned)

@@ -58,6 +58,7 @@ package struct FeatureSettings: Sendable, Equatable {
     package var files = FileConfig()
     package var previews: PreviewConfig = PreviewConfig()
     package var calls: VoiceCallConfig = VoiceCallConfig()
+    package var offersMCP: Bool = true
     package var hooks: [HookConfig] = []
     package var beforeSend: BeforeSendConfig?
     /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.

@@ -5,7 +5,7 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// Exports and imports call all of these alike.
-let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines()]
+let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines(), AgentLines()]
 
 /// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only
 /// what it needs. See docs/decisions/0050-message-extensions.md.

@@ -44,7 +44,7 @@ package protocol JSONChange: ExtensionValue {
 /// Frames are read and written by these lists, in nodes and in the Swift SDK.
 package enum JSONExtensions {
     static let values: [any JSONExtension.Type] = [
-        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self, Buttons.self,
+        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self, Buttons.self, AgentLabel.self,
     ]
     package static let changes: [any JSONChange.Type] = [PollChange.self, ButtonPress.self]
 }

@@ -9,7 +9,7 @@ struct UserRoutes: FeaturePart {
     private static let maxListed = 100
     private static let maxFound: UInt32 = 50
     /// The shortest query. With one letter, a few calls would list everybody. One Chinese character may be a name.
-    private static let minBeginning = 2
+    fileprivate static let minBeginning = 2
 
     let services: Services
 
@@ -23,7 +23,9 @@ struct UserRoutes: FeaturePart {
     /// Looks up users by the beginning of a name, by id, or one by name.
     private func list(_ request: Request) async throws -> Response {
         if let beginning = request.query("q") {
-            return try await find(beginning, request, request.caller(calls: node.callsOfAll))
+            let found: [Person] = try await node.people(
+                named: beginning, as: "q", for: request.caller(calls: node.callsOfAll).user, limit: request.query("limit", in: 1...Self.maxFound) ?? 20)
+            return .json { $0.value(found) }
         }
         if request.query("ids") != nil {
             let users = try request.users("ids", atMost: Self.maxListed)
@@ -35,25 +37,6 @@ struct UserRoutes: FeaturePart {
             throw Problem(.unknownUser)
         }
         return .json { $0.value(person) }
-    }
-
-    private func find(_ beginning: String, _ request: Request, _ caller: Caller) async throws -> Response {
-        let limit = try request.query("limit", in: 1...Self.maxFound) ?? 20
-        let beginning = beginning.split(separator: " ", omittingEmptySubsequences: true).joined(separator: " ")
-        guard beginning.utf8.count <= DisplayName.maxBytes,
-            beginning.count >= Self.minBeginning || SearchPattern(beginning).hasGlyphs
-        else {
-            throw Problem.invalid(
-                "q must have at least \(Self.minBeginning) letters, and at most \(DisplayName.maxBytes) bytes")
-        }
-        let read = FindPeopleRead(named: beginning, for: caller.user, limit: limit)
-        // Whoever has exactly this username comes first, however many others match.
-        let exact = UsernameRules.userID(of: String(beginning.trimmingPrefix("@")))
-        func rank(_ person: Person) -> (Int, String, UserID) {
-            (person.user == exact ? 0 : 1, person.name ?? person.username, person.user)
-        }
-        let found = try await node.askAll { _ in read }.joined().sorted { rank($0) < rank($1) }
-        return .json { $0.value(Array(found.prefix(Int(limit)))) }
     }
 
     private func blocked(by caller: Caller) async throws -> Response {
@@ -69,5 +52,25 @@ struct UserRoutes: FeaturePart {
         try await node.changeAccount(of: caller.user, isBlocked ? .block(other) : .unblock(other))
         try await node.apply(SetBlockedCommand(other, by: caller.user, isBlocked))
         return .object { $0.field("status", isBlocked ? "blocked" : "unblocked") }
+    }
+}
+
+extension NodeService {
+    func people(named beginning: String, as field: String, for viewer: UserID, limit: UInt32) async throws -> [Person] {
+        let beginning = beginning.split(separator: " ", omittingEmptySubsequences: true).joined(separator: " ")
+        guard beginning.utf8.count <= DisplayName.maxBytes,
+            beginning.count >= UserRoutes.minBeginning || SearchPattern(beginning).hasGlyphs
+        else {
+            throw Problem.invalid(
+                "\(field) must have at least \(UserRoutes.minBeginning) letters, and at most \(DisplayName.maxBytes) bytes")
+        }
+        let read = FindPeopleRead(named: beginning, for: viewer, limit: limit)
+        // Whoever has exactly this username comes first, however many others match.
+        let exact = UsernameRules.userID(of: String(beginning.trimmingPrefix("@")))
+        func rank(_ person: Person) -> (Int, String, UserID) {
+            (person.user == exact ? 0 : 1, person.name ?? person.username, person.user)
+        }
+        let found = try await askAll { _ in read }.joined().sorted { rank($0) < rank($1) }
+        return Array(found.prefix(Int(limit)))
     }
 }

@@ -29,15 +29,9 @@ struct SearchRoutes: FeaturePart {
     }
 
     private func search(_ request: Request, _ caller: Caller) async throws -> Response {
-        guard node.configuration.searches else {
-            throw Problem(.notFound, "search_off", "this cluster does not index messages")
-        }
         let filter: SearchFilter? = try filter(of: request, for: caller.user)
         guard let text = request.query("q") ?? filter.map({ _ in "" }) else { throw Problem.missing("q") }
-        let pattern = SearchPattern(text.unicodeScalars.count <= Self.maxLength ? text : "")
-        guard (1...Self.maxWords).contains(pattern.termCount) || text.isEmpty && filter != nil else {
-            throw Problem.invalid("q must have 1 to \(Self.maxWords) words in at most \(Self.maxLength) characters")
-        }
+        let pattern: SearchPattern = try Self.pattern(text, named: "q", mayBeEmpty: filter != nil, at: node)
         let limit = try request.query("limit", in: 1...Self.maxFound) ?? 20
         var read = SearchRead(
             for: text, by: caller.user, in: try request.query("conversation_id", as: ConversationID.self),
@@ -60,6 +54,17 @@ struct SearchRoutes: FeaturePart {
         }
     }
 
+    static func pattern(_ text: String, named name: String, mayBeEmpty: Bool = false, at node: any NodeService) throws -> SearchPattern {
+        guard node.configuration.searches else {
+            throw Problem(.notFound, "search_off", "this cluster does not index messages")
+        }
+        let pattern = SearchPattern(text.unicodeScalars.count <= Self.maxLength ? text : "")
+        guard (1...Self.maxWords).contains(pattern.termCount) || text.isEmpty && mayBeEmpty else {
+            throw Problem.invalid("\(name) must have 1 to \(Self.maxWords) words in at most \(Self.maxLength) characters")
+        }
+        return pattern
+    }
+
     /// Nil if the query has none of the filters.
     private func filter(of request: Request, for user: UserID) throws(Problem) -> SearchFilter? {
         let (from, has): (String, String) = (request.query("from") ?? "", request.query("has") ?? "")
@@ -78,7 +83,7 @@ struct SearchRoutes: FeaturePart {
     }
 
     /// Goes back only as far as every partition has searched, or the results would have gaps.
-    private static func merge(_ pages: [SearchPage], limit: Int) -> SearchPage {
+    static func merge(_ pages: [SearchPage], limit: Int) -> SearchPage {
         var reached = pages.compactMap(\.reached).max()
         let found = pages.flatMap(\.messages).sorted { $0.sentAt > $1.sentAt }
         var room = maxBytes

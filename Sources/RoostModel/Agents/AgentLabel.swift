@@ -1,0 +1,20 @@
+/// Marks a message that a user's agent has sent in their name. The user has not seen the conversation because of it.
+package struct AgentLabel: ExtensionValue {
+    /// The name of the agent's token. It is empty once the message is deleted.
+    package var name: String
+
+    package init(_ name: String) { self.name = name }
+
+    package static var tag: UInt8 { 27 }
+    package var neededVersion: UInt16 { 4 }
+    package var remnant: Self? { Self("") }
+    package var movesReadMark: Bool { false }
+}
+
+extension MessageDetails {
+    /// The name of the agent that has sent the message for its user. Only the server can set it.
+    public package(set) var agent: String? {
+        get { extensions[AgentLabel.self]?.name }
+        set { extensions[AgentLabel.self] = newValue.map(AgentLabel.init) }
+    }
+}

@@ -1,0 +1,88 @@
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostProtocol
+
+/// A JSON-RPC message of the Model Context Protocol.
+struct MCPMessage {
+    struct Failure: Error {
+        enum Code: Int {
+            case parse = -32_700
+            case invalidRequest = -32_600
+            case unknownMethod = -32_601
+            case invalidParameters = -32_602
+            case headerMismatch = -32_020
+            case unsupportedVersion = -32_022
+        }
+
+        var code: Code
+        var message: String
+        var status: HTTPResponseStatus = .badRequest
+        var data: JSONText?
+
+        func reply(to id: ByteBuffer?) -> Response {
+            var reply: Response = .object {
+                $0.field("jsonrpc", "2.0")
+                $0.field("id", id)
+                $0.object("error") {
+                    $0.field("code", code.rawValue)
+                    $0.field("message", message)
+                    $0.field("data", ifPresent: data)
+                }
+            }
+            reply.status = status
+            return reply
+        }
+    }
+
+    /// This revision has no handshake.
+    static let newest: String = "2026-07-28"
+    /// These begin with `initialize`, and do not differ in what is used here.
+    static let withHandshake: [String] = ["2025-11-25", "2025-06-18", "2025-03-26"]
+
+    /// The JSON of its id. A notification has none.
+    let id: ByteBuffer?
+    let method: String
+    let parameters: JSONBody
+
+    /// The revision that a message without a handshake names.
+    var version: String? { (parameters["_meta"] as JSONBody?)?["io.modelcontextprotocol/protocolVersion"] }
+
+    init(_ body: ByteBuffer) throws(Failure) {
+        let json: JSONBody
+        do { json = try JSONBody(body) } catch {
+            throw Failure(code: .parse, message: "the body must be one JSON object: \(error.detail)")
+        }
+        let hasValidID: Bool = !json.has("id") || json["id"] as String? != nil || json["id"] as Double? != nil
+        guard json["jsonrpc"] == "2.0", json.duplicate == nil, hasValidID, let method: String = json["method"] else {
+            throw Failure(code: .invalidRequest, message: "jsonrpc must be \"2.0\", method a string, and id a string or a number")
+        }
+        (id, self.method, parameters) = (json["id"], method, json["params"] ?? JSONBody())
+    }
+
+    /// A proxy may have decided by the headers, so they must say what the body does.
+    func check(_ headers: HTTPHeaders) throws(Failure) {
+        let stated: [(String, String?)] = [("mcp-protocol-version", version), ("mcp-method", method), ("mcp-name", parameters["name"])]
+        for case (let name, let value?) in stated where headers[name].contains(where: { $0 != value }) {
+            throw Failure(code: .headerMismatch, message: "the header \(name) differs from the body")
+        }
+        let supported: [String] = [Self.newest] + Self.withHandshake
+        guard method != "initialize", let asked = version ?? headers.first(name: "mcp-protocol-version"), !supported.contains(asked) else { return }
+        let data: JSONText = .object {
+            $0.field("supported", supported)
+            $0.field("requested", asked)
+        }
+        throw Failure(code: .unsupportedVersion, message: "this protocol version is not supported", data: data)
+    }
+
+    func reply(_ fields: (inout JSONText) -> Void) -> Response {
+        .object {
+            $0.field("jsonrpc", "2.0")
+            $0.field("id", id)
+            $0.object("result") {
+                // Older clients refuse a field in the answer to a ping.
+                if method != "ping" || version != nil { $0.field("resultType", "complete") }
+                fields(&$0)
+            }
+        }
+    }
+}
