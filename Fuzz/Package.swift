@@ -39,7 +39,10 @@ let package = Package(
         .target(name: "RoostNode", dependencies: ["RoostChat"], swiftSettings: settings),
         .target(
             name: "RoostServer",
-            dependencies: ["RoostNode", nio("NIOPosix"), nio("NIOTLS"), nio("NIOConcurrencyHelpers"), crypto, logging],
+            dependencies: [
+                "RoostNode", "RoostImport", nio("NIOPosix"), nio("NIOTLS"), nio("NIOConcurrencyHelpers"), crypto,
+                logging,
+            ],
             swiftSettings: settings),
         .target(name: "RoostImport", dependencies: ["RoostModel", nio("NIOCore")], swiftSettings: settings),
         .executableTarget(

@@ -26,8 +26,9 @@ import Testing
         ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
         ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
         ("RoostHTTP", ["RoostTLS"], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
+        ("RoostImport", ["RoostModel"], ["Foundation", "CEmojiNames", "CZip", "NIOCore"]),
         (
-            "RoostServer", chat.union(["RoostStorageAPI", "RoostNode", "RoostTLS", "RoostHTTP"]),
+            "RoostServer", chat.union(["RoostImport", "RoostStorageAPI", "RoostNode", "RoostTLS", "RoostHTTP"]),
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
@@ -52,7 +53,6 @@ import Testing
             ]
         ),
         // It knows other products' formats, and nothing of a node.
-        ("RoostImport", ["RoostModel"], ["Foundation", "CEmojiNames", "CZip", "NIOCore"]),
         (
             "RoostCLI",
             chat.union(["RoostImport", "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostHTTP"]),

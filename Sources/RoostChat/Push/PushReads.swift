@@ -116,7 +116,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                     let (id, range) = (
                         reader.conversation, SeqRange(after: reader.read, through: reader.received.through)
                     )
-                    if let same = counted[id], same.range == range, same.hidden == reader.hidden {
+                    let isLikeOthers: Bool = try users.count > 1 && !reader.isDirect && store.usersWithOwnCounts(among: [reader]).isEmpty
+                    if isLikeOthers, let same = counted[id], same.range == range, same.hidden == reader.hidden {
                         return sum + same.count
                     }
                     let count = try store.unread(
@@ -127,7 +128,7 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                     if reader.hasReplies {
                         return try sum + count + store.threadCounts(for: reader, blocked: []).onlyInThreads
                     }
-                    if !reader.isDirect { counted[id] = (range, reader.hidden, count) }
+                    if isLikeOthers { counted[id] = (range, reader.hidden, count) }
                     return sum + count
                 }
             }

@@ -7,7 +7,8 @@ internal import RoostProtocol
 package protocol RevisionStore {
     /// Returns the readers who have reacted to the message or voted in it.
     func choosers(for seq: UInt64, among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
-    /// Returns the readers who are mentioned or take part in a thread. Their counts depend on more than a read mark.
+    /// Returns the readers who are mentioned, take part in a thread or have an agent that wrote. Their counts depend on
+    /// more than a read mark.
     func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
     /// Returns the first events of a range that have changed a message of a former member.
     func changes(withheldFrom reader: ConversationReader, after: UInt64, through: UInt64, limit: Int)

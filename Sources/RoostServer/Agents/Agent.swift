@@ -81,8 +81,8 @@ struct Agent: Sendable {
         guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
             throw Problem.invalid("text must not be blank, and may have \(limit) bytes")
         }
-        var details = MessageDetails(replyTo: try seq("thread", in: arguments))
-        (details.thread, details.agent) = (details.replyTo.map { ThreadReply(root: $0) }, token.name)
+        var details = MessageDetails()
+        (details.thread, details.agent) = (try seq("thread", in: arguments).map { ThreadReply(root: $0) }, token.name)
         var send = ClientSend(id: nil, conversation: try arguments.optional("conversation"), type: MarkdownWords.type, content: content, details: details)
         send.toUser = try arguments.optional("to_user")
         let direct: ConversationID? = send.toUser.flatMap(UsernameRules.userID(named:)).map { ConversationID(direct: user, $0) }
@@ -102,8 +102,8 @@ struct Agent: Sendable {
         guard let seq = try seq("seq", in: arguments) else { throw Problem.missing("seq") }
         guard let found = try await message(seq, in: id).first else { throw Problem(.unknownMessage) }
         let all: [String] = Emoji.distinct((found.state?.ownReactions ?? []) + [emoji])
-        guard Emoji.isOne(emoji), all.count <= UserReactions.maxCount else {
-            throw Problem.invalid("emoji must be one Unicode emoji, and a user may give a message \(UserReactions.maxCount)")
+        guard UserReactions.allows(all) else {
+            throw Problem.invalid("emoji must be one Unicode emoji, and a user may give a message \(UserReactions.limit)")
         }
         let change = ClientChange(id: nil, conversation: id, target: seq, kind: .react(all))
         try await node.apply(.send(change.command(id: MessageID(await node.makeUUID()), from: user, on: .server)))

@@ -63,7 +63,7 @@ package struct HeldCopies: Sendable {
 
     /// A message has arrived, or the device's own was accepted.
     mutating func add(_ seq: UInt64, _ details: MessageDetails?, by sender: UserID, to id: ConversationID) {
-        if details?.thread == nil, details?.call == nil {
+        if details?.thread == nil, details?.call == nil, details?.agent == nil {
             conversations[id, default: Conversation()].plain[seq] = sender
         }
     }
