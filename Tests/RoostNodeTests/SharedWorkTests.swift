@@ -13,17 +13,6 @@ import Testing
         Dictionary(uniqueKeysWithValues: numbers.map { (user($0), Person(user: user($0), username: "u\($0)")) })
     }
 
-    @Test(arguments: [(3, 1), (100, 4)]) func onlyABusyPartitionsRowsWaitLonger(count: Int, seconds: Int) {
-        var rows = RowBacklog(writtenThrough: 0)
-        let cursor = CursorAdvance(user: user(1), device: .reader, conversation: ConversationID(.zero), seq: 1)
-        for index: UInt64 in 1...2 {
-            rows.add(Array(repeating: .cursor(cursor), count: count), through: index, areRoutine: true)
-            let waited = (1...10).first { _ in rows.secondPassed() }
-            #expect(waited == seconds)
-            _ = rows.take(through: index, urgent: false)
-        }
-    }
-
     @Test func onlyConfirmationsShareAPacketOfAClearBulkLane() {
         func usesControl(_ message: RaftMessage, hasBulk: Bool = true, isClear: Bool = true) -> Bool {
             var batch = PeerBatch()

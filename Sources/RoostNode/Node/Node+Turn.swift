@@ -102,7 +102,7 @@ extension Node {
         }
         // Each once a second.
         for partition in replicas.due(at: ticks, period: 10) {
-            partition.onCore { if $0.rows.secondPassed() { $0.flushState(urgent: false) } }
+            partition.onCore { $0.flushState(urgent: false) }
         }
         for partition in replicas.due(at: ticks, period: 600) { partition.onCore { $0.filter.dropIdle() } }
     }

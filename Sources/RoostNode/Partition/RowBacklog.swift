@@ -11,14 +11,10 @@ struct RowBacklog: Sendable {
     }
 
     private static let maxRows = 1_024
-    /// With this many rows, a partition is busy enough for later rows to replace some of them or share their pages.
-    private static let manyRows: Int = 48
-    private static let maxSeconds: Int = 4
 
     private var rows: [StateChange] = []
     /// As many as were taken last, so that `rows` seldom has to grow.
     private var expected = 0
-    private var secondsWaited: Int = 0
     private(set) var writtenIndex: UInt64
     private var submittedIndex: UInt64
     /// The last entry with a row that is not routine (see `StateChange.isRoutine`).
@@ -29,7 +25,7 @@ struct RowBacklog: Sendable {
 
     init(writtenThrough index: UInt64) { (writtenIndex, submittedIndex) = (index, index) }
 
-    /// Whether rows must go to the writer now. Routine rows wait for `secondPassed`, and then share pages.
+    /// Whether rows must go to the writer now. Routine rows wait up to a second, and then share pages.
     var isDue: Bool { promptIndex > submittedIndex || rows.count >= Self.maxRows }
     /// Whether the tables lack routine rows at most.
     var lacksOnlyRoutine: Bool { writtenIndex >= promptIndex }
@@ -40,18 +36,12 @@ struct RowBacklog: Sendable {
         if !areRoutine { promptIndex = index }
     }
 
-    /// Returns whether routine rows have waited long enough.
-    mutating func secondPassed() -> Bool {
-        secondsWaited = rows.isEmpty ? 0 : secondsWaited + 1
-        return rows.count < Self.manyRows || secondsWaited >= Self.maxSeconds
-    }
-
     mutating func discard() { rows = [] }
 
     /// For the writer. Nil if it has everything through `index`.
     mutating func take(through index: UInt64, urgent: Bool) -> (rows: [StateChange], urgency: PendingWrite.Urgency)? {
         guard index > submittedIndex else { return nil }
-        (submittedIndex, secondsWaited) = (index, 0)
+        submittedIndex = index
         let taken = exchange(&rows, with: [])
         expected = min(taken.count, Self.maxRows) * 9 / 8
         if urgent { return (taken, .now) }

@@ -111,9 +111,8 @@ struct MemberThreads {
         var thread = MemberThread(conversation: reader.conversation, seq: root)
         if !reader.history.isEmpty { thread.replies = try replies.summary(of: root, query) }
         // What the member has read without following is only in their sighting.
-        thread.readSeq =
-            try replies.db.row(ThreadSighting.table, of: replies.partition, key: replies.key, reader.user, root)?
-            .bits(3) ?? 0
+        let sql: String = "SELECT " + ReplyRows.sighted(by: "?2", in: "?3")
+        thread.readSeq = try replies.db.rows(sql, replies.key, reader.user, root).next()?.bits(0) ?? 0
         guard let follow = try Self.follow(root, reader, replies) else { return thread }
         (thread.isFollowing, thread.readSeq) = (follow.isFollowing, max(follow.read, floor, thread.readSeq))
         let unread: UnreadCount = try counts(of: root, blocked: blocked)[root]?.unread ?? UnreadCount()
