@@ -83,6 +83,12 @@ extension RoostClient {
         return try await submit("PUT", "/api/conversations/\(id)", fields, token).decoded()
     }
 
+    /// Lets every member add people and make invite links, or only the owner and admins.
+    @discardableResult
+    public func changeConversation(_ id: ConversationID, membersAdd: Bool, token: String) async throws(RoostError) -> Conversation {
+        try await submit("PUT", "/api/conversations/\(id)", ["members_add": .bool(membersAdd)], token).decoded()
+    }
+
     /// The user's own settings for a conversation, also for one that they have left.
     public func settings(of id: ConversationID, token: String) async throws(RoostError) -> ConversationSettings {
         try await get("/api/conversations/\(id)/me", [], token)

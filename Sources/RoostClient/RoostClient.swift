@@ -113,6 +113,7 @@ public final class RoostClient: Sendable {
             "name": name.map(JSONValue.string), "user_ids": Self.list(users),
             "description": description.map(JSONValue.string), "visibility": rules.map { .string($0.visibility.name) },
             "history": rules.map { .string($0.history.name) }, "slow_seconds": rules.map { .count($0.slowSeconds) },
+            "members_add": rules?.membersAdd == true ? JSONValue.bool(true) : JSONValue?.none,
         ]
         return try await submit("POST", "/api/conversations", fields, token).decoded()
     }

@@ -39,6 +39,11 @@ public struct ConversationRules: Sendable, Equatable {
     public init(visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0) {
         (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)
     }
+
+    public init(visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0, membersAdd: Bool) {
+        self.init(visibility: visibility, history: history, slowSeconds: slowSeconds)
+        self.membersAdd = membersAdd
+    }
 }
 
 /// What a change of the conversation itself says besides name and avatar.

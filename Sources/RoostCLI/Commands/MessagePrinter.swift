@@ -25,6 +25,7 @@ struct MessagePrinter {
             notes.append("mentions you")
         }
         if message.details?.stream == .interrupted { notes.append("interrupted") }
+        if let agent = message.details?.agent { notes.append("via \(agent)") }
         if let state = message.state {
             if state.editedAt != nil, message.details?.stream == nil { notes.append("edited") }
             if state.isPinned { notes.append("pinned") }
@@ -37,6 +38,7 @@ struct MessagePrinter {
 
     private func describe(_ change: MessageChange, in message: Message) -> String {
         let target = isNumbered(message) ? "#\(change.target)" : "a message elsewhere"
+        if let button = change.pressedButton { return "\(name(of: message.sender)) pressed \(button) in \(target)" }
         switch change.kind {
         case .edit: return "\(name(of: message.sender)) edited \(target) → \(content(message))"
         case .delete: return "\(name(of: message.sender)) deleted \(target)"
@@ -83,7 +85,7 @@ struct MessagePrinter {
         switch message.change?.kind {
         case .members(let change): [message.sender] + change.users
         case .reactions(let change): change.users.prefix(maxReacting).map(\.user)
-        default: [message.sender]
+        default: [message.sender] + [message.details?.buttons?.pressed?.user].compactMap(\.self)
         }
     }
 
@@ -93,7 +95,7 @@ struct MessagePrinter {
         if let call = message.details?.call { return "[\(call.text)]" }
         let text = message.text.map { Self.readable($0, type: message.type) } ?? String(buffer: message.content)
         let files = message.attachments.map { "[file: \($0.name), \($0.size) bytes]" }
-        let cards: [String?] = [message.details?.poll.map(Self.describe), message.details?.preview.map(Self.describe)]
+        let cards: [String?] = [message.details?.poll.map(Self.describe), message.details?.preview.map(Self.describe), message.details?.buttons.map(describe)]
         return ((text.isEmpty ? [] : [text]) + files + cards.compactMap { $0 }).joined(separator: " ")
     }
 

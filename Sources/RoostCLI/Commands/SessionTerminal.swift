@@ -228,6 +228,9 @@ struct SessionTerminal {
         case (.change(let seq, let change), let chat?):
             // A device is not told of its own edit.
             if case .edit = change { await state.edited(seq) }
+            if case .extended(let asked) = change, let press = asked.value as? ButtonPress {
+                return await session.submit(.press(press.button, revision: state.questions.revision), of: seq, in: chat.id)
+            }
             return await submit(change, of: seq, in: chat.id, question: state.questions[seq])
         case (.read(let seq), let chat?): await session.markRead(chat.id, upTo: seq)
         case (.hide(let seq), let chat?): try await client.deleteForMe(seq, in: chat.id, token: token)

@@ -41,6 +41,7 @@ enum TerminalLine: Equatable {
         /vote 12 1          sets your choice in poll #12; none: /vote 12
         /votes 12           shows who has voted in poll #12
         /close 12           closes poll #12
+        /press 12 yes       presses the button of message #12 that has this id
         /link TEXT          sends it with a preview of its first link
         /edit 12 TEXT       replaces the text of your message #12
         /delete 12          deletes message #12 for everybody
@@ -95,6 +96,7 @@ enum TerminalLine: Equatable {
         case "/vote": return voting(in: seq, rest)
         case "/votes": return seq > 0 && rest.isEmpty ? .votes(seq) : .mistake("type /votes 12")
         case "/close": return change(.closePoll, usage: "12", if: rest.isEmpty)
+        case "/press": return change(.press(rest), usage: "12 ID", if: !rest.isEmpty)
         case "/link": return linking(all)
         default: return .mistake("there is no \(words[0]): /help lists the commands, and //TEXT sends /TEXT")
         }
@@ -110,7 +112,7 @@ enum TerminalLine: Equatable {
                 return [before, after].allSatisfy { $0.map { !$0.isLetter && !$0.isNumber } ?? true }
             }
         }
-        if isMentioned("all") { return [.everybody] }
+        if ["all", "here", "channel", "everyone"].contains(where: isMentioned) { return [.everybody] }
         return members.filter { isMentioned($0.value) }.keys.sorted().prefix(ClientSend.maxMentions).map { $0 }
     }
 }

@@ -8,9 +8,13 @@ struct ShownQuestions {
 
     private var questions: [UInt64: String] = [:]
 
+    /// The highest seq that has been printed. A press names it, so that it does not count for a later edit.
+    private(set) var revision: UInt64?
+
     subscript(seq: UInt64) -> String? { questions[seq] }
 
     mutating func note(_ message: Message) {
+        revision = max(revision ?? 0, message.revision)
         if let change = message.change {
             if change.kind == .edit, questions[change.target] != nil { questions[change.target] = message.text }
         } else if message.details?.poll != nil {

@@ -88,9 +88,7 @@ extension ConversationState {
 extension ConversationRules: WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.visibility, WidenedFlag($0.history == .all, $0.membersAdd ? true : nil), $0.slowSeconds) }) {
-            var rules = Self(visibility: $0, history: $1.first ? .all : .joined, slowSeconds: $2)
-            rules.membersAdd = $1.second == true
-            return rules
+            Self(visibility: $0, history: $1.first ? .all : .joined, slowSeconds: $2, membersAdd: $1.second == true)
         }
     }
 }
@@ -120,10 +118,8 @@ package struct RulesChange: Sendable, Equatable, WireRecord {
     }
 
     func applied(to rules: ConversationRules) -> ConversationRules {
-        var changed = ConversationRules(
+        ConversationRules(
             visibility: visibility ?? rules.visibility, history: history ?? rules.history,
-            slowSeconds: slowSeconds ?? rules.slowSeconds)
-        changed.membersAdd = membersAdd ?? rules.membersAdd
-        return changed
+            slowSeconds: slowSeconds ?? rules.slowSeconds, membersAdd: membersAdd ?? rules.membersAdd)
     }
 }

@@ -13,6 +13,10 @@ public struct ChatUser: Identifiable, Equatable, Sendable {
     public let isDeleted: Bool
     /// Nil if it is unknown, as it is without a connection.
     public let presence: PresenceStatus?
+    /// Like `presence`, it is known only of users who are watched.
+    public let isQuiet: Bool
+    public let status: UserStatus?
+    public let isDisabled: Bool
 }
 
 /// A message, as an app shows it.
@@ -83,6 +87,11 @@ public struct ChatMessage: Identifiable, Equatable, Sendable {
     public let preview: LinkPreview?
     /// Nil unless it is the message of a voice or video call.
     public let call: CallSummary?
+    public let buttons: Buttons?
+    /// The name of the agent that has sent it for its sender.
+    public let agent: String?
+    /// It is set if the message has buttons, because a press names it.
+    let revision: UInt64?
 
     /// Empty unless the content is a string.
     public var text: String { content.stringValue ?? "" }

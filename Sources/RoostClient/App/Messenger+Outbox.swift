@@ -70,7 +70,8 @@ extension Messenger {
         guard let data = try? encoder.encode(operation) else {
             throw RoostError(.invalidJSON, "JSON has no NaN and no infinity")
         }
-        let text = ByteBuffer(bytes: data)
+        let removesPreview: Bool = operation.setsPreview == true && operation.preview == nil
+        let text = ByteBuffer(bytes: removesPreview ? data.dropLast() + Data(#","preview":null}"#.utf8) : data)
         do { _ = try ClientFrame(parsing: text, contentLimit: 2 << 20) } catch {
             throw RoostError(.init(rawValue: error.code.rawValue), error.detail)
         }

@@ -258,7 +258,7 @@ extension ChatState {
         case .features(let names): offersState = names.contains("state")
         case .notice: break
         case .presence(let news):
-            presence[news.user] = news.status
+            presence[news.user] = news
             effects.changed.formUnion(
                 conversations.values.filter { $0.members?.contains { $0.id == news.user } == true }.map(\.id))
         case .answer(let id, let frame, .success(let answer)):

@@ -35,8 +35,10 @@ public struct User: Sendable, Equatable, Decodable {
     public let avatar: String?
     public let about: String?
     @OrEmpty public var isBot: Bool
+    @OrEmpty public var isDisabled: Bool
+    public let status: UserStatus?
 
-    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar, about, isBot = "bot" }
+    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar, about, isBot = "bot", isDisabled = "disabled", status }
 }
 
 public struct Conversation: Sendable, Equatable, Decodable {
@@ -93,6 +95,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty private var visibility: String
     @OrEmpty private var history: String
     private let slowSeconds: UInt32?
+    private let membersAdd: Bool?
     private let total: Int?
 
     /// The unread messages of the main line and of the followed threads, each counted once. Nodes before version 1.3
@@ -102,7 +105,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
     public var rules: ConversationRules {
         ConversationRules(
             visibility: .init(name: visibility) ?? .private, history: .init(name: history) ?? .joined,
-            slowSeconds: slowSeconds ?? 0)
+            slowSeconds: slowSeconds ?? 0, membersAdd: membersAdd == true)
     }
 
     private enum CodingKeys: String, CodingKey {
@@ -111,7 +114,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case threadMentions = "thread_mentions", total = "total_unread", revision
-        case visibility, history, slowSeconds = "slow_seconds", silencedUntil = "silenced_until"
+        case visibility, history, slowSeconds = "slow_seconds", membersAdd = "members_add", silencedUntil = "silenced_until"
     }
 }
 
@@ -197,6 +200,9 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let preview: LinkPreview?
     /// Nil unless it is the message of a voice or video call.
     public let call: CallSummary?
+    public let buttons: Buttons?
+    /// The name of the agent that has sent it for its sender.
+    public let agent: String?
     /// Of two copies, the one with the higher revision is newer. Nodes before version 1.3 give 0.
     @OrEmpty public var revision: UInt64
     private let repliesRecord: RepliesRecord?
@@ -218,7 +224,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt, streaming, done, interrupted
         case thread, isAlsoInMain = "also_in_main", repliesRecord = "replies", pollRecord = "poll"
-        case myVotes = "my_votes", preview, call, revision
+        case myVotes = "my_votes", preview, call, revision, buttons, agent
     }
 }
 

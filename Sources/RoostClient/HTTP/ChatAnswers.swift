@@ -4,14 +4,21 @@ public struct Profile: Sendable, Equatable, Decodable {
     public let meta: JSONValue?
     public let role: String
     public let hidesReceipts: Bool
+    public let isQuiet: Bool
+    /// The end of a pause, in UNIX seconds.
+    public let quietUntil: Double?
+    public let quietHours: QuietHours?
 
-    private enum Keys: String, CodingKey { case meta, role, hidesReceipts = "hide_receipts" }
+    private enum Keys: String, CodingKey { case meta, role, hidesReceipts = "hide_receipts", quiet, quietUntil = "quiet_until", quietHours = "quiet_hours" }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
         user = try User(from: decoder)
         meta = try values.decodeIfPresent(JSONValue.self, forKey: .meta)
         role = try values.decode(String.self, forKey: .role)
         hidesReceipts = try values.decode(Bool.self, forKey: .hidesReceipts)
+        isQuiet = try values.decodeIfPresent(Bool.self, forKey: .quiet) ?? false
+        quietUntil = try values.decodeIfPresent(Double.self, forKey: .quietUntil)
+        quietHours = try values.decodeIfPresent(QuietHours.self, forKey: .quietHours)
     }
 }
 

@@ -38,3 +38,12 @@ extension LinkPreview: Encodable {
         WebLink(url)?.appears(in: (content?["text"] ?? content)?.stringValue ?? "") == true ? self : nil
     }
 }
+
+extension LiveChat {
+    /// Adds a preview to the user's own message, or removes it with nil. The message does not count as edited.
+    public func setPreview(_ preview: LinkPreview?, of message: ChatMessage) throws(RoostError) {
+        try change(message, "edit") {
+            ($0.type, $0.content, $0.preview, $0.setsPreview) = (message.type, message.content, preview, true)
+        }
+    }
+}

@@ -8,6 +8,7 @@ extension MessageRecord {
         var next: Self = self
         switch operation.op {
         case "delete": return tombstone
+        case "edit" where operation.setsPreview == true: next.preview = operation.preview
         case "edit":
             (next.type, next.content, next.editedAt) = (operation.type ?? "text", operation.content, time)
             (next.streaming, next.done, next.interrupted) = (nil, operation.done, operation.interrupted)

@@ -15,6 +15,7 @@ struct PresenceSubscription: Sendable {
     var maxFrame = Int.max
     /// What was told last.
     private(set) var known: [UserID: PresenceStatus] = [:]
+    private var quiet: Set<UserID> = []
 
     /// Replaces the list.
     mutating func set(_ users: [UserID]) {
@@ -50,12 +51,14 @@ struct PresenceSubscription: Sendable {
         guard frame.id == id else { return nil }
         let watched = Set(users).subtracting(frame.refused)
         known = known.filter { watched.contains($0.key) }
+        quiet.formIntersection(watched)
         return frame.refused
     }
 
     /// Returns false if the frame has no news: a new connection repeats everything.
     mutating func received(_ frame: PresenceFrame) -> Bool {
-        known.updateValue(frame.status, forKey: frame.user) != frame.status
+        let hasTurned: Bool = frame.isQuiet ? quiet.insert(frame.user).inserted : quiet.remove(frame.user) != nil
+        return known.updateValue(frame.status, forKey: frame.user) != frame.status || hasTurned
     }
 
     /// Returns true if the error was handled by scheduling a retry.

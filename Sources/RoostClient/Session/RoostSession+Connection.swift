@@ -11,7 +11,7 @@ extension RoostSession {
         }
         doubted = Set(machine.inbox.waitingConversations)
         // Only a consumer that keeps messages and conversations has a use for new copies.
-        let features: String = "changes,signals,streams,polls" + (journal == nil ? "" : ",state")
+        let features: String = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
         let query = "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
         let target = "/api/ws/\(token.userID)?\(query)"
         // A cluster may allow 2 MiB of content. A message that did not fit would end each session.

@@ -69,6 +69,8 @@ public struct Accepted: Sendable, Equatable {
 public struct UserPresence: Sendable, Hashable {
     public let user: UserID
     public let status: PresenceStatus
+    /// Whether they have paused notifications, or have quiet hours now.
+    public internal(set) var isQuiet: Bool = false
 }
 
 /// A queued send. It is resent after reconnects until it is answered.

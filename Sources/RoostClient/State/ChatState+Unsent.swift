@@ -83,6 +83,7 @@ extension ChatState {
         case "edit" where isUnsent:
             target.operation.content = operation.content
             target.operation.mentions = operation.mentions ?? target.operation.mentions
+            if operation.setsPreview == true { target.operation.preview = operation.preview }
             target.operation.preview = target.operation.preview?.kept(with: operation.content)
             keep(target)
             forget(operation.id)

@@ -29,7 +29,7 @@ struct ChatState: Sendable {
     /// In the order in which the user acted.
     private(set) var pending: [PendingRecord] = []
     private(set) var people: [UserID: PersonRecord] = [:]
-    var presence: [UserID: PresenceStatus] = [:]
+    var presence: [UserID: UserPresence] = [:]
     var typing: [ConversationID: [UserID]] = [:]
     /// Whom the user has blocked, once a node has told it.
     private(set) var blocked: Set<UserID> = []
@@ -181,7 +181,7 @@ struct ChatState: Sendable {
     mutating func learn(_ told: PersonRecord) {
         let person = PersonRecord(
             id: told.id, username: told.username, name: told.name, avatar: told.avatar, about: told.about,
-            bot: told.bot, deleted: told.deleted, revision: told.revision)
+            bot: told.bot, deleted: told.deleted, revision: told.revision, status: told.status, disabled: told.disabled)
         guard told.username != nil, told.revision ?? 0 >= people[told.id]?.revision ?? 0,
             people.updateValue(person, forKey: told.id) != person
         else { return }

@@ -14,6 +14,8 @@ struct PersonRecord: Codable, Equatable, Sendable {
     var readSeq: UInt64?
     var missed: [Missed]?
     var revision: UInt64?
+    var status: UserStatus?
+    var disabled: Bool?
 
     /// Seqs that were not sent to a member. Both ends are included.
     struct Missed: Codable, Equatable, Sendable {
@@ -25,7 +27,7 @@ struct PersonRecord: Codable, Equatable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case id = "user_id", username, name, avatar, deleted, role, deliveredSeq = "delivered_seq", readSeq = "read_seq"
-        case about, bot, missed, revision
+        case about, bot, missed, revision, status, disabled
     }
 }
 
@@ -41,6 +43,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var visibility: String?
     var history: String?
     var slowSeconds: UInt32?
+    var membersAdd: Bool?
     var createdAt: String?
     var memberCount: Int?
     var members: [PersonRecord]?
@@ -73,7 +76,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
-        case slowSeconds = "slow_seconds", createdAt = "created_at", memberCount = "member_count"
+        case slowSeconds = "slow_seconds", membersAdd = "members_add", createdAt = "created_at", memberCount = "member_count"
         case description, silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", activeAt = "active_at"
         case threadUnread = "thread_unread", threadMentions = "thread_mentions", totalUnread = "total_unread"

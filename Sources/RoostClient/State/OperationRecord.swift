@@ -29,12 +29,15 @@ struct OperationRecord: Codable, Equatable, Sendable {
     var options: [Int]?
     var question: String?
     var preview: LinkPreview?
+    /// In an edit, `preview` then counts even if it is nil.
+    var setsPreview: Bool?
+    var button: String?, revision: UInt64?
 
     private enum CodingKeys: String, CodingKey {
         case op, id, conversation = "conversation_id", seq, type, content, replyTo = "reply_to", mentions
         case attachments, meta, ttl, ttlIsMax = "ttl_is_max", silent, forwarded, streaming, done, interrupted, emoji,
             pinned
-        case thread, alsoInMain = "also_in_main", poll, options, question, preview
+        case thread, alsoInMain = "also_in_main", poll, options, question, preview, setsPreview, button, revision
     }
 
     var isSend: Bool { op == "send" }

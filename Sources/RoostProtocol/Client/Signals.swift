@@ -123,6 +123,8 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
     public var about: String? { person.about }
     public var isBot: Bool { person.isBot }
     public var isDeleted: Bool { person.isDeleted }
+    public var isDisabled: Bool { person.isDisabled }
+    public var status: UserStatus? { person.status }
     /// Of two profiles of a user, the one with the higher revision is newer.
     public var revision: UInt64 { person.revision }
 
@@ -135,6 +137,8 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
             avatar: fields["avatar"]?.string, isDeleted: fields.optional("deleted") ?? false)
         person.about = fields["about"]?.string
         person.isBot = try fields.optional("bot") ?? false
+        person.isDisabled = try fields.optional("disabled") ?? false
+        person.status = try (fields.optional("status") as JSONBody?).map { UserStatus(emoji: $0["emoji"], text: $0["text"], until: $0["until"]) }
         person.revision = try fields.optional("revision") ?? 0
     }
 

@@ -1,0 +1,27 @@
+internal import NIOCore
+public import RoostModel
+public import RoostProtocol
+
+extension ClientChange.Kind {
+    /// Pass this to `RoostSession.submit`. Others find it in `messages`, as a change with `pressedButton`.
+    /// - Parameter revision: that of the message as the user saw it. If it has been edited since, the press is refused.
+    public static func press(_ button: String, revision: UInt64? = nil) -> Self {
+        .extended(ExtensionChange(ButtonPress(button, revision: revision)))
+    }
+}
+
+extension RoostSession {
+    /// Sends a text with buttons, and waits until it is committed.
+    public func send(_ text: String, buttons: Buttons, to target: SendTarget) async throws(RoostError) -> Accepted {
+        var details = MessageDetails()
+        details.buttons = buttons
+        return try await submit(content: JSONText { $0.value(text) }.bytes, to: target, details: details).accepted()
+    }
+}
+
+extension LiveChat {
+    /// Unlike other changes, a press is shown only once a node has accepted it: somebody else may have been first.
+    public func press(_ button: String, in message: ChatMessage) throws(RoostError) {
+        try change(message, "press") { ($0.button, $0.revision) = (button, message.revision) }
+    }
+}
