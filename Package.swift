@@ -125,7 +125,8 @@ let package = Package(
         .target(
             name: "RoostServer",
             dependencies: [
-                "RoostImport", "CZip", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", "RoostNode",
+                "RoostImport", "CZip", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI",
+                "RoostNode",
                 "RoostTLS", "RoostHTTP", "CQRCodeGen", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
                 nioTLS,
                 .product(name: "NIOHTTP2", package: "swift-nio-http2"),

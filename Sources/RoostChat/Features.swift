@@ -39,7 +39,8 @@ package enum Features {
         MessagesFeature.self, PushFeature.self, ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self,
         SearchFeature.self, SyncFeature.self, WebhooksFeature.self, AnswersFeature.self, ListsFeature.self,
         ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self, ChangesFeature.self,
-        RevisionsFeature.self, SignOnFeature.self, QuietFeature.self, IncomingHooksFeature.self, ButtonsFeature.self, AgentsFeature.self,
+        RevisionsFeature.self, SignOnFeature.self, QuietFeature.self, IncomingHooksFeature.self, ButtonsFeature.self,
+        AgentsFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }

@@ -85,7 +85,9 @@ extension RoostClient {
 
     /// Lets every member add people and make invite links, or only the owner and admins.
     @discardableResult
-    public func changeConversation(_ id: ConversationID, membersAdd: Bool, token: String) async throws(RoostError) -> Conversation {
+    public func changeConversation(_ id: ConversationID, membersAdd: Bool, token: String) async throws(RoostError)
+        -> Conversation
+    {
         try await submit("PUT", "/api/conversations/\(id)", ["members_add": .bool(membersAdd)], token).decoded()
     }
 

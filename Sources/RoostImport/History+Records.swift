@@ -49,7 +49,8 @@ extension History {
     package func users(without present: Set<String> = []) -> [UInt8] {
         var known: Set<String> = present
         return people.filter { $0.account?.contains(":") != false && known.insert(username(of: $0)).inserted }.flatMap {
-            (#"{"record":"user","username":\#(JSON.quoted(username(of: $0))),"name":\#(JSON.quoted($0.name))}"# + "\n").utf8
+            (#"{"record":"user","username":\#(JSON.quoted(username(of: $0))),"name":\#(JSON.quoted($0.name))}"# + "\n")
+                .utf8
         }
     }
 

@@ -40,7 +40,9 @@ public struct ConversationRules: Sendable, Equatable {
         (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)
     }
 
-    public init(visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0, membersAdd: Bool) {
+    public init(
+        visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0, membersAdd: Bool
+    ) {
         self.init(visibility: visibility, history: history, slowSeconds: slowSeconds)
         self.membersAdd = membersAdd
     }

@@ -8,7 +8,8 @@ package struct ServerFeature: Sendable {
     /// The features that serve clients. `RoostOperations` adds the parts that only operators call.
     package static let all: [ServerFeature] = [
         .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
-        .access, .qrCodes, .webhooks, .files, .push, .threads, .polls, .previews, .voiceCalls, .links, .incomingHooks, .agents,
+        .access, .qrCodes, .webhooks, .files, .push, .threads, .polls, .previews, .voiceCalls, .links, .incomingHooks,
+        .agents,
     ]
 
     var parts: [any FeaturePart.Type]

@@ -95,7 +95,10 @@ struct MessagePrinter {
         if let call = message.details?.call { return "[\(call.text)]" }
         let text = message.text.map { Self.readable($0, type: message.type) } ?? String(buffer: message.content)
         let files = message.attachments.map { "[file: \($0.name), \($0.size) bytes]" }
-        let cards: [String?] = [message.details?.poll.map(Self.describe), message.details?.preview.map(Self.describe), message.details?.buttons.map(describe)]
+        let cards: [String?] = [
+            message.details?.poll.map(Self.describe), message.details?.preview.map(Self.describe),
+            message.details?.buttons.map(describe),
+        ]
         return ((text.isEmpty ? [] : [text]) + files + cards.compactMap { $0 }).joined(separator: " ")
     }
 

@@ -227,7 +227,7 @@ struct MoveIn: ParsableArguments {
         if history.people.contains(where: { $0.account == nil }) {
             Console.out(
                 "nobody can sign in to a placeholder until you run: roost users reset-password --username ACCOUNT"
- + ", or: roost users link --username ACCOUNT --to ISSUER:SUBJECT")
+                    + ", or: roost users link --username ACCOUNT --to ISSUER:SUBJECT")
         }
         Console.out(
             "\(outcome): users: \(people.count), conversations: \(chats.count), messages: \(messages), "

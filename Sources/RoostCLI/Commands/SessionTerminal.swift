@@ -229,7 +229,8 @@ struct SessionTerminal {
             // A device is not told of its own edit.
             if case .edit = change { await state.edited(seq) }
             if case .extended(let asked) = change, let press = asked.value as? ButtonPress {
-                return await session.submit(.press(press.button, revision: state.questions.revision), of: seq, in: chat.id)
+                return await session.submit(
+                    .press(press.button, revision: state.questions.revision), of: seq, in: chat.id)
             }
             return await submit(change, of: seq, in: chat.id, question: state.questions[seq])
         case (.read(let seq), let chat?): await session.markRead(chat.id, upTo: seq)

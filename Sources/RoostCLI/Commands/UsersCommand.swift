@@ -9,7 +9,8 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, MarkBot.self, ResetPassword.self, DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
+            EnableUser.self, MarkBot.self, ResetPassword.self, DeleteUser.self, InviteCommand.self, LinkUser.self,
+            UnlinkUser.self, ReadmitUser.self,
         ])
 }
 

@@ -5,7 +5,8 @@ enum AccessFeature: Feature {
         ArchivedAccess.self, Newcomer.self, AdmitNewcomerCommand.self, ForgetNewcomerCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
-        InvitesRead.self, InviteRead.self, DirectoryRead.self, ListingRead.self, RestrictionsRead.self, ArchivedAccessRead.self,
+        InvitesRead.self, InviteRead.self, DirectoryRead.self, ListingRead.self, RestrictionsRead.self,
+        ArchivedAccessRead.self,
     ]
     static let rows: [any TableRow.Type] = [
         RulesRow.self, GroupInvite.self, RestraintRow.self, Invite.self, Listing.self, Newcomer.self,

@@ -87,7 +87,7 @@ extension ConversationState {
 
 extension ConversationRules: WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.visibility, WidenedFlag($0.history == .all, $0.membersAdd ? true : nil), $0.slowSeconds) }) {
+        FieldList({ ($0.visibility, WidenedFlag($0.history == .all, $0.membersAdd, unless: false), $0.slowSeconds) }) {
             Self(visibility: $0, history: $1.first ? .all : .joined, slowSeconds: $2, membersAdd: $1.second == true)
         }
     }

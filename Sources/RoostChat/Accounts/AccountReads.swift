@@ -36,7 +36,9 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return .lookUp(for: nil, .messages(in: [])) { store in
             var accounts = try store.accounts(partition: partition, after: after, limit: limit)
             // Without their revocations and tokens, so that a thousand fit a frame.
-            for place in accounts.indices { (accounts[place].revocations, accounts[place].agentTokens) = (TokenRevocations(), []) }
+            for place in accounts.indices {
+                (accounts[place].revocations, accounts[place].agentTokens) = (TokenRevocations(), [])
+            }
             return accounts
         }
     }
@@ -110,7 +112,10 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
-        .answer(users.compactMap { replica.state.account($0).map { Person($0).spoken(in: replica.spoken).current(at: replica.time) } })
+        .answer(
+            users.compactMap {
+                replica.state.account($0).map { Person($0).spoken(in: replica.spoken).current(at: replica.time) }
+            })
     }
 }
 
@@ -149,7 +154,10 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
         } then: { users, _ in
             .load(StateNeeds(rows: StateRequest(accounts: users), user: viewer)) { replica in
                 // Only users who accept messages from everybody.
-                .answer(users.compactMap(replica.state.account).filter { $0.isFound(by: viewer) }.map { Person($0).current(at: replica.time) })
+                .answer(
+                    users.compactMap(replica.state.account).filter { $0.isFound(by: viewer) }.map {
+                        Person($0).current(at: replica.time)
+                    })
             }
         }
     }

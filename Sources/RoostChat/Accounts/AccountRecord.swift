@@ -54,16 +54,21 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     }
 
     package static let tag = CommandTag(2, "createAccount")
-    package var neededVersion: UInt16 { max(signOn != SignOn() || quiet != QuietRule() || !agentTokens.isEmpty ? 4 : mayStream ? 2 : 1, profile.neededVersion) }
+    package var neededVersion: UInt16 {
+        max(
+            signOn != SignOn() || quiet != QuietRule() || !agentTokens.isEmpty ? 4 : mayStream ? 2 : 1,
+            profile.neededVersion)
+    }
     package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {
         FieldList(
             {
                 (
-                    $0.user, $0.username, $0.passwordHash, $0.role, WidenedFlag($0.disabled, $0.agentTokens.isEmpty ? nil : $0.agentTokens),
-                    WidenedFlag($0.hidesLastSeen, $0.signOn == SignOn() ? nil : $0.signOn),
-                    WidenedFlag($0.hidesReceipts, $0.quiet == QuietRule() ? nil : $0.quiet),
+                    $0.user, $0.username, $0.passwordHash, $0.role,
+                    WidenedFlag($0.disabled, $0.agentTokens, unless: []),
+                    WidenedFlag($0.hidesLastSeen, $0.signOn, unless: SignOn()),
+                    WidenedFlag($0.hidesReceipts, $0.quiet, unless: QuietRule()),
                     $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations,
                     Widened($0.cleanup, $0.mayStream ? true : nil), $0.isDeleted
                 )
@@ -71,7 +76,8 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
             {
                 var record = Self(
                     user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4.first, hidesLastSeen: $5.first,
-                    hidesReceipts: $6.first, reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11,
+                    hidesReceipts: $6.first, reachability: $7, profile: $8, blocked: $9, createdAt: $10,
+                    revocations: $11,
                     cleanup: $12.first, isDeleted: $13)
                 record.mayStream = $12.second == true
                 record.signOn = $5.second ?? SignOn()

@@ -59,7 +59,7 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
     package var unfitHeirs: [UserID] = []
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.place, WidenedFlag($0.mustLeave, $0.unfitHeirs.isEmpty ? nil : $0.unfitHeirs), $0.messages) }) {
+        FieldList({ ($0.place, WidenedFlag($0.mustLeave, $0.unfitHeirs, unless: []), $0.messages) }) {
             Self(place: $0, mustLeave: $1.first, messages: $2, unfitHeirs: $1.second ?? [])
         }
     }
@@ -75,7 +75,8 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
             commands.append(Command(SetMemberSettingsCommand(conversation, of: user, isGone: true)))
         } else if mustLeave {
             commands.append(
-                ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove).passingOver(unfitHeirs))
+                ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove)
+                    .passingOver(unfitHeirs))
         }
         return commands
     }

@@ -24,7 +24,11 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     }
 
     /// The version of the peer protocol that can carry it.
-    package var neededVersion: UInt16 { revision > 0 || status != nil ? Revisions.since : about != nil || isBot ? 3 : 1 }
+    package var neededVersion: UInt16 {
+        revision > 0 || status != nil ? Revisions.since : about != nil || isBot ? 3 : 1
+    }
+
+    private var botAndStatus: WidenedFlag<UserStatus>? { isBot || status != nil ? WidenedFlag(isBot, status) : nil }
 
     package func changed(by change: ProfileChange) -> Self {
         var changed = Self(
@@ -37,7 +41,7 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({
             (
-                Widened($0.name, $0.about), Widened($0.avatar, $0.isBot || $0.status != nil ? WidenedFlag($0.isBot, $0.status) : nil),
+                Widened($0.name, $0.about), Widened($0.avatar, $0.botAndStatus),
                 Widened($0.meta, $0.revision > 0 ? $0.revision : nil)
             )
         }) {
@@ -69,7 +73,10 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
 
     package static var fields: some WireFields<Self> {
         FieldList({
-            (Widened<String?, String?>($0.name, $0.about), Widened<String?, Bool>($0.avatar, $0.isBot), Widened<String?, UserStatus?>($0.meta, $0.status))
+            (
+                Widened<String?, String?>($0.name, $0.about), Widened<String?, Bool>($0.avatar, $0.isBot),
+                Widened<String?, UserStatus?>($0.meta, $0.status)
+            )
         }) {
             var change = Self(name: $0.first, avatar: $1.first, meta: $2.first, about: $0.second, isBot: $1.second)
             change.status = $2.second

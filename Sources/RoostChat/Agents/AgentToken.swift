@@ -6,7 +6,9 @@ enum AgentsFeature: Feature, MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [AgentLabel.self] }
 
     /// Like a missed call, the message is above its sender's read mark, and unread only for the others.
-    static func record(_ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput) {
+    static func record(
+        _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
+    ) {
         guard send.change == nil, send.details?.agent != nil, send.details?.thread == nil else { return }
         output.changes.append(.write(CallMessageRow(row, isMissed: true)))
     }
@@ -32,7 +34,10 @@ package struct AgentToken: Sendable, Equatable, WireRecord {
     /// It ends when this expires or is revoked. After a single sign-on, it has the id of that sign-in's token.
     package var stamp: TokenStamp
 
-    package init(id: InviteID, name: String, mayWrite: Bool, conversations: [ConversationID]?, createdAt: Int64, stamp: TokenStamp) {
+    package init(
+        id: InviteID, name: String, mayWrite: Bool, conversations: [ConversationID]?, createdAt: Int64,
+        stamp: TokenStamp
+    ) {
         (self.id, self.name, self.mayWrite, self.conversations) = (id, name, mayWrite, conversations)
         (self.createdAt, self.stamp) = (createdAt, stamp)
     }
@@ -47,6 +52,8 @@ package struct AgentToken: Sendable, Equatable, WireRecord {
 extension AccountRecord {
     /// - Parameter time: microseconds since 1970.
     package func agentTokens(validAt time: Int64) -> [AgentToken] {
-        agentTokens.filter { !disabled && $0.stamp.expires > time / 1_000_000 && revocations.permits($0.stamp, on: nil) }
+        agentTokens.filter {
+            !disabled && $0.stamp.expires > time / 1_000_000 && revocations.permits($0.stamp, on: nil)
+        }
     }
 }

@@ -1,5 +1,5 @@
-package import RoostCore
-package import RoostModel
+public import RoostCore
+public import RoostModel
 internal import RoostProtocol
 
 /// A press is a change in the log. The leader decides one change of a message at a time, so the first press wins.
@@ -10,10 +10,14 @@ enum ButtonsFeature: Feature, MessageExtension {
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
         if change.details?.buttons != nil, message.details?.poll != nil { return .limitExceeded }
         guard let press = change.change?.press else { return nil }
-        guard let buttons = message.details?.buttons else { return message.state?.editedAt == nil ? .invalid : .textChanged }
+        guard let buttons = message.details?.buttons else {
+            return message.state?.editedAt == nil ? .invalid : .textChanged
+        }
         if buttons.pressed != nil { return .ended }
         if press.revision ?? .max < buttons.lastEdit { return .textChanged }
-        guard buttons.items.contains(where: { $0.id?.utf8.elementsEqual(press.button.utf8) == true }) else { return .invalid }
+        guard buttons.items.contains(where: { $0.id?.utf8.elementsEqual(press.button.utf8) == true }) else {
+            return .invalid
+        }
         return buttons.users.isEmpty || buttons.users.contains(change.sender) ? nil : .notAllowed
     }
 
@@ -38,7 +42,7 @@ enum ButtonsFeature: Feature, MessageExtension {
 }
 
 extension Buttons: WireRecord {
-    package static var fields: some WireFields<Self> {
+    public static var fields: some WireFields<Self> {
         FieldList({ ($0.items, $0.isOnce, $0.users, $0.pressed, $0.replacedAfter) }) {
             var buttons = Self($0, isOnce: $1, for: $2)
             (buttons.pressed, buttons.replacedAfter) = ($3, $4)
@@ -48,13 +52,15 @@ extension Buttons: WireRecord {
 }
 
 extension Buttons.Item: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.label, $0.id, $0.url, $0.style) }, Self.init(_:id:url:style:)) }
+    public static var fields: some WireFields<Self> {
+        FieldList({ ($0.label, $0.id, $0.url, $0.style) }, Self.init(_:id:url:style:))
+    }
 }
 
 extension Buttons.Pressed: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.button, $0.user) }, Self.init(_:by:)) }
+    public static var fields: some WireFields<Self> { FieldList({ ($0.button, $0.user) }, Self.init(_:by:)) }
 }
 
 extension ButtonPress: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.button, $0.revision) }, Self.init(_:revision:)) }
+    public static var fields: some WireFields<Self> { FieldList({ ($0.button, $0.revision) }, Self.init(_:revision:)) }
 }

@@ -12,7 +12,8 @@ enum EditsExtension: MessageExtension {
         details.extensions = details.extensions.replacing(scope.tags, from: given)
         guard change.keepsText(of: message), details.mentions == message.details?.mentions ?? [] else { return }
         // The edit that ended a streamed message did not count either.
-        details.extensions.insert(UnchangedText(editedAt: message.details?.stream == nil ? message.state?.editedAt : nil))
+        details.extensions.insert(
+            UnchangedText(editedAt: message.details?.stream == nil ? message.state?.editedAt : nil))
     }
 }
 

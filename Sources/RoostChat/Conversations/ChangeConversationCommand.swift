@@ -26,7 +26,8 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
 
     package static let tag = CommandTag(21, "changeConversation")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [
-        (2, CommandTag(145, "changeConversation2")), (3, CommandTag(216, "changeConversation3")), (4, CommandTag(245, "changeConversation4")),
+        (2, CommandTag(145, "changeConversation2")), (3, CommandTag(216, "changeConversation3")),
+        (4, CommandTag(245, "changeConversation4")),
     ]
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
@@ -67,7 +68,9 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         }
         if formerRules.membersAdd, !rules.membersAdd {
             for invite in state.invites(to: conversation) {
-                guard let creator = invite.creator, state.refusal(ofManaging: conversation, by: creator) != nil else { continue }
+                guard let creator = invite.creator, state.refusal(ofManaging: conversation, by: creator) != nil else {
+                    continue
+                }
                 state.delete(invite, to: conversation, into: &output)
             }
         }

@@ -5,7 +5,8 @@ enum ConversationsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
-        ConversationCountRead.self, MembersRead.self, ConversationPageRead.self, UnfitHeirsRead.self, DirectSidesRead.self,
+        ConversationCountRead.self, MembersRead.self, ConversationPageRead.self, UnfitHeirsRead.self,
+        DirectSidesRead.self,
         BlockersConversationsRead.self, GroupsRead.self,
     ]
     static let rows: [any TableRow.Type] = [DescriptionRow.self]

@@ -1,5 +1,5 @@
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 internal import RoostProtocol
 
 /// A change by which an owner leaves or steps down, and the members who should not take their place.
@@ -49,7 +49,8 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
         let (state, unfit): (PartitionState, [UserID]) = (replica.state, change.unfitHeirs)
         guard replica.spoken >= Self.since, unfit.count < Self.limit,
-            change.earlyAnswer(in: state, at: replica.time) == nil, let position = state.position(of: change.conversation),
+            change.earlyAnswer(in: state, at: replica.time) == nil,
+            let position = state.position(of: change.conversation),
             let heir = change.heir(after: change.users, in: state.conversations[position], at: replica.time),
             !unfit.contains(heir)
         else { return .answer(unfit) }

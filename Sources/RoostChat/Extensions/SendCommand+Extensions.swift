@@ -41,7 +41,9 @@ extension SendCommand {
             // Fields that the edit omits keep their value.
             whole = former
             (whole.ttl, whole.extensions) = (nil, former.extensions.asSent)
-            if let details, details.stream == nil, editScope?.namesMentions != false { whole.mentions = details.mentions }
+            if let details, details.stream == nil, editScope?.namesMentions != false {
+                whole.mentions = details.mentions
+            }
         case .delete:
             // The lifetime of an expired message tells its readers that it leaves no placeholder.
             (whole.ttl, whole.extensions) = (hasExpired ? former.ttl : nil, former.extensions.asSent.remnant)

@@ -21,7 +21,9 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     package var createdAt: Int64
 
     package init(in conversation: ConversationID, id: InviteID, user: UserID, creator: UserID, createdAt: Int64) {
-        (self.conversation, self.id, self.user, self.creator, self.createdAt) = (conversation, id, user, creator, createdAt)
+        (self.conversation, self.id, self.user, self.creator, self.createdAt) = (
+            conversation, id, user, creator, createdAt
+        )
     }
 
     package static let tag = CommandTag(246, "createIncomingHook")
@@ -35,7 +37,8 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let refusal = state.refusal(ofManaging: conversation, by: creator) { return .rejected(refusal) }
-        guard state.hooks(of: conversation).count < Self.maxOfConversation, state.resident[Self.self].rows.count < Self.maxOfPartition
+        guard state.hooks(of: conversation).count < Self.maxOfConversation,
+            state.resident[Self.self].rows.count < Self.maxOfPartition
         else { return .rejected(.limitExceeded) }
         state.resident[Self.self].write(self, into: &output)
         return .done
@@ -65,7 +68,8 @@ extension PartitionState {
 
     /// A hook ends with the last member, because nobody would read its messages.
     func isHook(_ user: UserID, of conversation: ConversationState) -> Bool {
-        conversation.canBeJoined && !conversation.access[user].isBanned && hooks(of: conversation.id).contains { $0.user == user }
+        conversation.canBeJoined && !conversation.access[user].isBanned
+            && hooks(of: conversation.id).contains { $0.user == user }
     }
 }
 
@@ -87,7 +91,9 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let refusal = state.refusal(ofManaging: conversation, by: actor) { return .rejected(refusal) }
-        guard let hook = state.hooks(of: conversation).first(where: { $0.id == id }) else { return .rejected(.unknownKey) }
+        guard let hook = state.hooks(of: conversation).first(where: { $0.id == id }) else {
+            return .rejected(.unknownKey)
+        }
         state.resident[IncomingHook.self].delete(hook, into: &output)
         return .done
     }
@@ -98,7 +104,9 @@ package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package var conversation: ConversationID?
     package var viewer: UserID
 
-    package init(of conversation: ConversationID?, for viewer: UserID) { (self.conversation, self.viewer) = (conversation, viewer) }
+    package init(of conversation: ConversationID?, for viewer: UserID) {
+        (self.conversation, self.viewer) = (conversation, viewer)
+    }
 
     static var tag: UInt8 { 250 }
     static var since: UInt16 { IncomingHook.since }

@@ -108,7 +108,8 @@ extension PartitionState {
         // A direct message must never end up in a group that has taken its conversation's id.
         if command.peer != nil && !conversation.isDirect { return .conflict }
         guard let role = conversation.members.role(of: command.sender) else {
- return isHook(command.sender, of: conversation) ? nil : .notMember }
+            return isHook(command.sender, of: conversation) ? nil : .notMember
+        }
         if let seq = command.details?.replyTo, !canRead(command.sender, conversation.id, seq) { return .unknownMessage }
         if conversation.isDirect, conversation.members.isClosed { return .unknownUser }
         // They would not see their own message on another device.

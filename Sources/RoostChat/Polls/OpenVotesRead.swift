@@ -23,7 +23,8 @@ package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let (partition, time): (PartitionID, Int64) = (replica.partition, replica.time)
         return .lookUp(for: users.first, .messages(in: [conversation])) { store in
             let voted: [UserID: [UInt64]] = try store.targets(
-                in: PollChange.table, partition: partition, conversation: conversation, of: Set(users), limit: Self.limit)
+                in: PollChange.table, partition: partition, conversation: conversation, of: Set(users),
+                limit: Self.limit)
             let open: Set<UInt64> = try Set(voted.values.joined()).filter {
                 try store.messages(
                     partition: partition, conversation: conversation, at: time, after: $0 - 1, before: $0 + 1,

@@ -116,7 +116,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                     let (id, range) = (
                         reader.conversation, SeqRange(after: reader.read, through: reader.received.through)
                     )
-                    let isLikeOthers: Bool = try users.count > 1 && !reader.isDirect && store.usersWithOwnCounts(among: [reader]).isEmpty
+                    let isLikeOthers: Bool =
+                        try users.count > 1 && !reader.isDirect && store.usersWithOwnCounts(among: [reader]).isEmpty
                     if isLikeOthers, let same = counted[id], same.range == range, same.hidden == reader.hidden {
                         return sum + same.count
                     }

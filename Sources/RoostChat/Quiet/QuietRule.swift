@@ -1,5 +1,5 @@
-package import RoostCore
-package import RoostModel
+public import RoostCore
+public import RoostModel
 
 enum QuietFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [QuietRead.self]
@@ -16,7 +16,7 @@ package struct QuietRule: Sendable, Equatable, WireRecord {
 
     package init(until: Int64? = nil, hours: QuietHours? = nil) { (self.until, self.hours) = (until, hours) }
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.until, $0.hours) }, Self.init) }
+    public static var fields: some WireFields<Self> { FieldList({ ($0.until, $0.hours) }, Self.init) }
 
     /// - Parameter time: microseconds since 1970.
     package func isQuiet(at time: Int64, offset: ZoneOffset) -> Bool {
@@ -40,7 +40,7 @@ package struct QuietRead: Sendable, Equatable, DeclaredRead, WireRecord {
         /// The microseconds for which that holds, unless the user changes it.
         package var lifetime: Int64
 
-        package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isQuiet, $0.lifetime) }, Self.init) }
+        public static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isQuiet, $0.lifetime) }, Self.init) }
     }
 
     package var users: [UserID]
@@ -52,7 +52,7 @@ package struct QuietRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var home: HomePartition { users.first.map { .of($0) } ?? .given }
     var needs: StateNeeds { .accounts(users) }
     func audience(in state: PartitionState) -> ReadAudience { .leader }
-    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init(of:)) }
+    public static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init(of:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Found]> {
         .answer(
@@ -69,11 +69,11 @@ extension ReplicaView {
 }
 
 extension QuietHours: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.zone, $0.ranges) }, Self.init(zone:ranges:)) }
+    public static var fields: some WireFields<Self> { FieldList({ ($0.zone, $0.ranges) }, Self.init(zone:ranges:)) }
 }
 
 extension QuietHours.Range: WireRecord {
-    package static var fields: some WireFields<Self> {
+    public static var fields: some WireFields<Self> {
         FieldList({ ($0.days.map(\.rawValue), $0.from, $0.to) }) {
             Self(days: $0.compactMap(QuietHours.Day.init(rawValue:)), from: $1, to: $2)
         }
@@ -81,7 +81,7 @@ extension QuietHours.Range: WireRecord {
 }
 
 extension UserStatus: WireRecord {
-    package static var fields: some WireFields<Self> {
+    public static var fields: some WireFields<Self> {
         FieldList({ ($0.emoji, $0.text, $0.until) }, Self.init(emoji:text:until:))
     }
 }

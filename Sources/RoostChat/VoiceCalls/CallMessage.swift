@@ -54,7 +54,7 @@ extension CallSummary.Outcome: WireTag {}
 
 extension CallSummary: WireRecord {
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.outcome, $0.isVideo, $0.duration, WidenedFlag($0.isErased, $0.hasFailed ? true : nil)) }) {
+        FieldList({ ($0.outcome, $0.isVideo, $0.duration, WidenedFlag($0.isErased, $0.hasFailed, unless: false)) }) {
             var summary: CallSummary = CallSummary($0, isVideo: $1, duration: $2)
             (summary.isErased, summary.hasFailed) = ($3.first, $3.second == true)
             return summary

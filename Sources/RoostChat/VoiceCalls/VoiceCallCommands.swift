@@ -31,7 +31,9 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package var isLimited: Bool { true }
     package var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, caller.user) }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.key, $0.caller, $0.callee, $0.isVideo, WidenedFlag($0.isCalleeBusy, $0.isCalleeQuiet ? true : nil)) }) {
+        FieldList({
+            ($0.key, $0.caller, $0.callee, $0.isVideo, WidenedFlag($0.isCalleeBusy, $0.isCalleeQuiet, unless: false))
+        }) {
             var command = Self($0, from: $1, to: $2, isVideo: $3, isCalleeBusy: $4.first)
             command.isCalleeQuiet = $4.second == true
             return command

@@ -25,3 +25,16 @@ extension LiveChat {
         try change(message, "press") { ($0.button, $0.revision) = (button, message.revision) }
     }
 }
+
+extension Buttons: Encodable {
+    private enum Keys: String, CodingKey { case items, once, `for`, pressed }
+
+    public func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: Keys.self)
+        try fields.encode(items, forKey: .items)
+        try fields.encode(isOnce, forKey: .once)
+        try fields.encode(users, forKey: .for)
+        try fields.encodeIfPresent(
+            pressed.map { ["button": $0.button, "user_id": $0.user.description] }, forKey: .pressed)
+    }
+}

@@ -38,7 +38,9 @@ public struct User: Sendable, Equatable, Decodable {
     @OrEmpty public var isDisabled: Bool
     public let status: UserStatus?
 
-    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar, about, isBot = "bot", isDisabled = "disabled", status }
+    private enum CodingKeys: String, CodingKey {
+        case userID = "user_id", username, name, avatar, about, isBot = "bot", isDisabled = "disabled", status
+    }
 }
 
 public struct Conversation: Sendable, Equatable, Decodable {
@@ -114,7 +116,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case threadMentions = "thread_mentions", total = "total_unread", revision
-        case visibility, history, slowSeconds = "slow_seconds", membersAdd = "members_add", silencedUntil = "silenced_until"
+        case visibility, history, slowSeconds = "slow_seconds", membersAdd = "members_add", silencedUntil =
+            "silenced_until"
     }
 }
 

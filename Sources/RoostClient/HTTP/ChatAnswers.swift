@@ -1,3 +1,5 @@
+public import RoostModel
+
 /// The user's own profile.
 public struct Profile: Sendable, Equatable, Decodable {
     public let user: User
@@ -9,7 +11,9 @@ public struct Profile: Sendable, Equatable, Decodable {
     public let quietUntil: Double?
     public let quietHours: QuietHours?
 
-    private enum Keys: String, CodingKey { case meta, role, hidesReceipts = "hide_receipts", quiet, quietUntil = "quiet_until", quietHours = "quiet_hours" }
+    private enum Keys: String, CodingKey {
+        case meta, role, hidesReceipts = "hide_receipts", quiet, quietUntil = "quiet_until", quietHours = "quiet_hours"
+    }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
         user = try User(from: decoder)

@@ -20,7 +20,8 @@ extension RoostClient {
         try await set("quiet_hours", to: hours, token)
     }
 
-    private func set(_ field: String, to value: some JSONWritable, _ token: String) async throws(RoostError) -> Profile {
+    private func set(_ field: String, to value: some JSONWritable, _ token: String) async throws(RoostError) -> Profile
+    {
         let json: JSONValue? = try? APICoding.value(JSONValue.self, of: JSONText { $0.value(value) }.bytes)
         let answer = try await submit("PUT", "/api/me", [field: json ?? JSONValue.null], token)
         // An older node ignores the field.

@@ -180,7 +180,8 @@ public actor RoostSession {
                 if journal == nil { askWhatIsGone(after: notice) }
                 journal?.items.append(.notice(notice))
                 noticeSink.yield(notice)
-            case .tell(let frame): presenceSink.yield(UserPresence(user: frame.user, status: frame.status, isQuiet: frame.isQuiet))
+            case .tell(let frame):
+                presenceSink.yield(UserPresence(user: frame.user, status: frame.status, isQuiet: frame.isQuiet))
             case .halt(let conversation, let seq): halts[MessagePlace(conversation, seq)]?.finish()
             case .finish(let error):
                 end = error.map { .failure($0) } ?? .success(())

@@ -7,8 +7,10 @@ extension ChatState {
         let known = people[id]
         return ChatUser(
             id: id, username: known?.username ?? "", name: known?.name ?? known?.username ?? "", avatar: known?.avatar,
-            about: known?.about, isBot: known?.bot == true, isDeleted: known?.deleted == true, presence: presence[id]?.status, isQuiet: presence[id]?.isQuiet == true,
- status: known?.status.flatMap { Double($0.until ?? .max) > now ? $0 : nil }, isDisabled: known?.disabled == true)
+            about: known?.about, isBot: known?.bot == true, isDeleted: known?.deleted == true,
+            presence: presence[id]?.status, isQuiet: presence[id]?.isQuiet == true,
+            status: known?.status.flatMap { Double($0.until ?? .max) > now ? $0 : nil },
+            isDisabled: known?.disabled == true)
     }
 
     /// Those that are loaded, then those that are on their way.
@@ -67,7 +69,8 @@ extension ChatState {
             isArchived: record.archived == true, isPinned: record.pinned == true, ttl: record.ttl,
             rules: ConversationRules(
                 visibility: .init(name: record.visibility ?? "") ?? .private,
-                history: .init(name: record.history ?? "") ?? .joined, slowSeconds: record.slowSeconds ?? 0, membersAdd: record.membersAdd == true),
+                history: .init(name: record.history ?? "") ?? .joined, slowSeconds: record.slowSeconds ?? 0,
+                membersAdd: record.membersAdd == true),
             isBlocked: isBlocked, silencedUntil: silencedUntil, canSend: mayPost && !isBlocked && silencedUntil == nil)
     }
 
@@ -153,6 +156,7 @@ extension ChatState {
             expiresAt: record.expiresAt.map(Date.init(timeIntervalSince1970:)), isDeleted: record.isDeleted,
             isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions,
             thread: record.thread, isAlsoInMain: record.isAlsoInMain, replies: view(record.replies),
-            poll: record.poll?.shown(mine: record.myVotes ?? []), preview: record.preview, call: record.call, buttons: record.buttons, agent: record.agent, revision: record.buttons == nil ? nil : record.revision)
+            poll: record.poll?.shown(mine: record.myVotes ?? []), preview: record.preview, call: record.call,
+            buttons: record.buttons, agent: record.agent, revision: record.buttons == nil ? nil : record.revision)
     }
 }

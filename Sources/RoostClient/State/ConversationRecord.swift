@@ -76,7 +76,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
-        case slowSeconds = "slow_seconds", membersAdd = "members_add", createdAt = "created_at", memberCount = "member_count"
+        case slowSeconds = "slow_seconds", membersAdd = "members_add", createdAt = "created_at", memberCount =
+            "member_count"
         case description, silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", activeAt = "active_at"
         case threadUnread = "thread_unread", threadMentions = "thread_mentions", totalUnread = "total_unread"

@@ -254,7 +254,8 @@ package struct PresenceWatch: Sendable {
         var unread: [UserID] = []
         while frames.count < limit, unread.count < limit, let user = subscriber.waiting.popFirst() {
             guard let state = watched[user], let counts = state.counts,
-                subscriber.told[user] != (counts ? .online : .offline) || subscriber.quiet.contains(user) != state.isQuiet
+                subscriber.told[user] != (counts ? .online : .offline)
+                    || subscriber.quiet.contains(user) != state.isQuiet
             else { continue }
             if counts {
                 frames.append((user, .online))

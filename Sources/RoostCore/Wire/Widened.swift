@@ -28,6 +28,11 @@ public struct WidenedFlag<Second: WireValue>: WireValue {
 
     @inlinable public init(_ first: Bool, _ second: Second?) { (self.first, self.second) = (first, second) }
 
+    /// Leaves the newer field out while it has its default.
+    @inlinable public init(_ first: Bool, _ second: Second, unless usual: Second) where Second: Equatable {
+        self.init(first, second == usual ? nil : second)
+    }
+
     @inlinable public func encode(into buffer: inout ByteBuffer) {
         buffer.writeByte((first ? 1 : 0) | (second == nil ? 0 : 2))
         second?.encode(into: &buffer)

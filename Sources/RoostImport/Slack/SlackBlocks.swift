@@ -10,15 +10,21 @@ struct SlackBlocks {
     /// A card is what Slack calls an attachment.
     func text(ofCard card: JSON) -> String {
         let title = card["title"].text.map {
-            keepsLayout ? bold(link(card["title_link"], label: literal($0))) : Markup.link(card["title_link"].text ?? $0, label: $0)
+            keepsLayout
+                ? bold(link(card["title_link"], label: literal($0)))
+                : Markup.link(card["title_link"].text ?? $0, label: $0)
         }
-        let fields = card["fields"].items.map { ($0["title"].text.map { bold(literal($0) + ":") + " " } ?? "") + ($0["value"].text ?? "") }
+        let fields = card["fields"].items.map {
+            ($0["title"].text.map { bold(literal($0) + ":") + " " } ?? "") + ($0["value"].text ?? "")
+        }
         let shared =
             card["text"].text == nil ? card["message_blocks"].items.flatMap { $0["message"]["blocks"].items } : []
         let body: [String] =
             [card["pretext"].text, title, card["text"].text].compactMap(\.self) + fields
             + (card["blocks"].items + shared).map(source).filter { !$0.isEmpty }
-        let buttons = card["actions"].items.filter { !keepsLayout || $0["url"].text != nil }.map { link($0["url"], label: $0["text"].text) }
+        let buttons = card["actions"].items.filter { !keepsLayout || $0["url"].text != nil }.map {
+            link($0["url"], label: $0["text"].text)
+        }
         let main = body.isEmpty ? card["fallback"].text : Self.joined(body)
         let image = link(card["image_url"], label: nil)
         return Self.joined([card["author_name"].text, main, image, Self.joined(buttons), card["footer"].text])
@@ -63,7 +69,10 @@ struct SlackBlocks {
     /// Slack keeps adding types of blocks, so this goes by the fields that they have in common.
     private func layout(of block: JSON) -> String {
         let words = ["title", "caption", "label", "subtitle", "text", "description", "body", "placeholder", "alt_text"]
-            .map { block[$0]["type"].text == "plain_text" ? source(of: block[$0]) : block[$0].text ?? block[$0]["text"].text }
+            .map {
+                block[$0]["type"].text == "plain_text"
+                    ? source(of: block[$0]) : block[$0].text ?? block[$0]["text"].text
+            }
         let label = Self.joined(words)
         let address = ["url", "title_url", "video_url", "image_url"].map { block[$0] }.first { $0.text != nil }
         let rows = block["rows"].items.map { row in

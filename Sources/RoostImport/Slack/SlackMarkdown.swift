@@ -43,7 +43,8 @@ struct SlackMarkdown {
         var openers: [Unicode.Scalar: Int] = [:]
         while let sign = rest.first {
             var length: Int = 1
-            let inner: Text = sign == "`" || sign == "<" ? rest.dropFirst().prefix { $0 != sign && (sign == "`" || $0 != ">") } : []
+            let inner: Text =
+                sign == "`" || sign == "<" ? rest.dropFirst().prefix { $0 != sign && (sign == "`" || $0 != ">") } : []
             if sign == "`", !inner.isEmpty, inner.endIndex < rest.endIndex {
                 pieces.append("`\(Self.decoded(inner))`")
                 length = inner.count + 2
@@ -73,7 +74,9 @@ struct SlackMarkdown {
     /// What stands between `<` and `>`. Returns nil if it is neither a link nor a mention, as in `a < b > c`.
     private mutating func reference(_ text: Text) -> String? {
         let target: Text = text.prefix { $0 != "|" }
-        let (id, label): (String, String) = (Self.words(target.dropFirst()), Self.words(text.dropFirst(target.count + 1)))
+        let (id, label): (String, String) = (
+            Self.words(target.dropFirst()), Self.words(text.dropFirst(target.count + 1))
+        )
         switch target.first {
         case "!" where ["channel", "here", "everyone"].contains(id):
             mentionsAll = true
@@ -96,7 +99,8 @@ struct SlackMarkdown {
     private static func withPairedBrackets(_ label: String) -> String {
         let brackets: [UInt8] = label.utf8.filter { "[]".utf8.contains($0) }
         let arePaired: Bool = brackets.elementsEqual(String(repeating: "[]", count: brackets.count / 2).utf8)
-        return arePaired && !label.contains("](") ? label : label.replacing("[", with: "&#91;").replacing("]", with: "&#93;")
+        return arePaired && !label.contains("](")
+            ? label : label.replacing("[", with: "&#91;").replacing("]", with: "&#93;")
     }
 
     private static func words(_ text: Text) -> String { SlackEmoji.replaced(in: decoded(text, escaping: true)) }
@@ -108,9 +112,12 @@ struct SlackMarkdown {
             let entity = first == "&" ? entities.first { rest.starts(with: $0.name.unicodeScalars) } : nil
             rest = rest.dropFirst(entity?.name.utf8.count ?? 1)
             let sign: Unicode.Scalar = entity?.sign ?? first
-            let isLiteral: Bool = entity?.name.hasPrefix("&#") ?? (sign == "\\" || sign == "_" && (rest.first == "_" || result.last == "_"))
+            let isLiteral: Bool =
+                entity?.name.hasPrefix("&#")
+                ?? (sign == "\\" || sign == "_" && (rest.first == "_" || result.last == "_"))
             // An underscore within a word or an address does nothing.
-            let isInert: Bool = sign == "_" && result.last?.isInWord == true && rest.prefix(4).first { $0 != "_" }?.isInWord == true
+            let isInert: Bool =
+                sign == "_" && result.last?.isInWord == true && rest.prefix(4).first { $0 != "_" }?.isInWord == true
             let follows: Bool = sign == "_" && result.last == "_" && result.dropLast().last?.isInWord == true
             if escaping, isLiteral, !isInert, !follows { result.append("\\") }
             result.append(sign)

@@ -21,10 +21,12 @@ package struct SlackPayload: Sendable, Equatable {
         let cards: [JSON] = json["attachments"].items
         var markdown = SlackMarkdown()
         let given: String = json["text"].text ?? ""
-        let summary: String = markdown.converted(json["mrkdwn"] == .literal("false") ? SlackMarkdown.literal(given) : given)
+        let summary: String = markdown.converted(
+            json["mrkdwn"] == .literal("false") ? SlackMarkdown.literal(given) : given)
         // Beside blocks, `text` is only what Slack's notification shows, but its mentions count.
         let parts: [String] =
-            (blocks.isEmpty || markdown.mentionsAll ? [summary] : []) + (blocks + cards.map(reader.text)).map { markdown.converted($0) }
+            (blocks.isEmpty || markdown.mentionsAll ? [summary] : [])
+            + (blocks + cards.map(reader.text)).map { markdown.converted($0) }
         text = parts.filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n\n")
         color = cards.lazy.compactMap { $0["color"].text.flatMap(Self.color) }.first
         (username, mentionsAll, mentioned) = (json["username"].text, markdown.mentionsAll, markdown.mentioned)
@@ -44,13 +46,16 @@ package struct SlackPayload: Sendable, Equatable {
         if body.starts(with: name + "{".utf8), object(in: Array(body.dropFirst(name.count))) != nil {
             return Array(body.dropFirst(name.count))
         }
-        guard let field = body.split(separator: UInt8(ascii: "&")).first(where: { $0.starts(with: name) }) else { return nil }
+        guard let field = body.split(separator: UInt8(ascii: "&")).first(where: { $0.starts(with: name) }) else {
+            return nil
+        }
         let value: [UInt8] = field.dropFirst(name.count).map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }
         return PercentEncoding.decode(String(decoding: value, as: UTF8.self)).map { Array($0.utf8) }
     }
 
     private static func color(_ given: String) -> String? {
         let digits: String = namedColors[given] ?? given.trimmingPrefix("#").lowercased()
-        return [3, 6].contains(digits.utf8.count) && digits.allSatisfy { $0.isASCII && $0.isHexDigit } ? "#" + digits : nil
+        return [3, 6].contains(digits.utf8.count) && digits.allSatisfy { $0.isASCII && $0.isHexDigit }
+            ? "#" + digits : nil
     }
 }

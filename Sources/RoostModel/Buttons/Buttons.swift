@@ -13,7 +13,7 @@ public struct Buttons: Sendable, Equatable {
         }
     }
 
-    public struct Pressed: Sendable, Equatable, Codable {
+    public struct Pressed: Sendable, Equatable, Decodable {
         public var button: String
         public var user: UserID
 
@@ -41,7 +41,7 @@ public struct Buttons: Sendable, Equatable {
     }
 }
 
-extension Buttons: Codable {
+extension Buttons: Decodable {
     private enum CodingKeys: String, CodingKey { case items, isOnce = "once", users = "for", pressed }
 }
 
@@ -82,5 +82,7 @@ extension MessageChange {
     /// The id of the button, if the change is a press.
     public var pressedButton: String? { press?.button }
 
-    package var press: ButtonPress? { if case .extended(let change) = kind { change.value as? ButtonPress } else { nil } }
+    package var press: ButtonPress? {
+        if case .extended(let change) = kind { change.value as? ButtonPress } else { nil }
+    }
 }

@@ -12,7 +12,9 @@ enum MarkdownFormula {
     }
 
     /// If the line opens a formula of several lines, returns the line that closes it.
-    static func end(ofBlock line: Text) -> Text? { line == ["$", "$"] ? line : line == ["\\", "["] ? ["\\", "]"] : nil }
+    static func end(ofBlock line: Text) -> Text? {
+        line == ["$", "$"] ? line : line == ["\\", "["] ? ["\\", "]"] : nil
+    }
 
     private static func inDollars(_ text: Text) -> Text? {
         let signs: Text = text.prefix(2).prefix { $0 == "$" }

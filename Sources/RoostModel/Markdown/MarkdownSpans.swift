@@ -22,7 +22,8 @@ struct MarkdownSpans {
     private var brackets: [Range<Int>] = []
 
     static func words(of line: Text, isRow: Bool, keepingAddresses: Bool, labels: Set<String>) -> Text {
-        var spans: MarkdownSpans = MarkdownSpans(line: line, isRow: isRow, keepsAddresses: keepingAddresses, labels: labels)
+        var spans: MarkdownSpans = MarkdownSpans(
+            line: line, isRow: isRow, keepsAddresses: keepingAddresses, labels: labels)
         var rest: Text = line
         while let first = rest.first { rest = rest.dropFirst(spans.read(first, in: rest) ?? spans.keep([first])) }
         let cells: [Text] = spans.words.compactMap(\.self).split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty }

@@ -23,7 +23,8 @@ package struct MarkdownWords {
     /// - Parameter keepingAddresses: whether a link's address follows its label, in brackets.
     package static func of(_ text: String, keepingAddresses: Bool = false) -> String {
         let lines: [Text] = Array(text.unicodeScalars).split(separator: "\n", omittingEmptySubsequences: false)
-        var reader: MarkdownWords = MarkdownWords(keepsAddresses: keepingAddresses, labels: Set(lines.compactMap { label(definedBy: $0.trimmed) }))
+        var reader: MarkdownWords = MarkdownWords(
+            keepsAddresses: keepingAddresses, labels: Set(lines.compactMap { label(definedBy: $0.trimmed) }))
         var words: String.UnicodeScalarView = String.UnicodeScalarView()
         for (index, line) in lines.enumerated() {
             let read: Text = reader.read(line.trimmed, before: lines.dropFirst(index + 1).first ?? []).trimmed
@@ -52,7 +53,8 @@ package struct MarkdownWords {
         (fence, isFenceQuoted) = (Self.fence(opening: body), line[..<body.startIndex].contains(">"))
         if !fence.isEmpty || body.isEmpty || Self.isRule(line) { return [] }
         if Self.label(definedBy: body) != nil { return keepsAddresses ? body : [] }
-        isUnderlined = isHeader || item.isEmpty && below.first?.isOne(of: "=-") == true && below.allSatisfy { $0 == below.first }
+        isUnderlined =
+            isHeader || item.isEmpty && below.first?.isOne(of: "=-") == true && below.allSatisfy { $0 == below.first }
         if !below.isEmpty, body.last == "\\" { body = body.dropLast() }
         if !item.isEmpty, let box = ["[ ] ", "[x] ", "[X] "].first(where: { body.starts(with: $0.unicodeScalars) }) {
             (item, body) = ([box == "[ ] " ? "☐" : "☑"], body.dropFirst(4))

@@ -39,8 +39,12 @@ public struct QuietHours: Sendable, Equatable, Codable {
 
     /// Returns the minutes since midnight, or nil unless the text is a time from `00:00` to `24:00`.
     package static func minutes(_ text: String) -> Int? {
-        let parts: [Int] = text.split(separator: ":").compactMap { $0.count == 2 && $0.allSatisfy(\.isNumber) ? Int($0) : nil }
-        guard text.utf8.count == 5, parts.count == 2, parts[1] < 60, parts[0] * 60 + parts[1] <= minutesPerDay else { return nil }
+        let parts: [Int] = text.split(separator: ":").compactMap {
+            $0.count == 2 && $0.allSatisfy(\.isNumber) ? Int($0) : nil
+        }
+        guard text.utf8.count == 5, parts.count == 2, parts[1] < 60, parts[0] * 60 + parts[1] <= minutesPerDay else {
+            return nil
+        }
         return parts[0] * 60 + parts[1]
     }
 }

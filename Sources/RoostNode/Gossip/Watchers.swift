@@ -73,7 +73,8 @@ final class Watchers: NodePart {
     /// Call this once a second. News of a change can be lost, so everybody is looked up again now and then.
     func tick(second: UInt64) {
         let (now, period): (UInt64, Int) = (now, max(1, configuration.timing.presenceRecheckSeconds))
-        readQuiet(of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
+        readQuiet(
+            of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
     }
 
     func readQuiet(of users: [UserID]) {

@@ -20,7 +20,8 @@ extension Switchboard {
         case .start(let id, let name, let isVideo): start(id, to: name, isVideo: isVideo, from: device)
         case .answer(let key, let id): act(.answer, on: key, answerID: id, from: device)
         case .decline(let key, let isBusy): act(isBusy ? .declineAsBusy : .decline, on: key, from: device)
-        case .end(let key, let hasFailed): act(hasFailed && parts.leaders.spoken >= 4 ? .fail : .hangUp, on: key, from: device)
+        case .end(let key, let hasFailed):
+            act(hasFailed && parts.leaders.spoken >= 4 ? .fail : .hangUp, on: key, from: device)
         case .alive(let key): confirm(key, to: device)
         case .signal(let key, let data): relay(data, in: key, from: device)
         }

@@ -5,7 +5,9 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// Exports and imports call all of these alike.
-let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines(), AgentLines()]
+let lineExtensions: [any LineExtension] = [
+    ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines(), AgentLines(),
+]
 
 /// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only
 /// what it needs. See docs/decisions/0050-message-extensions.md.
@@ -73,7 +75,7 @@ struct ImportedMessage {
         var whole: MessageDetails = details
         do throws(FrameError) {
             try JSONObject.read(line) { (json: JSONObject) throws(FrameError) in
- try asReceived ? kind.read(received: json, into: &whole) : kind.read(sent: json, into: &whole)
+                try asReceived ? kind.read(received: json, into: &whole) : kind.read(sent: json, into: &whole)
             }
         } catch {
             throw .invalid(error.detail)

@@ -10,7 +10,9 @@ extension Buttons: EditableExtension {
         try read(sent: json, userID: { _ in nil }, into: &details)
     }
 
-    package static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails) throws(FrameError) {
+    package static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails)
+        throws(FrameError)
+    {
         guard json["buttons"]?.span.kind != .null, let given: JSONBody = try json.optional("buttons") else { return }
         guard details.poll == nil else { throw .invalid("buttons", "left out of a poll") }
         guard let listed: [JSONBody] = given["items"], (1...maxItems).contains(listed.count) else {
@@ -29,7 +31,8 @@ extension Buttons: EditableExtension {
     }
 
     private static func item(_ given: JSONBody) throws(FrameError) -> Item {
-        let item = try Item(given["label"] ?? "", id: given.optional("id"), url: given.optional("url"), style: given.optional("style"))
+        let item = try Item(
+            given["label"] ?? "", id: given.optional("id"), url: given.optional("url"), style: given.optional("style"))
         guard item.label.utf8.count <= maxLabel, !item.label.allSatisfy(\.isWhitespace) else {
             throw .invalid("buttons.items.label", "a text of 1 to \(maxLabel) bytes")
         }
@@ -37,7 +40,9 @@ extension Buttons: EditableExtension {
             throw .invalid("buttons.items.id", "a string of 1 to \(maxID) bytes, or left out of a button with a url")
         }
         guard item.url.map({ WebLink($0) != nil }) ?? true else { throw .invalid("buttons.items.url", WebLink.rule) }
-        guard [nil, "primary", "danger"].contains(item.style) else { throw .invalid("buttons.items.style", "primary or danger") }
+        guard [nil, "primary", "danger"].contains(item.style) else {
+            throw .invalid("buttons.items.style", "primary or danger")
+        }
         return item
     }
 

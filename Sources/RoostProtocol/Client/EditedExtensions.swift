@@ -31,7 +31,8 @@ package struct EditedExtensions: Sendable, Equatable {
 
     func writeFields(to json: inout JSONText) {
         details.writeExtensions(in: .send, to: &json)
-        for kind in Self.kinds where tags.contains(kind.tag) && !details.extensions.all.contains(where: { $0.tag == kind.tag }) {
+        for kind in Self.kinds
+        where tags.contains(kind.tag) && !details.extensions.all.contains(where: { $0.tag == kind.tag }) {
             json.field(kind.field.description, String?.none)
         }
     }

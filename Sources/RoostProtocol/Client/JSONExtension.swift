@@ -5,14 +5,17 @@ package protocol JSONExtension: ExtensionValue {
     /// Reads a client's send, and checks what can be checked without the conversation.
     static func read(sent json: JSONObject, into details: inout MessageDetails) throws(FrameError)
     /// A value that may name users by their usernames implements this too.
-    static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails) throws(FrameError)
+    static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails)
+        throws(FrameError)
     /// Reads a message or a change as a node has written it.
     static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError)
     func writeFields(in place: JSONPlace, of details: MessageDetails, to json: inout JSONText)
 }
 
 extension JSONExtension {
-    package static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails) throws(FrameError) {
+    package static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails)
+        throws(FrameError)
+    {
         try read(sent: json, into: &details)
     }
 }
@@ -44,7 +47,8 @@ package protocol JSONChange: ExtensionValue {
 /// Frames are read and written by these lists, in nodes and in the Swift SDK.
 package enum JSONExtensions {
     static let values: [any JSONExtension.Type] = [
-        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self, Buttons.self, AgentLabel.self,
+        ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self,
+        Buttons.self, AgentLabel.self,
     ]
     package static let changes: [any JSONChange.Type] = [PollChange.self, ButtonPress.self]
 }

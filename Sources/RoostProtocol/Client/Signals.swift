@@ -138,7 +138,9 @@ public struct UserFrame: TextFrame, Sendable, Equatable {
         person.about = fields["about"]?.string
         person.isBot = try fields.optional("bot") ?? false
         person.isDisabled = try fields.optional("disabled") ?? false
-        person.status = try (fields.optional("status") as JSONBody?).map { UserStatus(emoji: $0["emoji"], text: $0["text"], until: $0["until"]) }
+        person.status = try (fields.optional("status") as JSONBody?).map {
+            UserStatus(emoji: $0["emoji"], text: $0["text"], until: $0["until"])
+        }
         person.revision = try fields.optional("revision") ?? 0
     }
 

@@ -85,7 +85,8 @@ final class AccountGate: Sendable {
     }
 
     private static func standing(of account: AccountRecord) -> Standing {
-        Standing(role: account.role, disabled: account.disabled, revocations: account.revocations, signOn: account.signOn)
+        Standing(
+            role: account.role, disabled: account.disabled, revocations: account.revocations, signOn: account.signOn)
     }
 
     /// Drops the cached entry after the account was changed through this node.

@@ -1,5 +1,6 @@
 internal import RoostChat
 internal import RoostModel
+internal import RoostNode
 internal import RoostProtocol
 internal import RoostStorageAPI
 
@@ -24,7 +25,8 @@ struct UserRoutes: FeaturePart {
     private func list(_ request: Request) async throws -> Response {
         if let beginning = request.query("q") {
             let found: [Person] = try await node.people(
-                named: beginning, as: "q", for: request.caller(calls: node.callsOfAll).user, limit: request.query("limit", in: 1...Self.maxFound) ?? 20)
+                named: beginning, as: "q", for: request.caller(calls: node.callsOfAll).user,
+                limit: request.query("limit", in: 1...Self.maxFound) ?? 20)
             return .json { $0.value(found) }
         }
         if request.query("ids") != nil {
@@ -62,7 +64,8 @@ extension NodeService {
             beginning.count >= UserRoutes.minBeginning || SearchPattern(beginning).hasGlyphs
         else {
             throw Problem.invalid(
-                "\(field) must have at least \(UserRoutes.minBeginning) letters, and at most \(DisplayName.maxBytes) bytes")
+                "\(field) must have at least \(UserRoutes.minBeginning) letters, and at most \(DisplayName.maxBytes) bytes"
+            )
         }
         let read = FindPeopleRead(named: beginning, for: viewer, limit: limit)
         // Whoever has exactly this username comes first, however many others match.

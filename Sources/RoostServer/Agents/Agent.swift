@@ -11,7 +11,8 @@ struct Agent: Sendable {
     private static let maxFound: UInt32 = 20
     /// A group without a name goes by this many of its members.
     private static let namedMembers: Int = 5
-    private static let closed: Problem = .forbidden("this token does not open that conversation: see list_conversations")
+    private static let closed: Problem = .forbidden(
+        "this token does not open that conversation: see list_conversations")
 
     let node: any NodeService
     let user: UserID
@@ -22,9 +23,12 @@ struct Agent: Sendable {
     func listConversations(_ arguments: JSONBody) async throws -> JSONText {
         var (shown, next): ([ConversationSnapshot], String?) = ([], nil)
         if let ids = token.conversations {
-            shown = try await describe(ids).sorted { $0.reading?.details?.activeAt ?? 0 > $1.reading?.details?.activeAt ?? 0 }
+            shown = try await describe(ids).sorted {
+                $0.reading?.details?.activeAt ?? 0 > $1.reading?.details?.activeAt ?? 0
+            }
         } else {
-            let page = ConversationListRead(of: user, after: try cursor(in: arguments) { ConversationPlace(base64URL: $0) }, limit: Self.pageSize)
+            let page = ConversationListRead(
+                of: user, after: try cursor(in: arguments) { ConversationPlace(base64URL: $0) }, limit: Self.pageSize)
             let list: ConversationList = try await node.show(page, in: node.footprint(of: user)).whole().list
             (shown, next) = (list.conversations, list.nextCursor(after: page))
         }
@@ -44,11 +48,17 @@ struct Agent: Sendable {
 
     func readMessages(_ arguments: JSONBody) async throws -> JSONText {
         let (id, root): (ConversationID, UInt64?) = try (conversation(in: arguments), seq("thread", in: arguments))
-        let (before, after): (UInt64?, UInt64?) = try (seq("before", in: arguments), seq("after", in: arguments, from: 0))
+        let (before, after): (UInt64?, UInt64?) = try (
+            seq("before", in: arguments), seq("after", in: arguments, from: 0)
+        )
         guard before == nil || after == nil else { throw Problem.invalid("before and after cannot be combined") }
-        let read = HistoryRead(of: id, for: user, before: after == nil ? before ?? UInt64(Int64.max) : nil, after: after, limit: Self.pageSize)
+        let read = HistoryRead(
+            of: id, for: user, before: after == nil ? before ?? UInt64(Int64.max) : nil, after: after,
+            limit: Self.pageSize)
         var messages: [Message] = try await node.ask(ThreadHistoryRead(read, root: root))
-        if let root, after == nil, root < before ?? .max, messages.count < Self.pageSize { messages += try await message(root, in: id) }
+        if let root, after == nil, root < before ?? .max, messages.count < Self.pageSize {
+            messages += try await message(root, in: id)
+        }
         return try await page(of: messages.sorted { $0.seq < $1.seq })
     }
 
@@ -56,7 +66,9 @@ struct Agent: Sendable {
         let text: String = try arguments.required("query")
         _ = try SearchRoutes.pattern(text, named: "query", at: node)
         let before: Int64 = try cursor(in: arguments) { Int64($0) } ?? .max
-        @Sendable func read(in id: ConversationID?) -> SearchRead { SearchRead(for: text, by: user, in: id, before: before, limit: Self.maxFound) }
+        @Sendable func read(in id: ConversationID?) -> SearchRead {
+            SearchRead(for: text, by: user, in: id, before: before, limit: Self.maxFound)
+        }
         // Nothing else is searched, so not even a cursor tells of another conversation.
         let pages: [SearchPage] =
             if let ids = token.conversations {
@@ -69,7 +81,8 @@ struct Agent: Sendable {
     }
 
     func findPeople(_ arguments: JSONBody) async throws -> JSONText {
-        let people: [Person] = try await node.people(named: arguments.required("query"), as: "query", for: user, limit: Self.maxFound)
+        let people: [Person] = try await node.people(
+            named: arguments.required("query"), as: "query", for: user, limit: Self.maxFound)
         return .object { $0.field("people", people) }
     }
 
@@ -83,13 +96,22 @@ struct Agent: Sendable {
         }
         var details = MessageDetails()
         (details.thread, details.agent) = (try seq("thread", in: arguments).map { ThreadReply(root: $0) }, token.name)
-        var send = ClientSend(id: nil, conversation: try arguments.optional("conversation"), type: MarkdownWords.type, content: content, details: details)
+        var send = ClientSend(
+            id: nil, conversation: try arguments.optional("conversation"), type: MarkdownWords.type, content: content,
+            details: details)
         send.toUser = try arguments.optional("to_user")
-        let direct: ConversationID? = send.toUser.flatMap(UsernameRules.userID(named:)).map { ConversationID(direct: user, $0) }
-        guard let target = direct ?? send.conversation else { throw Problem.invalid("give conversation, or a user's id or username as to_user") }
+        let direct: ConversationID? = send.toUser.flatMap(UsernameRules.userID(named:)).map {
+            ConversationID(direct: user, $0)
+        }
+        guard let target = direct ?? send.conversation else {
+            throw Problem.invalid("give conversation, or a user's id or username as to_user")
+        }
         guard token.opens(target) else { throw Self.closed }
         let key: String? = try arguments.optional("id")
-        let id: UUID128 = if let key { UUID128(key) ?? .version5(namespace: token.id.uuid, name: key.utf8) } else { await node.makeUUID() }
+        let id: UUID128 =
+            if let key { UUID128(key) ?? .version5(namespace: token.id.uuid, name: key.utf8) } else {
+                await node.makeUUID()
+            }
         let accepted: AcceptedSend = try await node.send(send, MessageID(id), from: user)
         return .object {
             $0.field("conversation", accepted.conversation)
@@ -103,7 +125,8 @@ struct Agent: Sendable {
         guard let found = try await message(seq, in: id).first else { throw Problem(.unknownMessage) }
         let all: [String] = Emoji.distinct((found.state?.ownReactions ?? []) + [emoji])
         guard UserReactions.allows(all) else {
-            throw Problem.invalid("emoji must be one Unicode emoji, and a user may give a message \(UserReactions.limit)")
+            throw Problem.invalid(
+                "emoji must be one Unicode emoji, and a user may give a message \(UserReactions.limit)")
         }
         let change = ClientChange(id: nil, conversation: id, target: seq, kind: .react(all))
         try await node.apply(.send(change.command(id: MessageID(await node.makeUUID()), from: user, on: .server)))
@@ -120,13 +143,17 @@ struct Agent: Sendable {
 
     private func seq(_ name: StaticString, in arguments: JSONBody, from lowest: UInt64 = 1) throws -> UInt64? {
         let seq: UInt64? = try arguments.optional(name)
-        guard seq.map((lowest...Message.seqs.upperBound).contains) ?? true else { throw Problem.invalid("\(name) must be the seq of a message") }
+        guard seq.map((lowest...Message.seqs.upperBound).contains) ?? true else {
+            throw Problem.invalid("\(name) must be the seq of a message")
+        }
         return seq
     }
 
     private func cursor<Place>(in arguments: JSONBody, _ parse: (String) -> Place?) throws -> Place? {
         guard let text: String = try arguments.optional("cursor"), !text.isEmpty else { return nil }
-        guard let place = parse(text) else { throw Problem.invalid("cursor must be the next_cursor of an earlier page") }
+        guard let place = parse(text) else {
+            throw Problem.invalid("cursor must be the next_cursor of an earlier page")
+        }
         return place
     }
 
@@ -144,8 +171,10 @@ struct Agent: Sendable {
     private func names(of conversations: [ConversationSnapshot]) async throws -> [ConversationID: String] {
         let people: [UserID: Person] = try await node.people(in: conversations.filter { $0.name == nil })
         return conversations.reduce(into: [:]) { names, conversation in
-            let others = conversation.members.filter { $0.user != user || conversation.memberCount == 1 }.prefix(Self.namedMembers)
-            names[conversation.id] = conversation.name ?? others.compactMap { people[$0.user]?.shownName }.joined(separator: ", ")
+            let others = conversation.members.filter { $0.user != user || conversation.memberCount == 1 }.prefix(
+                Self.namedMembers)
+            names[conversation.id] =
+                conversation.name ?? others.compactMap { people[$0.user]?.shownName }.joined(separator: ", ")
         }
     }
 

@@ -32,7 +32,9 @@ struct AgentSecret {
     init(for user: UserID) { (self.user, code) = (user, InviteCode(to: ConversationID(user.uuid))) }
 
     init?(_ text: String) {
-        guard text.hasPrefix(Self.prefix), let code = InviteCode(text.dropFirst(Self.prefix.count)), let owner = code.conversation else { return nil }
+        guard text.hasPrefix(Self.prefix), let code = InviteCode(text.dropFirst(Self.prefix.count)),
+            let owner = code.conversation
+        else { return nil }
         (user, self.code) = (UserID(owner.uuid), code)
     }
 }
@@ -49,7 +51,8 @@ struct AgentTokenRoutes: FeaturePart {
         table.post("/api/me/tokens", .user) { try await create($0.json(), by: $0.caller()) }
         table.get("/api/me/tokens", .user) { request in
             guard node.configuration.features.offersMCP else { throw Problem.mcpOff }
-            let tokens: [AgentToken] = try await services.gate.confirm(request.caller()).agentTokens(validAt: node.wall())
+            let tokens: [AgentToken] = try await services.gate.confirm(request.caller()).agentTokens(
+                validAt: node.wall())
             return .object { $0.objects("tokens", tokens) { $0.fields(of: $1) } }
         }
         table.delete("/api/me/tokens/:id", .user) { request in
@@ -64,13 +67,16 @@ struct AgentTokenRoutes: FeaturePart {
         guard node.configuration.features.offersMCP else { throw Problem.mcpOff }
         // A typo would silently open more than was meant.
         try body.refuseFields(except: ["name", "scope", "conversation_ids", "expires_in"])
-        guard let name = DisplayName.cleaned(try body.required("name")), name.unicodeScalars.count <= Self.maxName else {
+        guard let name = DisplayName.cleaned(try body.required("name")), name.unicodeScalars.count <= Self.maxName
+        else {
             throw Problem.invalid("name must have 1 to \(Self.maxName) characters")
         }
         let scope: String = try body.optional("scope") ?? "read"
         guard ["read", "write"].contains(scope) else { throw Problem.invalid("scope must be read or write") }
         let listed: [String]? = try body.optional("conversation_ids")
-        guard listed?.isEmpty != true else { throw Problem.invalid("conversation_ids must not be empty: leave it out to open all") }
+        guard listed?.isEmpty != true else {
+            throw Problem.invalid("conversation_ids must not be empty: leave it out to open all")
+        }
         let (secret, now): (AgentSecret, Int64) = (AgentSecret(for: caller.user), node.wall() / 1_000_000)
         let end: Int64 = now + Int64(try body.optional("expires_in", in: Self.lifetimes) ?? Self.defaultLifetime)
         let account: AccountRecord = try await services.gate.confirm(caller)

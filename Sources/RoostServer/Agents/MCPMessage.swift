@@ -54,19 +54,24 @@ struct MCPMessage {
         }
         let hasValidID: Bool = !json.has("id") || json["id"] as String? != nil || json["id"] as Double? != nil
         guard json["jsonrpc"] == "2.0", json.duplicate == nil, hasValidID, let method: String = json["method"] else {
-            throw Failure(code: .invalidRequest, message: "jsonrpc must be \"2.0\", method a string, and id a string or a number")
+            throw Failure(
+                code: .invalidRequest, message: "jsonrpc must be \"2.0\", method a string, and id a string or a number")
         }
         (id, self.method, parameters) = (json["id"], method, json["params"] ?? JSONBody())
     }
 
     /// A proxy may have decided by the headers, so they must say what the body does.
     func check(_ headers: HTTPHeaders) throws(Failure) {
-        let stated: [(String, String?)] = [("mcp-protocol-version", version), ("mcp-method", method), ("mcp-name", parameters["name"])]
+        let stated: [(String, String?)] = [
+            ("mcp-protocol-version", version), ("mcp-method", method), ("mcp-name", parameters["name"]),
+        ]
         for case (let name, let value?) in stated where headers[name].contains(where: { $0 != value }) {
             throw Failure(code: .headerMismatch, message: "the header \(name) differs from the body")
         }
         let supported: [String] = [Self.newest] + Self.withHandshake
-        guard method != "initialize", let asked = version ?? headers.first(name: "mcp-protocol-version"), !supported.contains(asked) else { return }
+        guard method != "initialize", let asked = version ?? headers.first(name: "mcp-protocol-version"),
+            !supported.contains(asked)
+        else { return }
         let data: JSONText = .object {
             $0.field("supported", supported)
             $0.field("requested", asked)

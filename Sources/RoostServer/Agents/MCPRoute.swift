@@ -23,7 +23,8 @@ struct MCPRoute: FeaturePart {
             guard let secret = request.bearerToken.flatMap(AgentSecret.init) else {
                 throw Problem.unauthorized("an agent's token is needed: make one in the chat's settings")
             }
-            return try await gate.run(request, of: secret.id.uuid, verify: { try await agent(with: secret) }) { agent, body in
+            return try await gate.run(request, of: secret.id.uuid, verify: { try await agent(with: secret) }) {
+                agent, body in
                 var id: ByteBuffer?
                 do {
                     let message = try MCPMessage(body)
@@ -64,7 +65,9 @@ struct MCPRoute: FeaturePart {
             }
         case "tools/call": return try await call(message, for: agent)
         default:
-            throw MCPMessage.Failure(code: .unknownMethod, message: "this server has only tools", status: message.version == nil ? .ok : .notFound)
+            throw MCPMessage.Failure(
+                code: .unknownMethod, message: "this server has only tools",
+                status: message.version == nil ? .ok : .notFound)
         }
     }
 
@@ -78,7 +81,8 @@ struct MCPRoute: FeaturePart {
             json.field("instructions", Self.instructions)
             let versions: [String] = MCPMessage.withHandshake
             if message.method == "initialize" {
-                json.field("protocolVersion", versions.first { $0 == message.parameters["protocolVersion"] } ?? versions[0])
+                json.field(
+                    "protocolVersion", versions.first { $0 == message.parameters["protocolVersion"] } ?? versions[0])
                 json.field("serverInfo", server)
             } else {
                 json.field("supportedVersions", [MCPMessage.newest] + versions)

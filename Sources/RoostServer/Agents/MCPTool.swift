@@ -19,12 +19,18 @@ struct MCPTool: Sendable, JSONRecord {
 
     private static let conversation = Parameter(name: "conversation", meaning: "The id of a conversation.")
     private static let cursor = Parameter(name: "cursor", meaning: "The next_cursor of the page before.")
-    private static let thread = Parameter(name: "thread", type: "integer", meaning: "The seq of a thread's first message.")
+    private static let thread = Parameter(
+        name: "thread", type: "integer", meaning: "The seq of a thread's first message.")
 
     static let all: [MCPTool] = [
-        MCPTool(name: "list_conversations", summary: "Lists the user's chats and groups, most recently active first.", optional: [cursor]) { try await $0.listConversations($1) },
         MCPTool(
-            name: "read_messages", summary: "Reads up to 50 of the latest messages, oldest first. It marks nothing as read.", required: [conversation],
+            name: "list_conversations", summary: "Lists the user's chats and groups, most recently active first.",
+            optional: [cursor]
+        ) { try await $0.listConversations($1) },
+        MCPTool(
+            name: "read_messages",
+            summary: "Reads up to 50 of the latest messages, oldest first. It marks nothing as read.",
+            required: [conversation],
             optional: [
                 thread, Parameter(name: "before", type: "integer", meaning: "Reads those before this seq."),
                 Parameter(name: "after", type: "integer", meaning: "Reads those after this seq."),
@@ -32,11 +38,16 @@ struct MCPTool: Sendable, JSONRecord {
         ) { try await $0.readMessages($1) },
         MCPTool(
             name: "search_messages", summary: "Finds messages, newest first.",
-            required: [Parameter(name: "query", meaning: "Words or their beginnings, which must all occur.")], optional: [cursor]
+            required: [Parameter(name: "query", meaning: "Words or their beginnings, which must all occur.")],
+            optional: [cursor]
         ) { try await $0.searchMessages($1) },
-        MCPTool(name: "find_people", summary: "Finds people by name.", required: [Parameter(name: "query", meaning: "The beginning of a name or a username.")]) { try await $0.findPeople($1) },
         MCPTool(
-            name: "send_message", summary: "Sends a message in the user's name. Give either conversation or to_user.", writes: true,
+            name: "find_people", summary: "Finds people by name.",
+            required: [Parameter(name: "query", meaning: "The beginning of a name or a username.")]
+        ) { try await $0.findPeople($1) },
+        MCPTool(
+            name: "send_message", summary: "Sends a message in the user's name. Give either conversation or to_user.",
+            writes: true,
             required: [Parameter(name: "text", meaning: "The text, in Markdown.")],
             optional: [
                 conversation, Parameter(name: "to_user", meaning: "A user's id or username."), thread,
@@ -45,7 +56,10 @@ struct MCPTool: Sendable, JSONRecord {
         ) { try await $0.sendMessage($1) },
         MCPTool(
             name: "react", summary: "Adds the user's reaction to a message.", writes: true,
-            required: [conversation, Parameter(name: "seq", type: "integer", meaning: "The seq of the message."), Parameter(name: "emoji", meaning: "One Unicode emoji.")]
+            required: [
+                conversation, Parameter(name: "seq", type: "integer", meaning: "The seq of the message."),
+                Parameter(name: "emoji", meaning: "One Unicode emoji."),
+            ]
         ) { try await $0.react($1) },
     ]
 

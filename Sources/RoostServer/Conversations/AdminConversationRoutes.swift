@@ -28,7 +28,9 @@ struct AdminConversationRoutes: FeaturePart {
             id.isDerived
                 ? "the members of a direct conversation cannot be changed"
                 : "a group needs an owner: add another member before you demote this one")
-        try await change.apply(in: id, by: ChangeMembersCommand.theOperator, at: node, explaining: [.notMember: notMember, .notAllowed: notAllowed])
+        try await change.apply(
+            in: id, by: ChangeMembersCommand.theOperator, at: node,
+            explaining: [.notMember: notMember, .notAllowed: notAllowed])
         return .object { $0.field("status", "updated") }
     }
 

@@ -70,7 +70,8 @@ struct ConversationListRoute: FeaturePart {
             for conversation in list.conversations {
                 let others: [Person] = conversation.members.compactMap { $0.user == page.user ? nil : people[$0.user] }
                 let names: [String] = conversation.name.map { [$0] } ?? others.flatMap { [$0.name ?? "", $0.username] }
-                guard pattern.termCount > 0 ? pattern.matches(names) : names.contains(where: { $0.contains(text) }) else { continue }
+                guard pattern.termCount > 0 ? pattern.matches(names) : names.contains(where: { $0.contains(text) })
+                else { continue }
                 let place: ConversationPlace? = list.places.first { $0.conversation == conversation.id }
                 matches.append((place, JSONText { $0.conversation(conversation, people) }))
             }

@@ -38,7 +38,8 @@ struct ConversationRoutes: FeaturePart {
         let setup: GroupSetup = try GroupSetup(
             description: body.changedDescription() ?? nil, rules: body.changedRules())
         guard setup.isDefault || type == .group || type == .channel else {
-            throw Problem.invalid("only groups and channels have description, visibility, history, slow_seconds and members_add")
+            throw Problem.invalid(
+                "only groups and channels have description, visibility, history, slow_seconds and members_add")
         }
         let written: [String] = try body.optional("user_ids") ?? []
         let caller = try request.caller(calls: Self.calls(changing: written.count))

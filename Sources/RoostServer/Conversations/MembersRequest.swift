@@ -50,7 +50,8 @@ struct MembersRequest {
 
     /// It can be repeated after a failure.
     func apply(
-        in conversation: ConversationID, by actor: UserID, at node: any NodeService, explaining: [Rejection: Problem] = [:]
+        in conversation: ConversationID, by actor: UserID, at node: any NodeService,
+        explaining: [Rejection: Problem] = [:]
     ) async throws {
         var change = ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: .remove)
         switch action {

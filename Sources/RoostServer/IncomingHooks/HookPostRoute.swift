@@ -42,26 +42,33 @@ struct HookPostRoute: FeaturePart {
 
     private func hook(with code: InviteCode) async throws -> IncomingHook {
         guard let conversation = code.conversation, !conversation.isDerived,
-            let hook = try await node.ask(IncomingHooksRead(of: conversation, for: .everybody)).first(where: { $0.id == code.id }),
+            let hook = try await node.ask(IncomingHooksRead(of: conversation, for: .everybody)).first(where: {
+                $0.id == code.id
+            }),
             try await services.gate.account(hook.user, onlyReading: false)?.disabled == false
         else { throw Self.noService }
         return hook
     }
 
     private func post(_ body: ByteBuffer, by hook: IncomingHook, headers: HTTPHeaders) async throws {
-        guard let payload = SlackPayload(Array(body.readableBytesView)) else { throw Problem(.badRequest, "invalid_payload", "") }
+        guard let payload = SlackPayload(Array(body.readableBytesView)) else {
+            throw Problem(.badRequest, "invalid_payload", "")
+        }
         guard !payload.text.isEmpty else { throw Problem(.badRequest, "no_text", "") }
         let named: [UserID] = payload.mentioned.prefix(ClientSend.maxMentions).compactMap(UsernameRules.userID(of:))
-        var details = MessageDetails(mentions: payload.mentionsAll ? [.everybody] : try await node.people(named).keys.sorted())
+        var details = MessageDetails(
+            mentions: payload.mentionsAll ? [.everybody] : try await node.people(named).keys.sorted())
         let username: String? = payload.username.flatMap { DisplayName.cleaned($0.cut(to: Self.maxUsername)) }
         if payload.color != nil || username != nil {
-            details.meta = JSONText.object {
-                $0.field("color", ifPresent: payload.color)
-                $0.field("username", ifPresent: username)
-            }.bytes
+            details.meta =
+                JSONText.object {
+                    $0.field("color", ifPresent: payload.color)
+                    $0.field("username", ifPresent: username)
+                }.bytes
         }
         let key: String? = (headers["idempotency-key"] + headers["x-gitea-delivery"]).first { !$0.isEmpty }
-        let id: UUID128 = if let key { .version5(namespace: hook.id.uuid, name: key.utf8) } else { await node.makeUUID() }
+        let id: UUID128 =
+            if let key { .version5(namespace: hook.id.uuid, name: key.utf8) } else { await node.makeUUID() }
         let message = ClientSend(
             id: nil, conversation: hook.conversation, type: MarkdownWords.type, content: content(payload.text),
             details: details.isEmpty ? nil : details)

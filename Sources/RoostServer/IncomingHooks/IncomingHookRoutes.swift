@@ -17,7 +17,9 @@ struct IncomingHookRoutes: FeaturePart {
     func add(to table: RouteTable) {
         let (path, admin): (String, UserID) = ("/conversations/:id/incoming-hooks", ChangeMembersCommand.theOperator)
         table.post("/api" + path, .user) { try await create(in: $0.id("id"), by: $0.caller().user, $0) }
-        table.get("/api" + path, .user) { try await list(node.ask(IncomingHooksRead(of: $0.id("id"), for: $0.caller().user))) }
+        table.get("/api" + path, .user) {
+            try await list(node.ask(IncomingHooksRead(of: $0.id("id"), for: $0.caller().user)))
+        }
         table.delete("/api\(path)/:hook", .user) { try await end($0, by: $0.caller().user) }
         table.get("/admin/incoming-hooks", .admin) { _ in
             guard await node.speaks(IncomingHook.since) else { return try await list([]) }
@@ -29,7 +31,8 @@ struct IncomingHookRoutes: FeaturePart {
     private func create(in conversation: ConversationID, by user: UserID, _ request: Request) async throws -> Response {
         let name: String = try DisplayName.required(DisplayName.cleaned(request.json().required("name")))
         // Asking first keeps a refused call from leaving an account behind.
-        guard try await node.ask(IncomingHooksRead(of: conversation, for: user)).count < IncomingHook.maxOfConversation else {
+        guard try await node.ask(IncomingHooksRead(of: conversation, for: user)).count < IncomingHook.maxOfConversation
+        else {
             throw Problem.limitExceeded("a group may have \(IncomingHook.maxOfConversation) hooks: end one first")
         }
         try services.limits.admitRegistration(from: request.address)
@@ -50,16 +53,21 @@ struct IncomingHookRoutes: FeaturePart {
 
     /// Without a `client_url`, it is the address at which the caller has reached this node.
     private func base(of request: Request) -> String {
-        if let url = node.configuration.node(node.nodeID)?.clientURL { return url.hasSuffix("/") ? String(url.dropLast()) : url }
+        if let url = node.configuration.node(node.nodeID)?.clientURL {
+            return url.hasSuffix("/") ? String(url.dropLast()) : url
+        }
         let headers: HTTPHeaders = request.head.headers
-        let isSecure: Bool = node.configuration.security.clientCertificate != nil || headers.first(name: "x-forwarded-proto") == "https"
+        let isSecure: Bool =
+            node.configuration.security.clientCertificate != nil || headers.first(name: "x-forwarded-proto") == "https"
         return (isSecure ? "https://" : "http://") + (headers.first(name: "host") ?? "localhost")
     }
 
     private func list(_ hooks: [IncomingHook]) async throws -> Response {
         let people: [UserID: Person] = try await node.people(hooks.map(\.user))
         return .object {
-            $0.objects("hooks", hooks.sorted { $0.createdAt < $1.createdAt }) { $0.fields(of: $1, named: people[$1.user]?.name) }
+            $0.objects("hooks", hooks.sorted { $0.createdAt < $1.createdAt }) {
+                $0.fields(of: $1, named: people[$1.user]?.name)
+            }
         }
     }
 

@@ -4,19 +4,19 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-    struct AcceptedSend {
-        var conversation: ConversationID
-        var seq: UInt64
-        var sentAt: Int64
-        var expiresAt: Int64?
+struct AcceptedSend {
+    var conversation: ConversationID
+    var seq: UInt64
+    var sentAt: Int64
+    var expiresAt: Int64?
 
-        func write(to json: inout JSONText) {
-            json.field("conversation_id", conversation.description)
-            json.field("seq", seq)
-            json.field("sent_at", microseconds: sentAt)
-            if let expiresAt { json.field("expires_at", microseconds: expiresAt) }
-        }
+    func write(to json: inout JSONText) {
+        json.field("conversation_id", conversation.description)
+        json.field("seq", seq)
+        json.field("sent_at", microseconds: sentAt)
+        if let expiresAt { json.field("expires_at", microseconds: expiresAt) }
     }
+}
 
 /// These send a message without a session.
 extension NodeService {

@@ -1,5 +1,6 @@
 internal import RoostChat
 internal import RoostModel
+internal import RoostNode
 internal import RoostProtocol
 
 extension ServerFeature {
@@ -37,7 +38,8 @@ extension NodeService {
         guard await speaks(OpenVotesRead.since) else { return }
         let polls: [[UInt64]] = try await ask(OpenVotesRead(of: users, in: conversation))
         _ = try await concurrently(zip(users, polls).flatMap { user, seqs in seqs.map { (user, $0) } }) { user, seq in
-            let change = SendCommand(withdrawingVoteOf: user, from: seq, in: conversation, id: MessageID(await makeUUID()))
+            let change = SendCommand(
+                withdrawingVoteOf: user, from: seq, in: conversation, id: MessageID(await makeUUID()))
             if case .rejected(let why) = await propose(.send(change)), why != .ended, why != .unknownMessage {
                 throw Problem(why)
             }

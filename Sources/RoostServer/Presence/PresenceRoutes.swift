@@ -35,7 +35,8 @@ struct PresenceRoutes: FeaturePart {
         }
         let isHidden = seen.isHidden && !seesAll
         let rows = await node.whereabouts(of: seen.devices, user)
-        let isQuiet: Bool = try await node.ask(AccountRead(user))?.quiet.isQuiet(at: node.wall(), offset: QuietSettings.offset) ?? false
+        let isQuiet: Bool =
+            try await node.ask(AccountRead(user))?.quiet.isQuiet(at: node.wall(), offset: QuietSettings.offset) ?? false
         guard seesAll else {
             // A refusal would give a block away.
             let isBlocked = try await node.ask(WelcomesRead(by: [user], of: caller.user), of: partition).contains(

@@ -20,7 +20,8 @@ package enum QuietSettings {
             throw Problem.invalid("status.text must have at most \(UserStatus.maxLength) characters")
         }
         let text: String? = status.text.flatMap(DisplayName.cleaned(_:))
-        return emoji == nil && text == nil ? nil : UserStatus(emoji: emoji.map(Emoji.qualified), text: text, until: status.until)
+        return emoji == nil && text == nil
+            ? nil : UserStatus(emoji: emoji.map(Emoji.qualified), text: text, until: status.until)
     }
 
     package static func checked(_ hours: QuietHours) throws -> QuietHours {
@@ -32,7 +33,8 @@ package enum QuietSettings {
         }
         for range in hours.ranges {
             guard (1...7).contains(range.days.count) else { throw wrongDays }
-            guard QuietHours.minutes(range.from) != nil, QuietHours.minutes(range.to) != nil, range.from != "24:00" else {
+            guard QuietHours.minutes(range.from) != nil, QuietHours.minutes(range.to) != nil, range.from != "24:00"
+            else {
                 throw Problem.invalid("quiet_hours.ranges: from and to must be times of day such as 08:00")
             }
         }
@@ -43,15 +45,20 @@ package enum QuietSettings {
         try (body.changed("status") as JSONBody??).map {
             try $0.flatMap { given in
                 let until: Int64? = try time(given.optional("until"), "status.until")
-                return try checked(UserStatus(emoji: given.optional("emoji"), text: given.optional("text"), until: until))
+                return try checked(
+                    UserStatus(emoji: given.optional("emoji"), text: given.optional("text"), until: until))
             }
         }
     }
 
     static func changes(in body: JSONBody) throws -> [AccountChange] {
         var changes: [AccountChange] = []
-        if let end = try body.changed("quiet_until") as Double?? { changes.append(.quietUntil(try time(end, "quiet_until"))) }
-        if let given = try body.changed("quiet_hours") as JSONBody?? { changes.append(.quietHours(try given.map(hours))) }
+        if let end = try body.changed("quiet_until") as Double?? {
+            changes.append(.quietUntil(try time(end, "quiet_until")))
+        }
+        if let given = try body.changed("quiet_hours") as JSONBody?? {
+            changes.append(.quietHours(try given.map(hours)))
+        }
         return changes
     }
 

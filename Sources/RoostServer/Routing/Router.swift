@@ -73,7 +73,9 @@ struct Router: HTTPService {
             // The client is gone: nobody reads this.
             return .reply(Problem.unavailable("the call was cancelled").reply)
         } catch {
-            logger.error("a call failed", metadata: ["path": "\(match(call.path)?.path.methods.first?.route.path ?? "")", "error": "\(error)"])
+            logger.error(
+                "a call failed",
+                metadata: ["path": "\(match(call.path)?.path.methods.first?.route.path ?? "")", "error": "\(error)"])
             return .reply(Problem(.internalServerError, "internal", "the server failed on this call").reply)
         }
     }

@@ -35,10 +35,12 @@ struct SearchRoutes: FeaturePart {
         let limit = try request.query("limit", in: 1...Self.maxFound) ?? 20
         var read = SearchRead(
             for: text, by: caller.user, in: try request.query("conversation_id", as: ConversationID.self),
-            before: try min(request.query("cursor", in: 1...Int64.max) ?? .max, time("before", in: request) ?? .max), limit: limit)
+            before: try min(request.query("cursor", in: 1...Int64.max) ?? .max, time("before", in: request) ?? .max),
+            limit: limit)
         read.filter = filter
         if filter != nil, await !node.speaks(read.request.since) { throw Problem.unavailable(Rejection.awaitsUpgrade) }
-        let blocked: [UserID] = filter?.mentioned == nil ? [] : try await node.ask(AccountRead(caller.user))?.blocked ?? []
+        let blocked: [UserID] =
+            filter?.mentioned == nil ? [] : try await node.ask(AccountRead(caller.user))?.blocked ?? []
         let footprint = try await request.footprint(at: node)
         let named = read.request.partition(count: node.configuration.partitions)
         let pages = await node.gather(from: named.map { [$0] } ?? footprint) { [read] _ in read }
@@ -54,13 +56,16 @@ struct SearchRoutes: FeaturePart {
         }
     }
 
-    static func pattern(_ text: String, named name: String, mayBeEmpty: Bool = false, at node: any NodeService) throws -> SearchPattern {
+    static func pattern(_ text: String, named name: String, mayBeEmpty: Bool = false, at node: any NodeService) throws
+        -> SearchPattern
+    {
         guard node.configuration.searches else {
             throw Problem(.notFound, "search_off", "this cluster does not index messages")
         }
         let pattern = SearchPattern(text.unicodeScalars.count <= Self.maxLength ? text : "")
         guard (1...Self.maxWords).contains(pattern.termCount) || text.isEmpty && mayBeEmpty else {
-            throw Problem.invalid("\(name) must have 1 to \(Self.maxWords) words in at most \(Self.maxLength) characters")
+            throw Problem.invalid(
+                "\(name) must have 1 to \(Self.maxWords) words in at most \(Self.maxLength) characters")
         }
         return pattern
     }
@@ -73,12 +78,15 @@ struct SearchRoutes: FeaturePart {
             mentioned: request.flag("mentions") ? user : nil, after: time("after", in: request) ?? 0)
         guard from.isEmpty || filter.sender != nil else { throw .invalid("from must be a user's id or username") }
         guard has.isEmpty || filter.part != nil else { throw .invalid("has must be file, link or poll") }
-        return filter != SearchFilter() || ["before", "after"].contains { request.query($0)?.isEmpty == false } ? filter : nil
+        return filter != SearchFilter() || ["before", "after"].contains { request.query($0)?.isEmpty == false }
+            ? filter : nil
     }
 
     private func time(_ name: String, in request: Request) throws(Problem) -> Int64? {
         guard let text = request.query(name), !text.isEmpty else { return nil }
-        guard let seconds = Double(text), (0..<1e11).contains(seconds) else { throw .invalid("\(name) must be UNIX seconds") }
+        guard let seconds = Double(text), (0..<1e11).contains(seconds) else {
+            throw .invalid("\(name) must be UNIX seconds")
+        }
         return Timestamps.microseconds(seconds)
     }
 

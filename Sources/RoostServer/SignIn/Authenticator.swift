@@ -73,7 +73,9 @@ struct Authenticator: Sendable {
         let found = try await accounts.account(behind: caller.user, onlyReading: onlyReading)
         if found == nil { try await node.ensureAccount(caller.user, username: identity.username, name: identity.name) }
         caller.user = found?.user ?? caller.user
-        if found?.1.disabled != true { try await node.requireOwner(identity, of: caller.user, found?.1.signOn ?? SignOn()) }
+        if found?.1.disabled != true {
+            try await node.requireOwner(identity, of: caller.user, found?.1.signOn ?? SignOn())
+        }
         return caller
     }
 }

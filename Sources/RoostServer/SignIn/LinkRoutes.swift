@@ -85,7 +85,8 @@ struct LinkRoutes: FeaturePart {
             guard let user = UsernameRules.userID(of: name), try await node.ask(AccountRead(user)) == nil else {
                 continue
             }
-            var account = AccountRecord(user: user, username: name, passwordHash: "", role: .user, createdAt: node.wall())
+            var account = AccountRecord(
+                user: user, username: name, passwordHash: "", role: .user, createdAt: node.wall())
             account.signOn.linkedTo = identity.name
             try await node.apply(account)
             return try await link(user, to: identity)

@@ -20,7 +20,8 @@ private enum VoiceCallKeys {
         calls.stun = try section.take("stun")?.strings(rule) { IceAddress($0)?.isRelay == false } ?? []
         calls.turn = try section.take("turn").map(relay)
         calls.isRelayOnly = try section.take("relay_only")?.bool() ?? false
-        calls.groupURL = try section.take("group_url")?.string("must be a URL such as https://meet.example.com/{room}") {
+        calls.groupURL = try section.take("group_url")?.string("must be a URL such as https://meet.example.com/{room}")
+        {
             $0.contains("{room}") && WebLink($0.replacing("{room}", with: "room")) != nil
         }
         try section.finish()

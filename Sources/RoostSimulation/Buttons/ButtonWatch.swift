@@ -39,9 +39,11 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     func act() {
         guard let last = questions.indices.last, random(0...2) > 0 else { return askSomething() }
         for _ in 0..<random(2...3) {
-            guard let device = pick(workload.devices), device !== questions[last].asker, workload.mayChange(device) else { continue }
+            guard let device = pick(workload.devices), device !== questions[last].asker, workload.mayChange(device)
+            else { continue }
             let (place, button): (Place, String) = (questions[last].place, random(0...1) == 0 ? "yes" : "no")
-            let id: MessageID = device.change(place.conversation, place.seq, .extended(ExtensionChange(ButtonPress(button, revision: nil))))
+            let id: MessageID = device.change(
+                place.conversation, place.seq, .extended(ExtensionChange(ButtonPress(button, revision: nil))))
             presses[id] = (last, Buttons.Pressed(button, by: device.user))
         }
     }
@@ -49,16 +51,20 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     func heal() {}
 
     private func askSomething() {
-        guard let device = pick(workload.devices), let group = pick(workload.groups), device.outbox.count < 60 else { return }
+        guard let device = pick(workload.devices), let group = pick(workload.groups), device.outbox.count < 60 else {
+            return
+        }
         var details = MessageDetails()
         details.buttons = Buttons([.init("はい", id: "yes"), .init("нет", id: "no")], isOnce: random(0...2) > 0)
-        unaccepted[device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))] = details.buttons?.isOnce
+        unaccepted[device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))] =
+            details.buttons?.isOnce
     }
 
     private func answered(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
         guard case .accepted(let answer) = outcome else { return }
         if let isOnce = unaccepted.removeValue(forKey: id) {
-            questions.append((Place(conversation: answer.conversation, seq: answer.seq), device, PressRecord(isOnce: isOnce)))
+            questions.append(
+                (Place(conversation: answer.conversation, seq: answer.seq), device, PressRecord(isOnce: isOnce)))
         } else if let (question, press) = presses[id] {
             cluster.note("\(device.user) has pressed \(press.button)")
             questions[question].record.accepted.append(.init(id: id, seq: answer.seq, press: press))
@@ -68,19 +74,26 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         for (place, asker, known) in questions.dropFirst(judged) {
             guard let user = pick(workload.regulars) else { break }
-            let read = HistoryRead(of: place.conversation, for: user, before: place.seq + 1, after: place.seq - 1, limit: 1)
-            guard let found = self.await({ node in try? read.result(await node.read(read.request, of: nil)).get() }) else {
+            let read = HistoryRead(
+                of: place.conversation, for: user, before: place.seq + 1, after: place.seq - 1, limit: 1)
+            guard let found = self.await({ node in try? read.result(await node.read(read.request, of: nil)).get() })
+            else {
                 return [Breach(.available, "the message \(place) cannot be read")]
             }
             var record: PressRecord = known
             record.shown = found.first?.details?.buttons
             record.delivered = asker.sessions.flatMap(\.messages).compactMap { event in
                 guard event.conversation == place.conversation, event.change?.target == place.seq else { return nil }
-                return event.change?.pressedButton.map { .init(id: event.id, seq: event.seq, press: .init($0, by: event.sender)) }
+                return event.change?.pressedButton.map {
+                    .init(id: event.id, seq: event.seq, press: .init($0, by: event.sender))
+                }
             }
             // Users are not told of changes while they are out, and a device that has expired may have lost some.
-            record.isOwedAll = workload.regulars.contains(asker.user) && asker.skipped.isEmpty && devices.contains { $0 === asker }
-            if let flaw = record.flaw { workload.history.broke(.buttons, "\(place.conversation) \(place.seq): \(flaw)") }
+            record.isOwedAll =
+                workload.regulars.contains(asker.user) && asker.skipped.isEmpty && devices.contains { $0 === asker }
+            if let flaw = record.flaw {
+                workload.history.broke(.buttons, "\(place.conversation) \(place.seq): \(flaw)")
+            }
             judged += 1
         }
         return []
@@ -94,7 +107,9 @@ package struct PressRecord {
         var seq: UInt64
         var press: Buttons.Pressed
 
-        package init(id: MessageID, seq: UInt64, press: Buttons.Pressed) { (self.id, self.seq, self.press) = (id, seq, press) }
+        package init(id: MessageID, seq: UInt64, press: Buttons.Pressed) {
+            (self.id, self.seq, self.press) = (id, seq, press)
+        }
     }
 
     private let isOnce: Bool
@@ -113,7 +128,9 @@ package struct PressRecord {
         if Set(all.map(\.seq)).count != count { return "a press counts twice" }
         if isOnce, count > 1 { return "\(count) presses have won" }
         guard let shown else { return nil }
-        if isOnce, let winner = all.first, shown.pressed != winner.press { return "it does not show the press that has won" }
+        if isOnce, let winner = all.first, shown.pressed != winner.press {
+            return "it does not show the press that has won"
+        }
         return isOwedAll && !accepted.allSatisfy(delivered.contains) ? "its sender lacks an accepted press" : nil
     }
 }

@@ -49,13 +49,16 @@ extension SQLiteStore {
                 }
             }
             var (bytes, passed): (Int, Int) = (0, 0)
-            for item in found.sorted(by: { $0.sentAt > $1.sentAt }) where item.sentAt >= page.reached ?? query.filter?.after ?? 0 {
+            for item in found.sorted(by: { $0.sentAt > $1.sentAt })
+            where item.sentAt >= page.reached ?? query.filter?.after ?? 0 {
                 let reader = try MessageReader(db, query.partition, item.reader.conversation, item.key)
                 guard let single = item.reader.message(item.seq),
                     let message = try reader.page(single).messages.first?.message
                 else { continue }
                 // The index knows no order of words, and may not know yet that the message was changed.
-                let matches: Bool = query.filter?.passes(message) != false && pattern.matches(SearchPattern.texts(message.content, message.details))
+                let matches: Bool =
+                    query.filter?.passes(message) != false
+                    && pattern.matches(SearchPattern.texts(message.content, message.details))
                 if matches { page.messages.append(message) }
                 if matches || item.isIndexed { bytes += message.payloadBytes } else { passed += message.payloadBytes }
                 if page.messages.count == query.limit || bytes > Self.pageBytes || passed > Self.tailBytes {

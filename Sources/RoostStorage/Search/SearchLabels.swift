@@ -58,7 +58,9 @@ extension SearchFilter {
 
 extension SearchFilter.Part {
     /// JSON may have a backslash before each slash.
-    private static let linkStarts: [[UInt8]] = ["http:/", "https:/", "http:\\/", "https:\\/", "www."].map { Array($0.utf8) }
+    private static let linkStarts: [[UInt8]] = ["http:/", "https:/", "http:\\/", "https:\\/", "www."].map {
+        Array($0.utf8)
+    }
 
     fileprivate func isIn(_ content: ByteBuffer, _ details: MessageDetails?) -> Bool {
         switch self {
