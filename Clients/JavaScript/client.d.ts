@@ -114,6 +114,8 @@ export class Roost implements Live<RoostState> {
   on(event: 'edited', listener: (edited: Edited) => void): () => void
   /** A message was pinned or unpinned, whether it is loaded or not. */
   on(event: 'pinned', listener: (pinned: Pinned) => void): () => void
+  /** Somebody has pressed a button of the user's own message. Like `message`, it comes once, also after a restart. */
+  on(event: 'pressed', listener: (press: Press) => void): () => void
 
   /** The cluster's time, in place of `Date.now()`: compare `sentAt` and `expiresAt` with this. */
   now(): number
@@ -601,8 +603,8 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
    * needs a `retry`.
    */
   edit(message: Message, edit: Edit): Promise<Message>
-  /** Replaces any content. Without `mentions` they stay as they are. */
-  edit(message: Message, content: Json, options?: { mentions?: string[] }): Promise<Message>
+  /** Replaces any content. With the same content, a new preview or other buttons do not mark it as edited. */
+  edit(message: Message, content: Json, options?: EditOptions): Promise<Message>
   /**
    * For all (one's own; owner and admins: any), or only for oneself. One that is not sent yet never is, and its `send`
    * rejects with `discarded`. If a node may have it already, it is deleted there as soon as there is a connection.
@@ -618,6 +620,8 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
   vote(message: Message, options: number[]): Promise<Message>
   /** Ends a poll for good. Its sender, the owner and admins may. */
   closePoll(message: Message): Promise<Message>
+  /** Rejects with `not_allowed` if somebody was first, it is for others, or the message was edited meanwhile. */
+  press(message: Message, button: string): Promise<Message>
   /** Who has voted, and for what. */
   votes(message: Message): Promise<Voter[]>
   /** Who has it, and who has read it. */
@@ -774,6 +778,13 @@ export interface Edit {
   mentions: string[]
 }
 
+/** What is left out stays, and null removes. */
+export interface EditOptions {
+  mentions?: string[]
+  preview?: LinkPreview | null
+  buttons?: NewButtons | null
+}
+
 export interface Draft {
   text?: string
   /** Instead of `text`: any content, with a `type` for clients to agree upon. A `text` may have the type `markdown`. */
@@ -791,6 +802,7 @@ export interface Draft {
   alsoInMain?: boolean
   /** Makes it a poll, with `text` as the question. It takes 2 to 12 different options of at most 400 bytes. */
   poll?: { options: string[]; multiple?: boolean }
+  buttons?: NewButtons
   /** What `roost.previewLink` gave for a link in the text. */
   preview?: LinkPreview | null
   /** Ids of members, or `all`. */
@@ -867,6 +879,7 @@ export interface Message {
   readonly poll: Poll | null
   /** Set in the message that a call leaves. Its `sender` is the caller. */
   readonly call: CallSummary | null
+  readonly buttons: Buttons | null
   /** An edit that removes the link removes its preview. */
   readonly preview: LinkPreview | null
   readonly attachments: Attachment[]
@@ -912,6 +925,28 @@ export interface Poll {
   readonly counts: number[]
   /** The indexes of the options that one has chosen. */
   readonly myVotes: number[]
+}
+
+export interface NewButtons {
+  /** Up to 10. Each has either an `id`, with which it is pressed, or a `url`, which it opens. */
+  readonly items: { label: string; id?: string; url?: string; style?: 'primary' | 'danger' }[]
+  /** Only the first press counts. */
+  readonly once?: boolean
+  /** The ids of those who may press, or their usernames in a draft. If it is empty, every member may. */
+  readonly for?: string[]
+}
+
+export interface Buttons extends Required<NewButtons> {
+  /** The press that has won, with `once`. */
+  readonly pressed: { readonly button: string; readonly user: User } | null
+  /** `press` names it, so that nobody approves a text that they have not seen. */
+  readonly revision: number
+}
+
+export interface Press {
+  readonly message: Message
+  readonly button: string
+  readonly user: User
 }
 
 export interface Voter {

@@ -94,7 +94,7 @@ export class Connection {
     // The token is another user's. That has ended this connection, and they get their own.
     if (before && before !== user.user_id && core.isWanted) core.join()
     const device_id = await core.account.deviceId()
-    const features = 'changes,signals,streams,polls,calls,state'
+    const features = 'changes,signals,streams,polls,calls,buttons,state'
     return `/api/ws/${user.user_id}${queryOf({ device_id, features, start: this.owner.start() })}`
   }
 

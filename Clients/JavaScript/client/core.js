@@ -29,6 +29,7 @@ import { WriteBuffer } from './write-buffer.js'
  * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
+ * @property {(load: () => Promise<import('../client').Press | null>) => Promise<void>} pressed
  * @property {(event: 'gone' | 'edited' | 'pinned', what: object) => void} outdated copies that the application may hold
  */
 

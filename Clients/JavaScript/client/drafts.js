@@ -17,7 +17,7 @@ export function send(core, id, draft, more = {}) {
   const lifetime = ttl === undefined ? timerOf(core, id) : { ttl }
   const target = replyTo && core.operations.target(id, replyTo)
   const reply = { reply_to: target?.seq, target_id: target?.target_id }
-  const extras = { ...threadOf(core, id, draft), ...extrasOf(draft) }
+  const extras = { ...threadOf(core, id, draft), ...extrasOf(draft), buttons: draft.buttons }
   const fields = { type, content, ...reply, ...extras, mentions, silent, ...lifetime, meta, traceparent }
   if (files.length === 0) return core.operations.perform('send', id, { ...fields, ...more })
   return core.files.describe(Array.from(files))
@@ -73,10 +73,11 @@ function timerOf({ state }, id) {
   return ttl ? { ttl, ttl_is_max: true } : {}
 }
 
-/** @param {Message} message @param {any} change @param {string[]} [mentions] */
-export const editFields = (message, change, mentions) => isEdit(message, change)
-  ? { type: message.type, content: change.text, mentions: change.mentions }
-  : { type: message.type, content: change, mentions }
+/** @param {Message} message @param {any} change @param {import('../client').EditOptions} options */
+export const editFields = (message, change, { mentions, preview, buttons }) => ({
+  type: message.type, preview: preview && previewRecord(preview), buttons,
+  ...(isEdit(message, change) ? { content: change.text, mentions: change.mentions } : { content: change, mentions }),
+})
 
 /**
  * Any other object is the new content itself.

@@ -1,3 +1,4 @@
+import { pressOf } from './buttons.js'
 import { fetchMessages } from './catalog.js'
 
 /**
@@ -33,14 +34,16 @@ export class Hearing {
    * @param {Frame} frame
    */
   async pass({ op, n: _n, ...frame }) {
-    if (!['message', 'updated', 'reload'].includes(op) && !(frame.kind === 'edit' && frame.done)) return
+    const isPress = frame.kind === 'pressed'
+    if (!['message', 'updated', 'reload'].includes(op) && !isPress && !(frame.kind === 'edit' && frame.done)) return
     const { conversation_id: id, seq = 0, target } = frame
     const known = this.#known.get(id) ?? await this.#read(id)
     this.#known.set(id, known)
     const [isNew, before] = [seq > known.heard, known.awaited]
     if (seq) known.first ??= seq
+    if (isNew && isPress) await this.#core.owner.pressed(() => pressOf(this.#core, frame))
     // An answer that began before this store did is awaited from its end on.
-    const isAwaited = isNew && (op === 'message' || target < (known.first ?? 0))
+    const isAwaited = isNew && !isPress && (op === 'message' || target < (known.first ?? 0))
     if (isAwaited) known.awaited = [...new Set([...before, target ?? seq])]
     for (const copy of await this.#copies(op, frame, known.awaited)) {
       if (!known.awaited.includes(copy.seq)) continue

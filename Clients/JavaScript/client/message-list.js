@@ -154,9 +154,12 @@ export class MessageList extends Live {
     if (this.#core.state.pending.has(message.id)) this.#perform('delete', {}, message)
   }
 
-  /** @param {Message} message @param {Json | import('../client').Edit} content @param {{ mentions?: string[] }} more */
-  edit(message, content, { mentions } = {}) {
-    return this.#perform('edit', editFields(message, content, mentions), message)
+  /**
+   * @param {Message} message @param {Json | import('../client').Edit} content
+   * @param {import('../client').EditOptions} options
+   */
+  edit(message, content, options = {}) {
+    return this.#perform('edit', editFields(message, content, options), message)
   }
 
   /** @param {Message} message @param {{ for?: 'all' | 'me' }} options */
@@ -191,6 +194,9 @@ export class MessageList extends Live {
   closePoll(message) {
     return this.#perform('close_poll', {}, message)
   }
+
+  /** @param {Message} message @param {string} button */
+  press(message, button) { return this.#perform('press', { button, revision: message.buttons?.revision }, message) }
 
   /** @param {string} op @param {Record<string, any>} fields @param {Message} target */
   #perform(op, fields, target) {

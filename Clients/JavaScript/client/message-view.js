@@ -1,15 +1,17 @@
+import { buttonsOf } from './buttons.js'
 import { pollOf } from './polls.js'
 import { previewOf } from './previews.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
  * @typedef {import('../client').Message} Message
+ * @typedef {import('../client').User} User
  */
 
 /**
  * Returns a message as applications see it.
- * @param {MessageRecord} record @param {import('../client').User} sender @param {import('./state.js').State} known
- * @param {Pick<Message, 'state'> & Partial<Omit<Message, 'replyTo'>> & { replyTo?: Message }} more
+ * @param {MessageRecord} record @param {User} sender @param {import('./state.js').State} known
+ * @param {Pick<Message, 'state'> & Partial<Omit<Message, 'replyTo'>> & { replyTo?: Message, presser?: User }} more
  * @returns {Message}
  */
 export function messageOf(record, sender, { me, blocked }, more) {
@@ -35,6 +37,7 @@ export function messageOf(record, sender, { me, blocked }, more) {
     replies,
     poll: pollOf(record),
     call: record.call ?? null,
+    buttons: buttonsOf(record, more.presser),
     preview: record.preview ? previewOf(record.preview) : null,
     attachments: record.attachments?.map(attachment) ?? [],
     mentions: record.mentions ?? [],

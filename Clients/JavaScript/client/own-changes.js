@@ -49,10 +49,15 @@ export function withOwnChange(message, operation, answer) {
 }
 
 /** @param {MessageRecord} message @param {Operation} edit @param {number} edited_at @returns {MessageRecord} */
-function edited(message, { type = message.type, content, mentions, done, interrupted = false }, edited_at) {
+function edited(message, edit, edited_at) {
+  const { type = message.type, content, mentions, done, interrupted = false } = edit
+  const { preview = message.preview, buttons = message.buttons } = edit
+  const extras = { preview: keptPreview({ preview }, content), buttons }
+  const setsExtras = edit.preview !== undefined || edit.buttons !== undefined
+  if (setsExtras && content === message.content) return { ...message, ...extras }
   const ended = without(message, ['streaming', 'done', 'interrupted'])
   return {
-    ...ended, type, content, edited_at, preview: keptPreview(message, content),
+    ...ended, type, content, edited_at, ...extras,
     ...(mentions && { mentions: [mentions].flat() }), ...(done && { done, interrupted }),
   }
 }

@@ -48,6 +48,10 @@ export class Roost extends Live {
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt) => this.#statusChanged(status, retryAt),
       arrived: (message, conversation) => this.emit('message', message, conversation),
+      pressed: async load => {
+        const press = this.hasListeners('pressed') && await load()
+        if (press) await this.emit('pressed', press)
+      },
       outdated: (event, what) => queueMicrotask(() => this.emit(event, what)),
     })
     this.#conversations = new Conversations(this.#core)

@@ -202,7 +202,7 @@ export class State {
   #announce(change) {
     const { kind, conversation_id: id, target } = change
     if (kind === 'delete') this.onGone({ conversationId: id, from: target, to: target })
-    if (kind === 'edit') this.onEdited(change)
+    if (kind === 'edit' && !change.same_text) this.onEdited(change)
     if (kind === 'pin') this.onPinned({ conversationId: id, seq: target, pinned: change.pinned })
   }
 

@@ -34,9 +34,9 @@ export function settle({ operation, error }, { seq, pending: target, isUnsent })
     if (operation.op === 'delete') return [{ op: 'answered', operation: target.operation }, done]
     // A streamed answer has to begin empty.
     if (operation.op === 'edit' && !target.operation.streaming) {
-      const { type, content, mentions = target.operation.mentions } = operation
-      const preview = keptPreview(target.operation, content)
-      const edited = sendable({ ...target.operation, type, content, mentions, preview })
+      const { type, content, mentions = target.operation.mentions, buttons = target.operation.buttons } = operation
+      const preview = keptPreview(operation.preview === undefined ? target.operation : operation, content)
+      const edited = sendable({ ...target.operation, type, content, mentions, preview, buttons })
       if (edited.error) return [{ ...done, error: edited.error }]
       return [{ op: 'pending', operation: edited.operation, error: target.error }, done]
     }

@@ -122,12 +122,13 @@ export class Views {
     // The end of this answer will not come.
     const isCut = record.streaming && isCutOff(state, record.conversation_id)
     const inputs = [sender, delivery, replyTo, replies, soFar, isCut, state.blocked.has(sender.id), ...changes]
-    return this.#messages.get(record, [...inputs, ...people.known(record.mentions)], () => {
+    const presser = record.buttons?.pressed && people.get(record.buttons.pressed.user_id)
+    return this.#messages.get(record, [...inputs, presser, ...people.known(record.mentions)], () => {
       const ended = isCut ? { ...record, streaming: false, interrupted: true } : record
       const grown = soFar ? { ...ended, content: soFar } : ended
       const changed = changes.reduce((old, change) => withOwnChange(old, change), grown)
       const mentioned = people.known(changed.mentions)
-      return messageOf(changed, sender, state, { state: delivery, replyTo, replies, mentioned })
+      return messageOf(changed, sender, state, { state: delivery, replyTo, replies, mentioned, presser })
     })
   }
 

@@ -21,6 +21,7 @@ export interface MessageRecord {
   my_votes?: number[]
   call?: import('../client').CallSummary
   preview?: PreviewRecord
+  buttons?: import('../client').NewButtons & { pressed?: { button: string; user_id: string } }
   mentions?: string[]
   attachments?: AttachmentRecord[]
   edited_at?: number
@@ -196,7 +197,7 @@ export interface Change {
 
 /** Something that the user did, on its way to the cluster: the frame that is written, and `target_id`. */
 export interface Operation {
-  op: 'send' | 'edit' | 'delete' | 'react' | 'pin' | 'vote' | 'close_poll'
+  op: 'send' | 'edit' | 'delete' | 'react' | 'pin' | 'vote' | 'close_poll' | 'press'
   id: string
   conversation_id: string
   attachments?: AttachmentRecord[]
