@@ -139,6 +139,8 @@ export class Roost implements Live<RoostState> {
    * with `storage` if the store can not be emptied now: the user is signed out anyway, and it is tried again.
    */
   logout(options?: { everywhere?: boolean }): Promise<void>
+  /** Whether the last sign-in on this device has run out of time. A page may then keep drafts for the next. */
+  hasExpired(): Promise<boolean>
 
   // -- connection
 
@@ -183,6 +185,8 @@ export class Roost implements Live<RoostState> {
   qrCode(text: string): Promise<boolean[][]>
   /** Open groups and channels, the largest first. */
   directory(options?: DirectoryOptions): Promise<DirectoryPage>
+  /** One of the directory by its id. Rejects with `unknown_conversation` if it is not open. */
+  previewGroup(conversationId: string): Promise<Listing>
   /** Like `acceptInvite`, for one of the directory. Rejects with `unknown_conversation` if it is not open. */
   join(conversationId: string, options?: { history?: number }): Promise<Chat>
   /**
@@ -196,8 +200,8 @@ export class Roost implements Live<RoostState> {
    * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.
    */
   previewLink(url: string, options?: { signal?: AbortSignal }): Promise<LinkPreview | null>
-  /** In one's own messages, newest first. */
-  search(text: string, options?: { conversationId?: string; limit?: number }): Promise<Found[]>
+  /** In one's own messages, newest first. Beside a filter, the text may be empty. */
+  search(text: string, options?: Omit<SearchOptions, 'cursor' | 'partial'>): Promise<Found[]>
   /** The same page by page. A page may be short or empty and still have a `cursor`. */
   searchPage(text: string, options?: SearchOptions): Promise<SearchPage>
   /**
@@ -246,6 +250,7 @@ export class Roost implements Live<RoostState> {
 
   /** A `Blob` is a photo: it is uploaded as it is, so scale it down first. Every signed-in user may see it. */
   updateProfile(profile: ProfileChange): Promise<Me>
+  readonly agentTokens: AgentTokens
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
@@ -291,6 +296,15 @@ export interface Edited extends Pick<Message, 'conversationId' | 'type' | 'conte
 
 export interface SearchOptions {
   conversationId?: string
+  /** The sender's id or username. */
+  from?: string
+  has?: 'file' | 'link' | 'poll'
+  /** Only messages in which others mention the user or everybody. */
+  mentions?: boolean
+  /** Sent before this time. */
+  before?: number
+  /** Sent at this time or later. */
+  after?: number
   /** Default 20, at most 50. */
   limit?: number
   /** Of the page before. */
@@ -371,6 +385,8 @@ declare class Conversations implements Live<ConversationsState> {
   on(event: 'change', listener: () => void): () => void
 
   get(conversationId: string): Conversation | undefined
+  /** Asks a node for those with this name, loaded or not. It stops at about 50, which are then among `items` too. */
+  find(name: string): Promise<Conversation[]>
   loadMore(): Promise<void>
 
   // What one sets for oneself, without opening the conversation. Seen at once, undone where the server refuses it.
@@ -392,6 +408,8 @@ export interface Rules {
   readonly history: 'joined' | 'all'
   /** How long plain members wait between two messages: up to 86,400; 0: not at all. */
   readonly slowSeconds: number
+  /** Every member may add people and make invite links. */
+  readonly membersAdd?: boolean
 }
 
 export interface NewGroup extends Partial<Rules> {
@@ -493,6 +511,20 @@ export interface Invite {
   readonly expiresAt: number | null
   readonly maxUses: number | null
   readonly uses: number
+}
+
+/** The addresses at which other programs post into a group, in Slack's format. */
+export interface Hooks {
+  /** Only this answer has the address. */
+  create(name: string): Promise<Hook & { url: string }>
+  list(): Promise<Hook[]>
+  revoke(hookId: string): Promise<void>
+}
+
+export interface Hook {
+  readonly id: string
+  readonly name: string
+  readonly createdAt: number
 }
 
 export interface Restriction {
@@ -696,6 +728,7 @@ declare class Chat extends MessageList<ChatState> {
   // -- for owner and admins of a group or channel
 
   readonly invites: Invites
+  readonly hooks: Hooks
   /** What is left out stays as it is. */
   setRules(rules: Partial<Rules>): Promise<void>
   /** Removes somebody (an id or a username), and keeps them from joining or being added. */
@@ -880,6 +913,8 @@ export interface Message {
   /** Set in the message that a call leaves. Its `sender` is the caller. */
   readonly call: CallSummary | null
   readonly buttons: Buttons | null
+  /** The name of the agent that has sent it for its sender. */
+  readonly agent: string | null
   /** An edit that removes the link removes its preview. */
   readonly preview: LinkPreview | null
   readonly attachments: Attachment[]
@@ -1020,6 +1055,17 @@ export interface User {
   readonly bot: boolean
   /** They have deleted their account. Nobody can write to them. */
   readonly deleted: boolean
+  /** An operator has closed their account, so they cannot sign in. */
+  readonly disabled: boolean
+  /** It becomes null by itself when it ends. */
+  readonly status: UserStatus | null
+}
+
+export interface UserStatus {
+  readonly emoji: string | null
+  /** At most 100 characters. */
+  readonly text: string | null
+  readonly until: number | null
 }
 
 /** What is left out stays, and null removes. */
@@ -1028,6 +1074,7 @@ export interface ProfileChange {
   avatar?: Blob | string | null
   /** At most 256 characters. */
   about?: string | null
+  status?: Partial<UserStatus> | null
   meta?: Json
 }
 
@@ -1043,6 +1090,8 @@ export interface PeoplePage {
 export interface Person extends User {
   /** Null where one may not know it: only once they have written in a conversation that both belong to. */
   readonly online: boolean | null
+  /** They have paused notifications, or have quiet hours now. Like `online`, it is not known of everybody. */
+  readonly quiet: boolean
   readonly lastSeen: number | null
 }
 
@@ -1055,6 +1104,10 @@ export interface Me extends User {
   readonly role: string
   /** The size of the largest file that one can send: 0 if uploads are off, and null until a node has told it. */
   readonly maxFileBytes: number | null
+  /** Nothing should chime or notify now. */
+  readonly quiet: boolean
+  /** The address of the operator's meeting server, with `{room}` in place of a room's name. */
+  readonly groupCallUrl: string | null
 }
 
 export interface Settings {
@@ -1064,6 +1117,35 @@ export interface Settings {
   hideReceipts: boolean
   /** Who may begin a direct conversation or add one to a group. `contacts`: those whom one has written to. */
   reachableBy: 'everyone' | 'contacts' | 'nobody'
+  /** Nothing is pushed and no call rings until then. */
+  quietUntil?: number | null
+  quietHours?: QuietHours | null
+}
+
+export interface QuietHours {
+  /** Such as `Europe/Berlin`. */
+  zone: string
+  /** Days are `mon` to `sun`, and times are like `18:00`. A range belongs to the day on which it begins. */
+  ranges: { days: string[]; from: string; to: string }[]
+}
+
+/** They open only `/mcp`. `create` and `list` reject with `mcp_off` if the operator lets no agents in. */
+export interface AgentTokens {
+  /** By default it may read all conversations for 90 days. `expiresIn` is in seconds. Only this answer has `token`. */
+  create(wanted: { name: string; scope?: 'read' | 'write'; conversationIds?: string[]; expiresIn?: number }):
+    Promise<AgentToken & { token: string }>
+  list(): Promise<AgentToken[]>
+  revoke(tokenId: string): Promise<void>
+}
+
+export interface AgentToken {
+  readonly id: string
+  readonly name: string
+  readonly scope: 'read' | 'write'
+  /** Null if it opens all. */
+  readonly conversationIds: string[] | null
+  readonly createdAt: number
+  readonly expiresAt: number
 }
 
 /** A service worker's registration, a Web Push subscription made elsewhere, or an app's token. */

@@ -8,6 +8,8 @@ import { withProfile } from './people.js'
  */
 
 const DAY = 86_400
+/** The seconds by which this device may be wrong about the cluster's time. */
+const CLOCK_ERROR = 5
 
 /** Who is signed in, and as which device: by the application's `getToken`, or by a login that is kept in the store. */
 export class Account {
@@ -60,6 +62,11 @@ export class Account {
     this.#token = null
     this.buffer.put('account', 'refused', token)
     await this.buffer.flush()
+  }
+
+  async hasExpired() {
+    const [token, offset] = await Promise.all(['token', 'clock'].map(key => this.buffer.get('account', key)))
+    return Boolean(token) && claims(token).exp <= (Date.now() + (offset ?? 0)) / 1_000 + CLOCK_ERROR
   }
 
   /** @param {string} token */

@@ -3,6 +3,7 @@ import { RoostError, unsupported } from './errors.js'
 import { Invites } from './invites.js'
 import { Members } from './members.js'
 import { countsAfter, MessageList } from './message-list.js'
+import { hooksOf } from './programs.js'
 import { reading } from './reading.js'
 import { pinChanges, repliesWithoutRoot, selected } from './search.js'
 import { forgetMarks, markThread } from './thread-marks.js'
@@ -22,6 +23,7 @@ export class Chat extends MessageList {
     this.#core = core
     this.#members = new Members(core, id)
     this.invites = new Invites(core, id)
+    this.hooks = hooksOf(core, id)
   }
 
   /** @override @returns {import('../client').ChatState} */
@@ -90,8 +92,8 @@ export class Chat extends MessageList {
   }
 
   /** @param {Partial<import('../client').Rules>} rules */
-  setRules({ visibility, history, slowSeconds }) {
-    return this.#change({ visibility, history, slow_seconds: slowSeconds })
+  setRules({ visibility, history, slowSeconds, membersAdd }) {
+    return this.#change({ visibility, history, slow_seconds: slowSeconds, members_add: membersAdd })
   }
 
   /** @param {number | null} seconds */

@@ -29,10 +29,10 @@ export function merged(known, told) {
  * @returns {ConversationRecord}
  */
 export function withMessage(conversation, message, me) {
-  const { seq, sent_at, sender_id, thread, call, deleted } = message
+  const { seq, sent_at, sender_id, thread, call, agent, deleted } = message
   const { last_seq, active_at = 0, unread = 0, total_unread: total, own_read: own } = conversation
   if (seq <= last_seq) return withCopy(conversation, message)
-  if (thread || call || deleted) return { ...conversation, last_seq: seq }
+  if (thread || call || agent || deleted) return { ...conversation, last_seq: seq }
   const more = sender_id === me ? -unread : 1
   return {
     ...conversation, last_seq: seq, last_message: message, active_at: Math.max(active_at, sent_at),

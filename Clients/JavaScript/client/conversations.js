@@ -44,6 +44,12 @@ export class Conversations extends Live {
     await this.#core.listing.loadMore()
   }
 
+  /** @param {string} name */
+  async find(name) {
+    const found = await this.#core.listing.find(name)
+    return found.flatMap(({ id }) => this.get(id) ?? [])
+  }
+
   /** @param {string} id */
   markRead(id, { threads = false } = {}) {
     const conversation = this.#core.state.conversations.get(id)

@@ -281,9 +281,9 @@ export class Core {
    * So that they have their name without a connection too.
    * @param {import('./people.js').Told} told
    */
-  #keepPerson({ user_id, username, name, avatar, about, bot, deleted }) {
+  #keepPerson({ user_id, username, name, avatar, about, bot, deleted, disabled, status }) {
     if (!this.tabs.isLeader) return
-    this.buffer.put('people', user_id, { user_id, username, name, avatar, about, bot, deleted })
+    this.buffer.put('people', user_id, { user_id, username, name, avatar, about, bot, deleted, disabled, status })
     this.buffer.flush()
   }
 }

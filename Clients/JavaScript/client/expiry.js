@@ -1,5 +1,7 @@
 /** Timers stand still while a device sleeps, so none runs for longer than this. */
 const LOOK_EVERY = 10_000
+/** It stands among the ids of conversations for the next status that ends. */
+const STATUS = 'status'
 
 /** Erases disappearing messages when their time has come, with or without a connection. */
 export class Expiry {
@@ -14,6 +16,7 @@ export class Expiry {
   /** @param {import('./core.js').Core} core */
   constructor(core) {
     this.#core = core
+    core.people.expireAt = seconds => this.note(STATUS, seconds)
   }
 
   /**
@@ -59,7 +62,8 @@ export class Expiry {
     const { state, tabs } = this.#core
     const ids = [...this.#due].filter(([, seconds]) => seconds <= state.now).map(([id]) => id)
     for (const id of ids) this.#due.delete(id)
-    const frames = ids.map(id => ({ op: 'expired', conversation_id: id }))
+    if (ids.includes(STATUS)) this.#core.people.expire(state.now)
+    const frames = ids.filter(id => id !== STATUS).map(id => ({ op: 'expired', conversation_id: id }))
     this.#core.apply(frames)
     if (tabs.isLeader && frames.length > 0) tabs.ask('keep', frames)
     this.plan()

@@ -41,6 +41,9 @@ export async function previewInvite({ http }, code) {
   return conversation && listingOf(conversation)
 }
 
+/** @param {Core} core @param {string} id */
+export const previewGroup = ({ http }, id) => http.get(`/directory/${encodeURIComponent(id)}`).then(listingOf)
+
 /** @param {Core} core @param {string} text @returns {Promise<boolean[][]>} */
 export async function qrCode({ http }, text) {
   const { rows } = /** @type {{ rows: string[] }} */ (await http.post('/qr-code', { text }))

@@ -68,6 +68,19 @@ export class Listing {
     catalog.learn([await http.get(`/conversations/${id}${isDirect ? '' : '/me'}`)])
   }
 
+  /** @param {string} name */
+  async find(name) {
+    const found = []
+    for (let cursor; cursor !== null && found.length < PAGE;) {
+      /** @type {Page} */
+      const page = await this.#core.http.get('/conversations', { q: name, limit: PAGE, cursor })
+      this.#core.catalog.learn(page.conversations)
+      found.push(...page.conversations)
+      cursor = page.next_cursor
+    }
+    return found
+  }
+
   /** The next page of the list. */
   async loadMore() {
     await this.#loadPage(this.#core.state.cursor ?? null, true)

@@ -37,6 +37,7 @@ export function messageOf(record, sender, { me, blocked }, more) {
     replies,
     poll: pollOf(record),
     call: record.call ?? null,
+    agent: record.agent ?? null,
     buttons: buttonsOf(record, more.presser),
     preview: record.preview ? previewOf(record.preview) : null,
     attachments: record.attachments?.map(attachment) ?? [],

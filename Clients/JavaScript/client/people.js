@@ -1,8 +1,9 @@
 /**
  * @typedef {import('../client').User} User
+ * @typedef {import('../client').UserStatus} Status
  * @typedef {{
  *   user_id: string, username?: string, name?: string | null, avatar?: string | null, about?: string | null,
- *   bot?: boolean, deleted?: boolean, revision?: number
+ *   bot?: boolean, deleted?: boolean, disabled?: boolean, status?: Status | null, revision?: number
  * }} Told
  */
 
@@ -18,6 +19,8 @@ export class People {
   #doubted = new Set()
   /** @type {Set<string>} those whose lookup has failed */
   #failed = new Set()
+  /** It is told when a status ends, in seconds. */
+  expireAt = (/** @type {number} */ _seconds) => {}
 
   /**
    * @param {(ids: string[]) => Promise<Told[]>} lookUp at most 100 @param {() => void} changed
@@ -68,7 +71,7 @@ export class People {
     const [known, user] = [this.#users.get(told.user_id), userOf(told)]
     if (known && isSame(known, user)) return known
     this.#missing.delete(user.id)
-    this.#users.set(user.id, user)
+    this.#hold(user)
     if (known) {
       this.renamed(told)
       this.changed()
@@ -79,13 +82,30 @@ export class People {
   /** @param {string} id of somebody whose name is to be stored, if it is known */
   keep(id) {
     const known = this.#users.get(id)
-    if (known?.username) this.renamed({ ...known, user_id: id })
+    if (known?.username) this.renamed({ ...known, user_id: id, status: statusRecord(known.status) })
   }
 
   /** @param {Told[]} stored of each user, the last entry counts */
   restore(stored) {
     const names = new Map(stored.filter(({ username }) => username).map(told => [told.user_id, userOf(told)]))
-    for (const [id, user] of names) if (!this.#users.get(id)?.username) this.#users.set(id, user)
+    for (const [id, user] of names) if (!this.#users.get(id)?.username) this.#hold(user)
+  }
+
+  /**
+   * Removes the statuses that have ended.
+   * @param {number} now in seconds
+   */
+  expire(now) {
+    for (const user of this.#users.values()) {
+      this.#hold((user.status?.until ?? Infinity) <= now * 1_000 ? { ...user, status: null } : user)
+    }
+    this.changed()
+  }
+
+  /** @param {User} user */
+  #hold(user) {
+    this.#users.set(user.id, user)
+    if (user.status?.until) this.expireAt(user.status.until / 1_000)
   }
 
   forget() {
@@ -122,11 +142,21 @@ export class People {
 const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
 /** @param {Told} told @returns {User} */
-const userOf = ({ user_id: id, username = '', name, avatar = null, about = null, bot = false, deleted = false }) =>
-  ({ id, username, name: deleted ? 'Deleted account' : name || username, avatar, about, bot, deleted })
+function userOf({ user_id: id, username = '', name, avatar = null, about = null, status = null, ...marks }) {
+  const { bot = false, deleted = false, disabled = false } = marks
+  return {
+    id, username, name: deleted ? 'Deleted account' : name || username, avatar, about, bot, deleted, disabled,
+    status: status && { ...status, until: status.until && status.until * 1_000 },
+  }
+}
+
+/** @param {Partial<Status> | null} [status] @returns {any} it with its time in seconds, as nodes have it */
+export const statusRecord = status => status && { ...status, until: status.until && status.until / 1_000 }
 
 /**
- * A stored profile after a newer one, in which nodes leave out `about` and `bot` unless they are set.
+ * A stored profile after a newer one, in which nodes leave out some fields unless they are set.
  * @template {Partial<Told>} Stored @param {Stored | undefined} stored @param {Stored} told @returns {Stored}
  */
-export const withProfile = (stored, told) => ({ ...stored, about: null, bot: false, ...told })
+export const withProfile = (stored, told) => ({
+  ...stored, about: null, bot: false, status: null, ...('role' in told && { group_call_url: null }), ...told,
+})

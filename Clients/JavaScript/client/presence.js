@@ -5,14 +5,14 @@ const MAX_WATCHED = 500
 
 /**
  * Whose coming and going is shown: that of the others in direct conversations, and of the members of the chat on
- * screen.
+ * screen. The user's own presence tells when they are quiet.
  * @param {import('./state.js').State} state @param {string | null} focus
  */
 function whomToWatch({ conversations, me }, focus) {
   const direct = [...conversations.values()].filter(({ type }) => type === 'direct')
   const open = conversations.get(focus ?? '')
   const users = [...(open ? [open] : []), ...direct].flatMap(({ members }) => members.map(({ user_id }) => user_id))
-  return [...new Set(users)].filter(user => user !== me).slice(0, MAX_WATCHED).sort()
+  return [...new Set(conversations.size ? [me, ...users] : [])].slice(0, MAX_WATCHED).sort()
 }
 
 /** Tells a node what is on screen, and whose coming and going this device wants to hear of. */

@@ -9,12 +9,13 @@ import { environment, onDemand } from './environment.js'
 import { RoostError, unsupported } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
-import { directory, invitePath, previewInvite, qrCode } from './invites.js'
+import { directory, invitePath, previewGroup, previewInvite, qrCode } from './invites.js'
 import { Live } from './live.js'
 import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
 import { storeName } from './nodes.js'
 import { previewLink } from './previews.js'
+import { agentTokensOf } from './programs.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
 import { devices, nameDevice, settings, updateProfile, updateSettings } from './settings.js'
@@ -57,6 +58,7 @@ export class Roost extends Live {
     this.#conversations = new Conversations(this.#core)
     this.#contacts = new Contacts(this.#core)
     this.#calling = new Calling(this.#core)
+    this.agentTokens = agentTokensOf(this.#core)
   }
 
   /** @override @returns {import('../client').RoostState} */
@@ -103,6 +105,8 @@ export class Roost extends Live {
     await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login))
     return /** @type {import('../client').Me} */ (this.me)
   }
+
+  hasExpired() { return this.#core.account.hasExpired() }
 
   logout({ everywhere = false } = {}) {
     return signOut(this.#core, this.#status, () => this.#core.http.post('/logout', { everywhere }).catch(error => {
@@ -174,8 +178,8 @@ export class Roost extends Live {
   }
 
   /** @param {import('../client').NewGroup} options */
-  createGroup({ name, people, type = 'group', description, visibility, history, slowSeconds }) {
-    const setup = { description, visibility, history, slow_seconds: slowSeconds }
+  createGroup({ name, people, type = 'group', description, visibility, history, slowSeconds, membersAdd }) {
+    const setup = { description, visibility, history, slow_seconds: slowSeconds, members_add: membersAdd }
     return this.#create({ id: newId(), type, name, user_ids: people, ...setup })
   }
 
@@ -196,13 +200,16 @@ export class Roost extends Live {
 
   directory(options = {}) { return directory(this.#core, options) }
 
+  /** @param {string} id */
+  previewGroup(id) { return previewGroup(this.#core, id) }
+
   /** @param {string} id @param {{ history?: number }} [options] */
   async join(id, options) { return this.open(await this.#core.catalog.join(`/conversations/${id}`), options) }
 
   /** @param {import('../client').Message} message @param {string} id */
   forward(message, id) { return forward(this.#core, message, id) }
 
-  /** @param {string} text @param {{ conversationId?: string, limit?: number }} options */
+  /** @param {string} text @param {import('../client').SearchOptions} options */
   search(text, options = {}) { return search(this.#core, text, options) }
 
   /** @param {string} text @param {import('../client').SearchOptions} options */

@@ -3,7 +3,8 @@
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options
  * @returns {Promise<import('../client').SearchPage>}
  */
-export async function searchPage(core, text, { conversationId, limit = 20, cursor, partial }) {
+export async function searchPage(core, text, { conversationId, limit = 20, cursor, partial, ...filters }) {
+  const { from, has, mentions, before, after } = filters
   const asked = core.state.recent.heard
   /**
    * @type {{
@@ -13,6 +14,7 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
    */
   const page = await core.http.get('/search', {
     q: text, conversation_id: conversationId, limit, cursor, partial: partial ? 'true' : 'false',
+    from, has, mentions: mentions ? 'true' : null, before: before && before / 1_000, after: after && after / 1_000,
   })
   const ids = new Set(page.messages.map(message => message.conversation_id))
   await Promise.all([...ids].map(id => core.catalog.know(id)))
@@ -94,12 +96,12 @@ export async function pinChanges({ http, people }, id, { cursor, limit = 50 } = 
  * As many pages as it takes to find `limit` messages.
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options
  */
-export async function search(core, text, { conversationId, limit = 20 }) {
+export async function search(core, text, { limit = 20, ...options }) {
   /** @type {import('../client').SearchPage} */
   let page = { messages: [], cursor: null }
   const found = []
   do {
-    page = await searchPage(core, text, { conversationId, limit, cursor: page.cursor })
+    page = await searchPage(core, text, { ...options, limit, partial: false, cursor: page.cursor })
     found.push(...page.messages)
   } while (page.cursor && found.length < limit)
   return found

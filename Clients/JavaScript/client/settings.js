@@ -1,16 +1,24 @@
 import { RoostError } from './errors.js'
+import { milliseconds } from './message-view.js'
+import { statusRecord } from './people.js'
 
 /** @typedef {import('./core.js').Core} Core */
 
 /** @param {Core} core @returns {Promise<import('../client').Settings>} */
 export async function settings({ http }) {
-  const [{ hide_last_seen, reachable_by }, { hide_receipts }] =
+  const [{ hide_last_seen, reachable_by }, { hide_receipts, quiet_until, quiet_hours = null }] =
     await Promise.all([http.get('/settings'), http.get('/me')])
-  return { hideLastSeen: hide_last_seen, hideReceipts: hide_receipts, reachableBy: reachable_by }
+  return {
+    hideLastSeen: hide_last_seen, hideReceipts: hide_receipts, reachableBy: reachable_by,
+    quietUntil: milliseconds(quiet_until), quietHours: quiet_hours,
+  }
 }
 
 /** @param {Core} core @param {Partial<import('../client').Settings>} change */
-export async function updateSettings(core, { hideLastSeen, hideReceipts, reachableBy }) {
+export async function updateSettings(core, { hideLastSeen, hideReceipts, reachableBy, quietUntil, quietHours }) {
+  if (quietUntil !== undefined || quietHours !== undefined) {
+    await changeMe(core, { quiet_until: quietUntil && quietUntil / 1_000, quiet_hours: quietHours })
+  }
   if (hideReceipts !== undefined) await core.http.put('/me', { hide_receipts: hideReceipts })
   if (hideLastSeen !== undefined || reachableBy !== undefined) {
     await core.http.put('/settings', { hide_last_seen: hideLastSeen, reachable_by: reachableBy })
@@ -61,6 +69,13 @@ export async function nameDevice({ account, http, state }, name) {
 /** @param {import('./core.js').Core} core @param {import('../client').ProfileChange} profile */
 export async function updateProfile(core, profile) {
   const avatar = await core.files.avatar(profile.avatar)
-  const user = await core.account.keepUser(await core.http.put('/me', { ...profile, avatar }))
-  core.learn([{ op: 'me', user }])
+  await changeMe(core, { ...profile, avatar, status: statusRecord(profile.status) })
+}
+
+/** @param {Core} core @param {Record<string, unknown>} change */
+async function changeMe(core, change) {
+  const answer = await core.http.put('/me', change)
+  core.learn([{ op: 'me', user: await core.account.keepUser(answer) }])
+  const isIgnored = !('quiet' in answer) && (change.status || change.quiet_until || change.quiet_hours)
+  if (isIgnored) throw new RoostError('unsupported', 'a status and quiet hours need Roost 1.3: upgrade the nodes')
 }

@@ -58,6 +58,8 @@ export class State {
    * @type {Map<string, string[]>}
    */
   typing = new Map()
+  /** The user has paused notifications, or has quiet hours now. */
+  isQuiet = false
   growing = new Growing()
   /**
    * Of the chats that are open.
@@ -117,10 +119,12 @@ export class State {
       case 'listed': this.cursor = frame.cursor; return
       case 'blocked': this.blocked = new Set(frame.user_ids); return
       case 'status': this.#statusChanged(frame.status); return
-      case 'me': this.user = frame.user; return
+      case 'me': [this.user, this.isQuiet] = [frame.user, Boolean(frame.user.quiet)]; return
       case 'cleared': this.#clear(); return
       case 'restored': this.#restored(); return
-      case 'presence': this.presence.set(frame.user_id, frame)
+      case 'presence':
+        if (frame.user_id === this.me) this.isQuiet = Boolean(frame.quiet)
+        this.presence.set(frame.user_id, frame)
     }
   }
 

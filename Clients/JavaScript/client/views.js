@@ -46,11 +46,13 @@ export class Views {
 
   /** @returns {import('../client').Me | null} */
   me() {
-    const { user } = this.state
+    const { user, isQuiet: quiet } = this.state
     if (!user) return null
     const known = this.people.get(user.user_id)
-    return this.#me.get(user, [known], () =>
-      ({ ...known, meta: user.meta ?? null, role: user.role ?? 'user', maxFileBytes: user.max_file_bytes ?? null }))
+    return this.#me.get(user, [known, quiet], () => ({
+      ...known, meta: user.meta ?? null, role: user.role ?? 'user', maxFileBytes: user.max_file_bytes ?? null, quiet,
+      groupCallUrl: user.group_call_url ?? null,
+    }))
   }
 
   // ------------------------------------------------------------------------------------------------- messages
@@ -246,6 +248,7 @@ export class Views {
         visibility: record.visibility ?? 'private',
         history: record.history ?? 'joined',
         slowSeconds: record.slow_seconds ?? 0,
+        membersAdd: record.members_add ?? false,
         role,
         blocked,
         silencedUntil,
@@ -275,6 +278,7 @@ export class Views {
     return this.#people.get(user, [presence], () => ({
       ...user,
       online: presence ? presence.status === 'online' : null,
+      quiet: Boolean(presence?.quiet),
       lastSeen: milliseconds(presence?.last_seen),
     }))
   }

@@ -22,6 +22,7 @@ export interface MessageRecord {
   call?: import('../client').CallSummary
   preview?: PreviewRecord
   buttons?: import('../client').NewButtons & { pressed?: { button: string; user_id: string } }
+  agent?: string
   mentions?: string[]
   attachments?: AttachmentRecord[]
   edited_at?: number
@@ -101,6 +102,7 @@ export interface UserRecord {
   meta?: Json
   role?: string
   max_file_bytes?: number
+  group_call_url?: string | null
   /** Ours: whom the token names that this was found out with. */
   sub?: string
 }
@@ -133,6 +135,7 @@ export interface ConversationRecord {
   visibility?: 'private' | 'open'
   history?: 'joined' | 'all'
   slow_seconds?: number
+  members_add?: boolean
   silenced_until?: number | null
   /** Ours: until when slow mode takes no message of the user, in milliseconds. */
   slowed_until?: number
