@@ -1193,6 +1193,8 @@ export interface Call {
   readonly screen: boolean
   /** What the other side sees: the screen if it is shared, else the camera. */
   readonly localVideo: InBrowser<'MediaStream'> | null
+  /** The microphone. Its track's settings tell which one it is. */
+  readonly localAudio: InBrowser<'MediaStream'> | null
   readonly remoteMuted: boolean
   /** Play it in an `<audio>` element. */
   readonly remoteAudio: InBrowser<'MediaStream'> | null
@@ -1212,6 +1214,11 @@ export interface Call {
   setCamera(on: boolean): Promise<void>
   /** Call it from a click. Rejects with the `DOMException` of `getDisplayMedia`, which phones do not have. */
   setScreen(on: boolean): Promise<void>
+  /**
+   * Changes to a device of `navigator.mediaDevices.enumerateDevices()`. For a phone's cameras, the id may be `user` or
+   * `environment`. If that rejects, the device before it stays in use.
+   */
+  useDevice(kind: 'microphone' | 'camera', deviceId: string): Promise<void>
   /** WebRTC's statistics. Null before the call is answered, and once it has ended. */
   stats(): Promise<InBrowser<'RTCStatsReport'> | null>
 }
@@ -1230,6 +1237,8 @@ export interface CallSummary {
   /** A call that the caller has cancelled is `missed`. */
   readonly outcome: 'answered' | 'missed' | 'declined' | 'busy'
   readonly video: boolean
+  /** It was answered, but never connected. Its outcome is `missed`. */
+  readonly failed?: true
   /** In seconds. 0 unless it was answered. */
   readonly duration: number
 }

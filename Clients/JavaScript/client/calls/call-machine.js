@@ -103,8 +103,9 @@ export class CallMachine {
   #hangUp(ending, now) {
     if (!this.call || this.#isIn('ended')) return
     const { id, conversationId: conversation_id } = this.call
+    const op = this.#isIn('ringing') ? 'call.decline' : 'call.end'
     if (this.#isIn('starting')) this.#abandoned = id
-    else this.#askToEnd({ op: this.#isIn('ringing') ? 'call.decline' : 'call.end', id, conversation_id }, now)
+    else this.#askToEnd({ op, id, conversation_id, ...(this.#isIn('connecting') && { failed: true }) }, now)
     this.#end(ending, now)
   }
 
@@ -169,11 +170,11 @@ export class CallMachine {
    * Follows the state of the present call.
    * @param {CallFrame} frame @param {number} now
    */
-  #follow({ state, outcome, answer_id: answerId, conversation_id: conversationId, callee_id: calleeId }, now) {
+  #follow({ state, outcome, failed, answer_id: answerId, conversation_id: conversationId, callee_id: calleeId }, now) {
     const call = this.call = { .../** @type {CallRecord} */ (this.call), conversationId }
     // The user may have called by username. The frame of a call that is long over names nobody.
     if (call.outgoing && calleeId) call.peerId = calleeId
-    if (state === 'ended') return this.#end(this.#endingOf(outcome, now), now)
+    if (state === 'ended') return this.#end(this.#endingOf(failed ? 'answered' : outcome, now), now)
     if (state === 'ringing') return this.#isIn('starting') && this.#enter('calling', now)
     if (this.#isIn(...WITH_MEDIA)) return
     if (!call.outgoing && !(this.#isIn('answering') && answerId === call.answerId)) return this.#end('elsewhere', now)

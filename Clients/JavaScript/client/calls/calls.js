@@ -82,6 +82,7 @@ export class Calls {
       muted: capture?.isMuted ?? false,
       camera: Boolean(capture?.streams.camera),
       screen: Boolean(capture?.streams.screen),
+      localAudio: capture?.streams.microphone ?? null,
       localVideo: capture?.video ?? null,
       remoteMuted: peer?.status.muted ?? false,
       remoteAudio: peer?.streams.audio ?? null,
@@ -94,7 +95,7 @@ export class Calls {
   /**
    * The methods of a call do nothing once it is over, also if another has begun.
    * @param {string} id
-   * @returns {Pick<Call, 'answer' | 'hangUp' | 'setMuted' | 'setCamera' | 'setScreen' | 'stats'>}
+   * @returns {Pick<Call, 'answer' | 'hangUp' | 'setMuted' | 'setCamera' | 'setScreen' | 'useDevice' | 'stats'>}
    */
   #methodsFor(id) {
     const isPresent = () => this.#machine.call?.id === id
@@ -105,6 +106,7 @@ export class Calls {
       setMuted: async isMuted => await media()?.capture.mute(isMuted),
       setCamera: async isOn => await media()?.capture.turn('camera', isOn),
       setScreen: async isOn => await media()?.capture.turn('screen', isOn),
+      useDevice: async (kind, deviceId) => await media()?.capture.choose(kind, deviceId),
       stats: async () => await media()?.peer?.stats() ?? null,
     }
   }

@@ -2,10 +2,10 @@ const CAMERA = { facingMode: 'user', width: { ideal: 1280 }, height: { ideal: 72
 
 /** @typedef {'microphone' | 'camera' | 'screen'} Source */
 
-/** @type {Record<Source, () => Promise<MediaStream>>} */
+/** @type {Record<Source, (chosen?: MediaTrackConstraints) => Promise<MediaStream>>} */
 const OPEN = {
-  microphone: () => navigator.mediaDevices.getUserMedia({ audio: true }),
-  camera: () => navigator.mediaDevices.getUserMedia({ video: CAMERA }),
+  microphone: chosen => navigator.mediaDevices.getUserMedia({ audio: chosen ?? true }),
+  camera: chosen => navigator.mediaDevices.getUserMedia({ video: { ...CAMERA, ...chosen } }),
   screen: () => navigator.mediaDevices.getDisplayMedia({ video: true }),
 }
 
@@ -16,6 +16,8 @@ export class Capture {
   isMuted = false
   /** Counts the changes of each source, so that one which the user allows late does not undo a later one. */
   #changes = { microphone: 0, camera: 0, screen: 0 }
+  /** @type {Partial<Record<Source, MediaTrackConstraints>>} The devices that the user has chosen. */
+  #chosen = {}
   #changed
 
   /** @param {() => void} changed */
@@ -42,9 +44,39 @@ export class Capture {
   /** @param {Source} source @param {boolean} isOn */
   async turn(source, isOn) {
     const change = ++this.#changes[source]
-    const stream = isOn ? this.streams[source] ?? await OPEN[source]() : null
+    const stream = isOn ? this.streams[source] ?? await this.#open(source) : null
     if (change === this.#changes[source]) this.#use(source, stream)
     else stop(stream)
+  }
+
+  /** @param {'microphone' | 'camera'} source @param {string} id of a device, or the side that a camera faces */
+  async choose(source, id) {
+    const [before, wasOn] = [this.#chosen[source], Boolean(this.streams[source])]
+    this.#chosen[source] = ['user', 'environment'].includes(id) ? { facingMode: id } : { deviceId: { exact: id } }
+    // A phone opens only one camera at a time.
+    stop(this.streams[source])
+    this.streams[source] = null
+    const change = this.#changes[source] + 1
+    try {
+      await this.turn(source, true)
+    } catch (error) {
+      this.#chosen[source] = before
+      if (wasOn && change === this.#changes[source]) await this.turn(source, true).finally(() => this.#update())
+      throw error
+    }
+  }
+
+  /**
+   * A chosen device that does not open is forgotten, so that the next try takes any.
+   * @param {Source} source
+   */
+  async #open(source) {
+    try {
+      return await OPEN[source](this.#chosen[source])
+    } catch (error) {
+      delete this.#chosen[source]
+      throw error
+    }
   }
 
   /** @param {boolean} isMuted */
@@ -65,6 +97,7 @@ export class Capture {
     this.streams[source] = stream
     stream?.getTracks()[0].addEventListener('ended', () => {
       this.#use(source, null)
+      delete this.#chosen[source]
       // When a headset is unplugged, the call goes on with another microphone if there is one.
       if (source === 'microphone') this.#findMicrophone().catch(() => {})
     })

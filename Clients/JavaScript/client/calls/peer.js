@@ -20,6 +20,9 @@ export class Peer {
   #channel
   #isCaller
   #tell
+  #changed
+  /** Firefox closes the channel for good when ICE fails. The status then travels through the nodes. */
+  #hasLostChannel = false
   /** @type {Tracks} */
   #tracks = { audio: null, video: null }
   #isMuted = false
@@ -35,6 +38,7 @@ export class Peer {
   constructor(configuration, isCaller, tell, changed) {
     const connection = this.#connection = new RTCPeerConnection(configuration)
     this.#isCaller = isCaller
+    this.#changed = changed
     this.#tell = (/** @type {import('./types').CallEvent} */ event) => {
       if (connection.signalingState !== 'closed') tell(event)
     }
@@ -54,11 +58,12 @@ export class Peer {
     // It closes when the other side hangs up, also while no node can be reached.
     this.#channel = connection.createDataChannel('status', { negotiated: true, id: 0 })
     this.#channel.onopen = () => this.#sendStatus()
-    this.#channel.onclose = () => this.#tell({ type: 'peerLeft' })
-    this.#channel.onmessage = ({ data }) => {
-      this.status = statusIn(data) ?? this.status
-      changed()
+    this.#channel.onclose = () => {
+      if (['connected', 'completed'].includes(connection.iceConnectionState) && !this.#hasLostChannel) {
+        this.#tell({ type: 'peerLeft' })
+      } else this.#loseChannel()
     }
+    this.#channel.onmessage = ({ data }) => this.#takeStatus(data)
   }
 
   /** @param {Tracks} tracks what to send from now on @param {boolean} isMuted */
@@ -71,6 +76,10 @@ export class Peer {
 
   /** @param {Signal} signal of the other side */
   apply(signal) {
+    if (signal.status) {
+      this.#takeStatus(signal.status)
+      return this.#loseChannel()
+    }
     this.#inTurn(async () => {
       if (signal.description) return await this.#accept(signal.description)
       // An offer that is under way restarts both sides already.
@@ -134,8 +143,21 @@ export class Peer {
   }
 
   #sendStatus() {
-    if (this.#channel.readyState !== 'open') return
-    this.#channel.send(JSON.stringify({ muted: this.#isMuted, video: this.#tracks.video !== null }))
+    const status = JSON.stringify({ muted: this.#isMuted, video: this.#tracks.video !== null })
+    if (this.#hasLostChannel) this.#signal({ status })
+    else if (this.#channel.readyState === 'open') this.#channel.send(status)
+  }
+
+  /** @param {string} text */
+  #takeStatus(text) {
+    this.status = statusIn(text) ?? this.status
+    this.#changed()
+  }
+
+  #loseChannel() {
+    if (this.#hasLostChannel) return
+    this.#hasLostChannel = true
+    this.#sendStatus()
   }
 
   /** @param {Signal} signal */

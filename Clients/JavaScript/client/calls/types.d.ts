@@ -31,6 +31,8 @@ export interface CallFrame {
   answer_id: string | null
   started_at: number
   outcome?: 'answered' | 'missed' | 'declined' | 'busy' | null
+  /** It was answered, but never connected. */
+  failed?: true
 }
 
 export interface Refusal {
@@ -46,6 +48,8 @@ export interface Signal {
   candidate?: RTCIceCandidateInit
   /** The callee asks for a restart of ICE. */
   restart?: true
+  /** The JSON of a `MediaStatus`, once an outage has closed the data channel. */
+  status?: string
 }
 
 /** The `data` of a `call.signal`. Each side numbers its signals from 0. */
