@@ -21,8 +21,8 @@ async function begin() {
     await roost.connect()
   } catch (error) {
     if (error.code !== 'unauthorized') return write(waiting, explain(error))
-    // However the last session has ended, whoever signs in next must find nothing of it.
-    forgetDrafts().catch(() => {})
+    // Only an expiry leaves the drafts, and they go if somebody else signs in next.
+    if (!await roost.hasExpired()) forgetDrafts().catch(() => {})
     unsubscribe().catch(() => {})
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()

@@ -31,8 +31,6 @@ export function callAttention(chat) {
   roost.on('status', () => queueMicrotask(() => { liveSince = roost.now() }))
   roost.on('message', (message, conversation) => tellOf(message, conversation, chat.route))
   otherTabs.onmessage = () => withModule('../sound', sound => sound.soundForOtherTab())
-  // Only Safari has this.
-  if ('audioSession' in navigator) withModule('../sound', sound => sound.prepareAtFirstTouch())
   roost.subscribe(drawTitle)
   roost.subscribe(({ call }) => call &&
     import('./calls/notification.js').then(({ notifyOfRing }) => notifyOfRing()).catch(() => {}))
@@ -53,6 +51,7 @@ function drawTitle() {
 }
 
 function tellOf(message, conversation, { open, thread }) {
+  if (roost.me?.quiet) return
   const isOpen = conversation.id === open && (isInMain(message) || message.thread === thread)
   const bySound = (isAway() || !isOpen) && message.sentAt >= liveSince
   const bySystem = isAway() && notifications.isOn()

@@ -23,6 +23,8 @@ export class UserAvatar extends HTMLElement {
     this.#shown = who
     const online = (who.peer ?? who).online === true
     this.toggleAttribute('online', online)
+    this.toggleAttribute('quiet', (who.peer ?? who).quiet === true)
+    this.toggleAttribute('inactive', (who.peer ?? who).disabled === true)
     const name = who.title ?? who.name
     const drawing = JSON.stringify([who.avatar, name])
     if (drawing === this.#drawing) return

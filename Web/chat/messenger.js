@@ -44,6 +44,8 @@ export function showMessenger(frame, route, signal) {
   frame.querySelector('#search').addEventListener('input', () => show('../sidebar/search-results'))
   route.addEventListener('change', () => showThread(frame, route), { signal })
   showThread(frame, route)
+  // Only Safari has this.
+  if ('audioSession' in navigator) withModule('../sound', sound => sound.prepareAtFirstTouch())
   preload()
 }
 

@@ -1,8 +1,11 @@
-import { element, write } from './dom.js'
+import { element } from './dom.js'
 import { admission } from './groups/invitation.js'
 import { t } from './language.js'
-import { nameOf } from './text/summary.js'
+import { roost } from './roost.js'
+import { nameOf, statusOf } from './text/summary.js'
+import { lastSeen } from './text/time.js'
 
+/** @typedef {import('/client.js').Person} Person */
 /** @typedef {{ id: string, name: string, avatar: string | null, username?: string, bot?: boolean }} Shown */
 
 /** @type {boolean | undefined} */
@@ -12,16 +15,28 @@ let isListed
 export const listsPeople = async () => isListed ??= (await admission()).list_people
 
 /**
- * Writes a name, and the mark of a bot behind it. A long name is cut, and never pushes the mark out of sight.
- * @param {HTMLElement} node @param {string} name @param {{ bot?: boolean } | null} [person]
+ * Writes a name, and behind it the emoji of a status or the mark of a bot or a disabled account. A long name is cut,
+ * and never pushes the mark out of sight.
+ * @param {HTMLElement & { drawing?: string }} node @param {string} name @param {Partial<Person> | null} [person]
  */
 export function writeName(node, name, person) {
-  const written = node.firstElementChild
-  node.dir = person?.bot ? '' : 'auto'
-  if (!person?.bot) return written ? node.replaceChildren(name) : write(node, name)
-  if (written) return write(written, name)
+  const mark = person?.disabled ? t('Disabled') : person?.bot ? t('Bot') : ''
+  const status = statusOf(person ?? {})
+  const drawing = JSON.stringify([name, mark, status])
+  if (drawing === node.drawing) return
+  Object.assign(node, { drawing, dir: mark || status ? '' : 'auto' })
+  if (!mark && !status) return node.replaceChildren(name)
   node.replaceChildren(element('span', { className: 'clip', dir: 'auto' }, name), ' ',
-    element('small', { className: 'bot' }, t('Bot')))
+    mark ? element('small', { className: 'bot' }, mark)
+      : element('small', { role: 'img', title: status, ariaLabel: status }, person?.status?.emoji ?? '💬'))
+}
+
+/** @param {Partial<Person>} person */
+export function presenceOf({ bot, disabled, quiet, online, lastSeen: seen }) {
+  if (disabled) return ''
+  if (quiet) return t('Notifications paused')
+  if (online) return t('online')
+  return seen && !bot ? lastSeen(seen, roost.now()) : ''
 }
 
 /**

@@ -4,6 +4,7 @@ import { explain } from './errors.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
 import { HERE, own } from './storage.js'
+import { hasSignedOut } from './thrown-out.js'
 
 /** @typedef {{ name: string, login?: { label: string } }} Issuer */
 /** @typedef {{ ticket: string, label: string, place: string }} Pending */
@@ -13,6 +14,7 @@ const PENDING = own('roost.login')
 
 /** Why the last login has signed nobody in. */
 const problem = element('p', { className: 'error', role: 'alert' })
+let wasTurnedAway = false
 const styled = new Promise(resolve => document.head.append(
   element('link', { rel: 'stylesheet', href: 'styles/provider-login.css', onload: resolve, onerror: resolve })))
 
@@ -34,7 +36,9 @@ export async function offer(form, issuers, hasPasswords) {
 async function begin(issuer, label) {
   write(problem, '')
   try {
-    const { url, ticket } = await post('api/login/begin', { issuer, redirect_uri: HERE })
+    // The provider would otherwise sign the same person in again without asking.
+    const prompt = hasSignedOut() || wasTurnedAway ? 'login' : undefined
+    const { url, ticket } = await post('api/login/begin', { issuer, redirect_uri: HERE, prompt })
     hold({ ticket, label, place: location.hash })
     location.assign(url)
   } catch (error) {
@@ -91,6 +95,7 @@ async function post(path, body) {
  * @param {Failure} error @param {string} name the provider's
  */
 function report(error, name) {
+  wasTurnedAway ||= ['account_disabled', 'account_taken'].includes(error.code)
   const again = t('This sign-in has expired or was not begun in this tab. Try again.')
   const broken = t('Signing in with {name} does not work. Tell whoever runs this server.', { name })
   const sentence = {
@@ -99,6 +104,7 @@ function report(error, name) {
     login_refused: t('{name} has not signed you in.', { name }),
     provider_unreachable: t('{name} cannot be reached. Try again in a moment.', { name }),
     account_disabled: t('Your account is disabled.'),
+    account_taken: t('This account belongs to somebody else. Ask whoever runs this server.'),
     no_storage: t('To sign in, allow this site to save data in your browser.'),
   }[error.code]
   const detail = sentence && error.message ? [element('small', { lang: 'en', dir: 'ltr' }, error.message)] : []

@@ -16,6 +16,8 @@ const VOLUME = 0.15
 
 /** @type {AudioContext | undefined} */
 let context
+/** @type {Set<object>} The tones of calls that are playing. */
+const holders = new Set()
 let playedAt = -Infinity
 
 /** @param {number} delay */
@@ -60,6 +62,14 @@ export function prepareAtFirstTouch() {
   for (const touch of ['click', 'keydown']) addEventListener(touch, () => start().then(rest), { once: true })
 }
 
+/** Keeps the audio running for a longer sound. Safari would keep a new context silent. */
+export function holdAudio() {
+  start()
+  const release = () => holders.delete(release) && rest()
+  holders.add(release)
+  return { context: /** @type {AudioContext} */ (context), release }
+}
+
 /** Resolves to whether the browser has allowed it. */
 async function play() {
   const audio = await start()
@@ -86,4 +96,4 @@ async function start() {
 }
 
 /** Audio that runs keeps the device awake, even while it is silent. */
-const rest = () => context?.suspend().catch(() => {})
+const rest = () => holders.size || context?.suspend().catch(() => {})

@@ -50,6 +50,9 @@ export class Live {
     return () => { listeners.delete(listener) }
   }
 
+  /** @param {string} event */
+  hasListeners(event) { return Boolean(this.#listeners.get(event)?.size) }
+
   /**
    * Waits for listeners that return a promise. One that throws is a fault of the application, and told as any other.
    * @param {string} event @param {...any} values
@@ -64,7 +67,7 @@ export class Live {
   /** Told once per frame of the screen at most, and not at all where everything has stayed as it was. */
   changed() {
     this.#isStale = true
-    if (this.#isTelling || !this.#listeners.get('change')?.size) return
+    if (this.#isTelling || !this.hasListeners('change')) return
     this.#isTelling = true
     const wait = this.#toldAt + FRAME - performance.now()
     if (wait > 0) setTimeout(this.#tell, wait)

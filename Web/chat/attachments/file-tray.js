@@ -8,7 +8,7 @@ import { isPicture, kindOf } from '../text/summary.js'
 import { fileLabel, playerOf } from './message-file.js'
 import { forSending } from './photo.js'
 
-const MAX_FILES = 10
+const MAX_FILES = 100
 
 /** The files that go with the next message: chosen, pasted, dropped, photographed or recorded. Tells by `change`. */
 export class FileTray extends HTMLElement {
@@ -28,9 +28,12 @@ export class FileTray extends HTMLElement {
     /** @type {HTMLElement} */
     const view = this.closest('roost-view, roost-thread')
     view.dataset.dropping = t('Drop files to attach them')
-    const take = (event, { files }) => {
+    const take = (event, data) => {
+      const files = [...data.files]
       if (!files.length) return
-      event.preventDefault()
+      // Cells of a spreadsheet come as a text and as a picture. A copied file comes with its name, which is no message.
+      const text = event.type === 'paste' && data.getData('text/plain').trim()
+      if (!text || files.every(({ name }) => text.includes(name))) event.preventDefault()
       this.#add(files)
     }
     view.addEventListener('paste', event => take(event, event.clipboardData))
@@ -79,7 +82,7 @@ export class FileTray extends HTMLElement {
     const all = [...this.#files]
     for (const file of files) {
       if (!file.size) note(t('{file} is empty.', { file: file.name }))
-      else if (all.length >= MAX_FILES) note(t('A message can have {count} files.', { count: MAX_FILES }))
+      else if (all.length >= MAX_FILES) note(t('You can send {count} files at once.', { count: MAX_FILES }))
       else all.push(file)
     }
     this.#change(all)

@@ -26,7 +26,7 @@ const waiting = element('p', { className: 'notice waiting', role: 'status' })
 export const show = (person, video) => begin(person.id, () => roost.startCall(person.id, { video }), video)
 
 /** @param {Call} call */
-export const answer = call => begin(call.id, () => call.answer(), call.video)
+export const answer = (call, video = call.video) => begin(call.id, () => call.answer({ video }), video)
 
 /** @param {Call} call */
 export const toggleMute = call => call.setMuted(!call.muted).catch(error => note(whyNoMicrophone(error)))
@@ -35,10 +35,13 @@ export const toggleMute = call => call.setMuted(!call.muted).catch(error => note
 export const toggleCamera = call => call.setCamera(!call.camera).catch(noteNoCamera)
 
 /**
- * Closing the browser's picker is an error too, so none is shown. The button stays as it was.
+ * Closing the browser's picker is an error too, and needs no words. Only its message tells it from a system's refusal.
  * @param {Call} call
  */
-export const toggleScreen = call => call.setScreen(!call.screen).catch(() => {})
+export const toggleScreen = call => call.setScreen(!call.screen).catch(({ name, message }) => {
+  if (name === 'NotAllowedError' && !/system|policy/i.test(message)) return
+  note(t('The screen cannot be shared. Allow this browser to record it in the settings of your system.'))
+})
 
 /**
  * Says why a call has ended, if that was nobody's choice.
@@ -70,7 +73,7 @@ async function begin(id, work, wantsCamera) {
   }
 }
 
-const noteNoCamera = () => note(t('There is no camera, or this page may not use it.'))
+export const noteNoCamera = () => note(t('There is no camera, or this page may not use it.'))
 
 /** @param {Error & { code?: unknown }} error */
 function whyNoCall(error) {

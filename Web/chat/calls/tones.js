@@ -1,3 +1,5 @@
+import { holdAudio } from '../sound.js'
+
 /**
  * The sounds of a call. Each repeats after `period` seconds, and its notes are `[hertz, start, length]` in seconds.
  * @type {Record<string, { period: number, volume: number, notes: number[][] } | undefined>}
@@ -17,7 +19,7 @@ const FADE = 0.03
 export function playTone(state) {
   const tone = TONES[state]
   if (!tone) return () => {}
-  const context = new AudioContext()
+  const { context, release } = holdAudio()
   const buffer = context.createBuffer(1, tone.period * context.sampleRate, context.sampleRate)
   const samples = buffer.getChannelData(0)
   for (const [hertz, start, length] of tone.notes) {
@@ -31,5 +33,8 @@ export function playTone(state) {
   const source = new AudioBufferSourceNode(context, { buffer, loop: true })
   source.connect(context.destination)
   source.start()
-  return () => void context.close()
+  return () => {
+    source.stop()
+    release()
+  }
 }

@@ -6,6 +6,7 @@ import { routeOf } from '../route.js'
 import { callWords, nameOf } from '../text/summary.js'
 import { answer, noteFailure, toggleCamera, toggleMute, toggleScreen } from './actions.js'
 import { dress, iconButton, ignoreSecondClick, wideButton } from './buttons.js'
+import { deviceMenu, facesAway } from './devices.js'
 import { callLength } from './length.js'
 import { playTone } from './tones.js'
 import { keepAwake } from './wake-lock.js'
@@ -16,6 +17,8 @@ export const styles = 'calls'
 
 /** How long the window stays to say how a call has ended. */
 const LINGER_MS = 2000
+/** Up to this many pixels, a call with a picture fills the chat until the user shrinks it. */
+const PHONE_WIDTH = 704
 
 /** @type {CallWindow | undefined} A page has one, however many elements it has. */
 let open
@@ -40,6 +43,7 @@ class CallWindow {
   #stops = []
   #stopTone = () => {}
   #linger = 0
+  #hasHadPicture = false
   /** @type {Call['state'] | undefined} */
   #drawnState
   /** @type {Element | null} */
@@ -62,9 +66,11 @@ class CallWindow {
     mute: iconButton('microphone', t('Mute'), () => toggleMute(this.#call)),
     camera: iconButton('video', t('Camera'), () => toggleCamera(this.#call)),
     screen: iconButton('screen', t('Share screen'), () => toggleScreen(this.#call)),
+    devices: iconButton('more', t('Camera and microphone'), () => this.#chooseDevice()),
     hangUp: iconButton('phone', t('Hang up'), () => this.#call.hangUp()),
     decline: wideButton(t('Decline'), () => this.#call.hangUp()),
     answer: wideButton(t('Answer'), () => answer(this.#call)),
+    voiceOnly: wideButton(t('Answer without video'), () => answer(this.#call, false)),
   }
   #root = element('section', { className: 'call', tabIndex: -1 }, this.#sound, this.#stage,
     element('div', { className: 'who' }, this.#avatar,
@@ -79,7 +85,7 @@ class CallWindow {
     for (const button of [this.#buttons.hangUp, this.#buttons.decline]) button.classList.add('end')
     this.#buttons.minimize.classList.add('minimize')
     this.#buttons.minimize.ariaPressed = 'false'
-    for (const button of [this.#buttons.answer, this.#buttons.decline]) {
+    for (const button of [this.#buttons.answer, this.#buttons.voiceOnly, this.#buttons.decline]) {
       button.addEventListener('click', () => ignoreSecondClick(frame))
     }
     this.#root.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => this.#shrinkOnEscape(event))
@@ -149,16 +155,20 @@ class CallWindow {
     play(this.#remote, remoteVideo)
     play(this.#local, localVideo)
     this.#portrait.hidden = Boolean(remoteVideo)
-    this.#local.classList.toggle('mirrored', !screen)
+    this.#local.classList.toggle('mirrored', !screen && !facesAway(localVideo))
+    const isFirstPicture = !this.#hasHadPicture && Boolean(remoteVideo || localVideo)
+    if (isFirstPicture && this.#frame.clientWidth <= PHONE_WIDTH) this.#enlarge(true)
+    this.#hasHadPicture = Boolean(remoteVideo || localVideo) || (this.#hasHadPicture && this.#isOn)
     this.#stage.hidden = !remoteVideo && !localVideo
     if (this.#stage.hidden) this.#enlarge(false)
   }
 
   /** @param {Call} call */
   #drawButtons(call) {
-    const { minimize, enlarge, mute, camera, screen, hangUp, decline, answer } = this.#buttons
-    for (const button of [minimize, mute, camera, hangUp]) button.hidden = !this.#isOn
+    const { minimize, enlarge, mute, camera, screen, devices, hangUp, decline, answer, voiceOnly } = this.#buttons
+    for (const button of [minimize, mute, camera, devices, hangUp]) button.hidden = !this.#isOn
     answer.hidden = decline.hidden = call.state !== 'ringing'
+    voiceOnly.hidden = answer.hidden || !call.video
     screen.hidden = !this.#isOn || !navigator.mediaDevices.getDisplayMedia
     enlarge.hidden = this.#stage.hidden
     mute.ariaPressed = String(call.muted)
@@ -170,6 +180,8 @@ class CallWindow {
     camera.classList.toggle('off', !call.camera)
     screen.classList.toggle('on', call.screen)
   }
+
+  #chooseDevice() { deviceMenu(this.#call, this.#buttons.devices.getBoundingClientRect()) }
 
   /** @param {boolean} isLarge */
   #enlarge(isLarge) {

@@ -107,7 +107,10 @@ export class ChatView extends Follower {
       this.#replace(null)
       return show('invitation', this.#route, inviteIn(id))
     }
-    const chat = id && await this.#get(id).catch(error => {
+    const place = `${id}/${this.#route.thread}/${this.#route.reply}`
+    let openGroup
+    const chat = id && await this.#get(id).catch(async error => {
+      if (!error.retryable) openGroup = await roost.previewGroup(id).catch(() => null)
       // Somebody who follows a link may never have been a member.
       const isStranger = this.#isJumping && error.code === 'not_member'
       if (id === this.#wanted) this.#problem = explain(isStranger ? { code: 'unknown_conversation' } : error)
@@ -117,8 +120,9 @@ export class ChatView extends Follower {
     if (id !== this.#wanted) return release(chat)
     this.#replace(chat)
     if (id && !chat && !this.#route.isFixed) {
-      if (this.#problem) note(this.#problem)
+      if (this.#problem && !openGroup) note(this.#problem)
       this.#route.go(null)
+      if (openGroup) show('../groups/join', this.#route, openGroup, place)
     }
   }
 

@@ -58,6 +58,8 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],
     isWhole && message.mine && isText(message) && !isFixedPoll(message) && chat.conversation.canSend &&
       ['edit', t('Edit'), edit],
+    message.mine && message.preview && chat.conversation.canSend &&
+      ['close', t('Remove the preview'), () => attempt(chat.edit(message, message.content, { preview: null }))],
     there && !silencedUntil &&
       ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
     there && message.reactions.length > 0 && ['smile', t('Reactions'), () => show('reactions', chat, message)],

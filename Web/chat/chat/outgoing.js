@@ -1,5 +1,6 @@
 import { ask } from '../ask.js'
 import { forSending } from '../attachments/photo.js'
+import { load } from '../dialogs/show.js'
 import { attempt, tooLarge } from '../errors.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
@@ -13,11 +14,15 @@ import { UnstartedChat, release } from './unstarted-chat.js'
  * @typedef {import('/client.js').Chat} Chat
  * @typedef {import('/client.js').Message} Message
  * @typedef {{ text: string, replyTo: import('./gone.js').Reference | null, files: File[], asFiles?: boolean }
+ *   & { link?: import('../previews/draft-preview.js').Link | null }
  *   & Pick<import('/client.js').Draft, 'poll' | 'preview' | 'alsoInMain'>} Draft
  */
 
 /** In a larger conversation only the first members, and those who have written lately, can be mentioned. */
 const MAX_MEMBERS = 5000
+/** A message takes no more, so the others follow in further messages. */
+const MAX_FILES = 10
+const EMOJI_PATIENCE_MS = 2000
 
 /** @type {WeakMap<Chat, Promise<unknown>>} */
 const loading = new WeakMap()
@@ -66,7 +71,8 @@ export function send(chat, draft) {
 }
 
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
-async function handOver(shown, { text, replyTo, files, asFiles, poll, preview, alsoInMain }) {
+async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, preview, link, alsoInMain }) {
+  const text = /(^|\s):[\w+-]+:/.test(typed) ? await withEmoji(typed) : typed
   const prepared = asFiles ? files : await Promise.all(files.map(forSending))
   const outgoing = files.map((file, index) => prepared[index] ?? file)
   if (outgoing.some(refusesSize)) return false
@@ -77,13 +83,30 @@ async function handOver(shown, { text, replyTo, files, asFiles, poll, preview, a
   if (unread && !await ask(warning, [t('Send the original')])) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
   await learnPeople(chat, text)
-  chat.send({
-    text, poll, preview, alsoInMain, files: outgoing, mentions: mentionsIn(text, peopleIn(chat)),
+  const sent = chat.send({
+    text, poll, preview, alsoInMain, files: outgoing.splice(0, MAX_FILES), mentions: mentionsIn(text, peopleIn(chat)),
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
+  while (outgoing.length) chat.send({ alsoInMain, files: outgoing.splice(0, MAX_FILES) })
+  if (!preview && !poll && mayHaveLink(text)) {
+    Promise.all([sent, load('../previews/late')])
+      .then(([message, { addPreview }]) => addPreview(chat, message, !link?.preview && link?.url)).catch(() => {})
+  }
   if (chat !== shown && !isOpen(shown.id)) release(chat)
   return true
 }
+
+/** @param {string} text */
+export const mayHaveLink = text => /:\/\/|www\./i.test(text)
+
+/**
+ * Replaces the codes that were pasted, or typed faster than the emoji could load.
+ * @param {string} text @returns {Promise<string>}
+ */
+const withEmoji = text => Promise.race([
+  load('../chat/emoji-completion').then(module => module.withEmoji(text)).catch(() => text),
+  new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
+])
 
 /**
  * Changes the text of a message, and with it whom it mentions. One that was refused is sent again.

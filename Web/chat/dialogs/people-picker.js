@@ -74,8 +74,9 @@ export class PeoplePicker extends HTMLElement {
     if (found && name === this.#field.value.trim()) this.#show(found)
   }
 
-  #isOffered({ id, deleted }) {
-    return id !== roost.me.id && !deleted && !this.chosen.has(id) && !this.group?.members.some(each => each.id === id)
+  #isOffered({ id, deleted, disabled }) {
+    if (deleted || disabled) return false
+    return id !== roost.me.id && !this.chosen.has(id) && !this.group?.members.some(each => each.id === id)
   }
 
   #show({ people, more }, hasNextPage = false) {

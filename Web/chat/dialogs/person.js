@@ -3,11 +3,11 @@ import { addressFor } from '../chat/unstarted-chat.js'
 import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
-import { writeName } from '../people.js'
+import { presenceOf, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { handleOf, nameOf } from '../text/summary.js'
-import { lastSeen } from '../text/time.js'
+import { handleOf, nameOf, statusOf } from '../text/summary.js'
+import { when } from '../text/time.js'
 import { openDialog, wideButton } from './dialog.js'
 
 /** @typedef {import('/client.js').Person & { blocked: boolean }} Person */
@@ -24,14 +24,14 @@ export function show(id, ...more) {
   const avatar = document.createElement('roost-avatar')
   const name = element('strong')
   const [handle, presence] = [element('small'), element('small')]
-  const about = element('p', { dir: 'auto' })
+  const [status, about] = [element('p', { dir: 'auto' }), element('p', { dir: 'auto' })]
   const message = wideButton('write', t('Message'), () => routeOf(dialog).go(addressFor(person)))
   message.classList.add('primary')
   const blocking = element('button', {
     type: 'button', onclick: () => person.blocked ? attempt(roost.unblock(id)) : block(person),
   })
   const actions = element('div', { className: 'actions' }, message, blocking)
-  const card = element('div', { className: 'profile' }, avatar, name, handle, presence, about, actions)
+  const card = element('div', { className: 'profile' }, avatar, name, handle, presence, status, about, actions)
   const dialog = openDialog(t('Profile'), card, ...more)
 
   dialog.addEventListener('close', roost.watchPerson(id, latest => {
@@ -39,12 +39,14 @@ export function show(id, ...more) {
     dialog.ariaLabel = nameOf(person) || t('Profile')
     avatar.show(person)
     writeName(name, nameOf(person), person)
-    write(handle, person.username && !person.deleted ? handleOf(person) : '')
-    write(presence, presenceOf(person))
+    write(handle, person.username && !person.deleted && !isHook(person) ? handleOf({ ...person, about: null }) : '')
+    write(presence, person.blocked ? t('Blocked') : presenceOf(person))
+    const until = person.status?.until && t('until {time}', { time: when(person.status.until, roost.now()) })
+    write(status, [statusOf(person), until].filter(Boolean).join(' · '))
     write(about, person.about ?? '')
-    actions.hidden = person.deleted || !person.username
+    actions.hidden = person.deleted || !person.username || isHook(person)
     // A page that has chosen the conversation shows no other.
-    message.hidden = routeOf(dialog).isFixed
+    message.hidden = routeOf(dialog).isFixed || person.disabled
     blocking.hidden = id === roost.me?.id
     blocking.classList.toggle('danger', !person.blocked)
     write(blocking, person.blocked ? t('Unblock') : t('Block'))
@@ -52,8 +54,4 @@ export function show(id, ...more) {
 }
 
 /** @param {Person} person */
-function presenceOf({ blocked, online, lastSeen: seen }) {
-  if (blocked) return t('Blocked')
-  if (online) return t('online')
-  return seen ? lastSeen(seen, roost.now()) : ''
-}
+const isHook = ({ bot, username }) => bot && username.startsWith('hook:')

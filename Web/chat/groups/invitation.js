@@ -28,11 +28,11 @@ export const faceOf = group => ({ ...group, name: group.name ?? t('Group') })
  * Where an invite leads.
  * @param {Listing} group @returns {HTMLElement}
  */
-export function invitationTo(group) {
+export function invitationTo(group, greeting = t('You are invited to')) {
   const avatar = element('roost-avatar')
   avatar.show(faceOf(group))
   return element('div', { className: 'invitation' }, avatar,
-    element('small', {}, t('You are invited to')),
+    element('small', {}, greeting),
     element('strong', { dir: 'auto' }, faceOf(group).name),
     element('small', {}, t('{count} members', { count: group.memberCount })),
     element('p', { className: 'description', dir: 'auto' }, group.description ?? ''))

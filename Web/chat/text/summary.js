@@ -27,7 +27,8 @@ export function summary(message) {
 }
 
 /** How a call went, for the caller (`isMine`) or for the one who was called. */
-export function callWords({ outcome, video }, isMine) {
+export function callWords({ outcome, video, failed = false }, isMine) {
+  if (failed) return t('Call failed')
   if (outcome === 'answered') return video ? t('Video call') : t('Voice call')
   if (outcome === 'declined') return t('Call declined')
   return !isMine ? t('Missed call') : outcome === 'busy' ? t('Busy') : t('No answer')
@@ -86,12 +87,24 @@ export const titleOf = ({ peer, title }) => peer?.deleted ? nameOf(peer) : title
 /** Whether the user is the owner or an admin of a group or channel. */
 export const leads = ({ type, role }) => ['group', 'channel'].includes(type) && ['owner', 'admin'].includes(role)
 
+export const mayAddTo = conversation => leads(conversation) || Boolean(conversation.role && conversation.membersAdd)
+
 /** Admins may silence and ban plain members, and the owner may do it to admins too. */
 export const mayRestrict = (conversation, { role }) =>
   leads(conversation) && (role === 'member' || (role === 'admin' && conversation.role === 'owner'))
 
-/** Isolated, since the @ would stand behind a Latin name in an Arabic line. */
-export const handleOf = ({ username }) => `\u2068@${username}\u2069`
+/**
+ * What tells a person from others of their name. It is isolated, since the @ would stand behind a Latin name in an
+ * Arabic line. Nobody can read a provider's id, so the words about its user stand in for that.
+ * @param {{ username: string, about?: string | null }} person
+ */
+export function handleOf({ username, about }) {
+  const [, issuer, end] = /^([^:]+):(?=.*[\dA-Z])[^@\s.]{12,}([^@\s.]{4})(?: \(\d+\))?$/.exec(username) ?? []
+  return `\u2068${issuer ? `${about ? cut(about, 40) : `…${end}`} · ${issuer}` : `@${username}`}\u2069`
+}
+
+/** @param {Partial<import('/client.js').Person>} person */
+export const statusOf = ({ status }) => [status?.emoji, status?.text].filter(Boolean).join(' ')
 
 /** Who said it, where that is not plain. */
 export const speaker = (type, { mine, sender, call }) =>

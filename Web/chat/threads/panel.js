@@ -128,6 +128,8 @@ export class ThreadPanel extends Follower {
       this.#retry.hidden = false
       return
     }
+    // The chat itself says that it cannot be opened, or offers to join it.
+    if (!roost.conversations().get(this.#conversationId)) return this.#route.closeThread()
     if (error.code === 'unknown_message') this.#moveDraftToChat()
     note(explain(error))
     this.#route.closeThread()

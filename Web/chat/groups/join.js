@@ -1,0 +1,16 @@
+import { form, openDialog } from '../dialogs/dialog.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { invitationTo } from './invitation.js'
+
+/**
+ * Offers to join an open group that a link or a search has led to.
+ * @param {import('../route.js').Route} route @param {import('/client.js').Listing} group
+ * @param {string} place where to go afterwards
+ */
+export function show(route, group, place = group.id) {
+  openDialog(t('Open group'), form({}, [invitationTo(group, '')], t('Join'), async () => {
+    if (await attempt(roost.join(group.id), 'join')) route.go(place)
+  }))
+}
