@@ -2,11 +2,12 @@ import './messenger.js'
 import { keepInAddress } from './address.js'
 import { callAttention } from './attention.js'
 import { preload, show } from './dialogs/show.js'
+import { element } from './dom.js'
 import { RoostChat } from './element.js'
 import { offerNotifications } from './notification-offer.js'
 import { keepPage } from './offline.js'
 import { roost } from './roost.js'
-import { useShortcut } from './shortcuts.js'
+import { leadToField, useShortcut } from './shortcuts.js'
 import { browserName } from './text/browser-name.js'
 
 // What the built-in chat adds to the element, because the whole page is its own.
@@ -27,6 +28,7 @@ chat.addEventListener('settings', event => {
 })
 chat.addEventListener('ready', () => preload('account', '../notify').then(keepPage).catch(() => {}))
 addEventListener('keydown', event => {
-  if (event.target === document.body) useShortcut(event, chat.shadowRoot?.firstElementChild)
+  const frame = chat.shadowRoot?.firstElementChild
+  if (frame && event.target === document.body && !leadToField(event, frame)) useShortcut(event, frame)
 })
-document.querySelector('main')?.replaceChildren(chat)
+document.querySelector('main')?.replaceChildren(element('h1', { className: 'unseen' }, 'Roost'), chat)

@@ -164,6 +164,7 @@ export class ChatMessage extends HTMLElement {
     const make = ({ id }) => element('button', { type: 'button', tabIndex: -1, value: id })
     arrange(this.#parts.reactions, reactions.map(each => ({ ...each, id: each.emoji })), make, (chip, reaction) => {
       const { emoji, count, mine } = reaction
+      delete chip.dataset.who
       Object.assign(chip, { ariaPressed: mine, ariaLabel: `${emoji} ${count}` })
       write(chip, count > 1 ? `${emoji} ${count}` : emoji)
     })

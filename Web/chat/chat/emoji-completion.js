@@ -1,4 +1,6 @@
 import { findEmoji, loadEmoji, remember, toned } from '../dialogs/emoji.js'
+import { HERE } from '../storage.js'
+import { sameEmoji } from '../text/parse.js'
 
 /** @typedef {import('../dialogs/emoji.js').Entry} Entry */
 
@@ -10,6 +12,26 @@ const SHORTCODES = Object.entries({
   fire: '🔥', rocket: '🚀', white_check_mark: '✅',
 })
 
+/** @type {Map<string, string> | undefined} All codes that Slack and GitHub have. They count only when they are whole. */
+let codes
+
+async function loadCodes() {
+  return codes ??= new Map(Object.entries(await (await fetch(`${HERE}emoji/codes.json`)).json()))
+}
+
+/** @param {string} emoji @param {string} word */
+const hasCode = (emoji, word) => sameEmoji(emoji, codes?.get(word.toLowerCase()) ?? '')
+
+/**
+ * Replaces the codes that stand alone, outside of code.
+ * @param {string} text
+ */
+export async function withEmoji(text) {
+  const known = await loadCodes()
+  return text.replace(/(`+)[^]*?\1|(?<=^|\s)(?::[\w+-]{2,40}:)+(?!\w)/g, (found, ticks) =>
+    ticks ? found : found.replace(/:(.+?):/g, (whole, code) => known.get(code) ?? whole))
+}
+
 /**
  * The emoji for a word behind a colon, the best first.
  * @param {Entry[][]} groups @param {string} word
@@ -18,6 +40,7 @@ export function completions(groups, word) {
   const all = groups.flat()
   const known = SHORTCODES.filter(([code]) => code.startsWith(word.toLowerCase()))
     .flatMap(([, wanted]) => all.filter(([emoji]) => emoji === wanted))
+  if (word.length > 2) known.unshift(...all.filter(([emoji]) => hasCode(emoji, word)))
   // Enter must send a face such as :DD, although "teddy" has these letters.
   return [...new Set([...known, ...findEmoji(groups, word, { isInsideWords: !/^\p{sc=Latin}/u.test(word) })])]
 }
@@ -27,14 +50,17 @@ export function completions(groups, word) {
  * @param {Entry} entry @param {string} word
  */
 export const isNamed = ([emoji, name], word) => name.toLowerCase() === word.toLowerCase().replaceAll('_', ' ') ||
-  SHORTCODES.some(([code, wanted]) => code === word.toLowerCase() && wanted === emoji)
+  hasCode(emoji, word) || SHORTCODES.some(([code, wanted]) => code === word.toLowerCase() && wanted === emoji)
 
 /**
  * The completions as choices for the list above the field.
  * @param {string} word @param {number} count
  */
-export const emojiChoices = async (word, count) => completions(await loadEmoji(), word).slice(0, count)
-  .map(entry => ({ label: toned(entry), detail: entry[1], isExact: isNamed(entry, word), take: () => take(entry) }))
+export async function emojiChoices(word, count) {
+  const [groups] = await Promise.all([loadEmoji(), loadCodes().catch(() => {})])
+  return completions(groups, word).slice(0, count)
+    .map(entry => ({ label: toned(entry), detail: entry[1], isExact: isNamed(entry, word), take: () => take(entry) }))
+}
 
 /** @param {Entry} entry */
 function take(entry) {

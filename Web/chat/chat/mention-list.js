@@ -2,11 +2,17 @@ import { load } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { spelling } from '../text/mentions.js'
-import { lastSign, searchable } from '../text/names.js'
+import { ALSO_EVERYBODY, EVERYBODY, spelling } from '../text/mentions.js'
+import { beginsNameOf, fold, lastSign } from '../text/names.js'
 import { lastShortcode } from '../text/parse.js'
+import { handleOf } from '../text/summary.js'
 
 const SHOWN = 6
+
+function detailOf(person) {
+  if (person.id === EVERYBODY.id) return t('Notify everybody')
+  return person.name === person.username ? '' : person.username.includes(':') ? handleOf(person) : person.username
+}
 
 /** Offers members behind an @, and emoji behind a colon. Who is mentioned depends on the text alone. */
 export class MentionList {
@@ -32,7 +38,7 @@ export class MentionList {
     const sign = lastSign(before)
     const found = sign < 0 ? [] : this.#find(before.slice(sign + 1))
     this.#offer(t('People to mention'), before, sign, found.map(person => ({
-      label: person.name, detail: person.name === person.username ? '' : person.username, bot: person.bot,
+      label: person.name, detail: detailOf(person), bot: person.bot,
       take: () => `@${spelling(person, this.#people())} `,
     })))
   }
@@ -45,6 +51,7 @@ export class MentionList {
     // A closing colon completes an exact name, also if more was typed while the emoji were loaded.
     const exact = before.endsWith(':') && this.#input.value.startsWith(before) && choices.find(each => each.isExact)
     if (exact) this.#replace(exact.take(), start, before.length)
+    else if (/^\d/.test(word)) this.close()
     else if (this.#offered === before) this.#offer(t('Emoji'), before, start, choices)
   }
 
@@ -92,10 +99,12 @@ export class MentionList {
   /** Those with a word in their name that begins so. After a space, the name may be complete and Enter must send. */
   #find(begun) {
     const people = this.#people().filter(({ id }) => id !== roost.me.id)
-    if (people.length < 2 || begun.length > 64 || /\s/.test(begun)) return []
-    const words = ({ name, username }) => [name, username, ...`${name} ${username}`.split(/[\s._-]/)]
-    const wanted = searchable(begun)
-    return people.filter(person => words(person).some(word => searchable(word).startsWith(wanted))).slice(0, SHOWN)
+    if (people.length < 2 || begun.length > 64 || /^\s|\n/.test(begun)) return []
+    const isComplete = ({ name, username }) => [name, username].some(each => fold(each) === fold(begun.trim()))
+    if (/\s/.test(begun) && people.some(isComplete)) return []
+    const others = begun && people.includes(EVERYBODY) ? ALSO_EVERYBODY : []
+    return [...people, ...others.map(name => ({ ...EVERYBODY, name, username: name }))]
+      .filter(person => !person.disabled && beginsNameOf(begun, person)).slice(0, SHOWN)
   }
 
   #choose(option) {

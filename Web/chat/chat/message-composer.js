@@ -5,11 +5,13 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
+import { unreachedIn } from '../text/mentions.js'
 import { isFixedPoll, leads, lifetime, slowMode } from '../text/summary.js'
 import { when } from '../text/time.js'
 import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
+import { formatByKey, isInCodeBlock } from './formatting.js'
 import { current } from './gone.js'
-import { edit, learnPeople, peopleIn, send } from './outgoing.js'
+import { edit, learnPeople, mayHaveLink, peopleIn, send } from './outgoing.js'
 import { placeholderOf } from './unstarted-chat.js'
 import { WritingAbout } from './writing-about.js'
 
@@ -33,7 +35,8 @@ export class MessageComposer extends Follower {
     input.addEventListener('keydown', event => this.#key(event))
     cancel.addEventListener('click', () => this.#cancel())
     emoji.addEventListener('click', event => this.#pickEmoji(event))
-    attach.addEventListener('click', event => tray.offer(placeOf(event), ['poll', t('Poll'), () => this.#newPoll()]))
+    attach.addEventListener('click', event => tray.offer(placeOf(event),
+      ['poll', t('Poll'), () => this.#newPoll()], ['info', t('Formatting and keys'), () => show('help')]))
     record.addEventListener('click', () => this.#record())
     tray.addEventListener('change', () => {
       keepDraft(this.#chat.id, { files: tray.files, asFiles: tray.asFiles })
@@ -127,6 +130,7 @@ export class MessageComposer extends Follower {
 
   /** The field is as high as its text: the stylesheet lays a copy of the text below it. */
   #grow() {
+    this.#parts.hint.hidden = true
     this.#parts.grow.dataset.text = this.#parts.input.value
     const isEmpty = !this.#parts.input.value.trim() && !this.#files.length
     this.#parts.send.disabled = isEmpty
@@ -138,7 +142,7 @@ export class MessageComposer extends Follower {
   /** The code for previews is loaded with the first link that is typed. */
   #previewLink() {
     const { preview, input } = this.#parts
-    if (!('preview' in preview) && !/:\/\/|www\./i.test(input.value)) return
+    if (!('preview' in preview) && !mayHaveLink(input.value)) return
     withModule('../previews/draft-preview', ({ draw }) => draw(preview, !this.#about.editing && this.#chat?.id, input))
   }
 
@@ -169,7 +173,9 @@ export class MessageComposer extends Follower {
 
   #key(event) {
     if (this.#mentions?.key(event)) return
-    if (event.key === 'Enter' && !event.shiftKey && !typesOnGlass.matches) {
+    formatByKey(event, this.#parts.input)
+    const isSending = () => event.ctrlKey || event.metaKey || !(typesOnGlass.matches || isInCodeBlock(event.target))
+    if (event.key === 'Enter' && !event.shiftKey && isSending()) {
       event.preventDefault()
       this.#send()
     } else if (event.key === 'Escape' && !this.#parts.about.hidden) {
@@ -187,12 +193,26 @@ export class MessageComposer extends Follower {
     const text = this.#parts.input.value.trim()
     if (!text && !this.#files.length) return
     const { editing } = this.#about
+    if (!editing && this.#hint()) return
     this.#about.editing = null
     if (editing) this.#sendEdit(this.#chat, current(this.#chat, editing), text)
     else this.#sendNew(this.#chat, { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview })
     this.#mentions?.close()
     this.restore()
     this.focus()
+  }
+
+  /** Holds a message back once if a name in it reaches nobody, and returns whether it did. */
+  #hint() {
+    const { hint, input } = this.#parts
+    const { conversation: { type, memberCount }, members } = this.#chat
+    if (!hint.hidden || type === 'direct' || type === 'self' || members.length < memberCount) return false
+    const [unreached] = unreachedIn(input.value, peopleIn(this.#chat))
+    if (!unreached) return false
+    hint.hidden = false
+    hint.replaceChildren(t('{name} reaches nobody.', { name: `@${unreached.word}` }))
+    withModule('../mentions/hint', ({ show }) => show(hint, input, this.#chat, peopleIn(this.#chat)))
+    return true
   }
 
   /** What cannot be sent becomes a draft again. */

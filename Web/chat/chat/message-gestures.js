@@ -1,5 +1,5 @@
 import { arrowKeys } from '../arrow-keys.js'
-import { show } from '../dialogs/show.js'
+import { show, withModule } from '../dialogs/show.js'
 import { attempt } from '../errors.js'
 import { direction } from '../language.js'
 import { placeOf } from '../menu.js'
@@ -7,6 +7,7 @@ import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
 import { mentionsIn } from '../text/mentions.js'
 import { messageMenu } from './message-menu.js'
+import { react } from './reacting.js'
 
 const cannotHover = matchMedia('(hover: none)')
 
@@ -20,7 +21,7 @@ export function listenTo(items, list) {
     else attempt(list.jumpTo(seq, quoted?.id))
   }
   const showMentioned = (message, text) => {
-    const [id] = mentionsIn(text, list.chat.members.filter(({ id }) => message.mentions.includes(id)))
+    const [id] = mentionsIn(text, message.mentioned)
     // A mention of everybody leads to the members.
     return id ? show('person', id) : show('details', list.chat)
   }
@@ -38,6 +39,10 @@ export function listenTo(items, list) {
   let pointerType = 'mouse'
   items.addEventListener('pointerdown', event => { pointerType = event.pointerType })
 
+  items.addEventListener('pointerover', ({ target, pointerType }) => {
+    if (pointerType === 'mouse') withModule('../chat/hover', ({ hover }) => hover(target, list.chat))
+  })
+
   items.addEventListener('click', event => {
     const message = messageOf(event)
     const button = event.target.closest('button')
@@ -46,7 +51,7 @@ export function listenTo(items, list) {
     if (!message || button?.closest('roost-voice')) return
     if (file) show('file', file, list.chat, message)
     else if (mention) showMentioned(message, mention.textContent)
-    else if (button?.value) attempt(list.chat.react(message, button.value))
+    else if (button?.value) react(list.chat, message, button.value)
     else if (button?.classList.contains('quote')) showQuoted(message)
     else if (button?.dataset.do === 'thread') openThread(message)
     else if (button?.dataset.do === 'stop') list.chat.stop(message)

@@ -6,6 +6,7 @@ import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
+import { ALSO_EVERYBODY } from '../text/mentions.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
 import { ReadMark, firstUnread } from './read-mark.js'
@@ -97,6 +98,7 @@ export class MessageList extends Follower {
     this.#anchor.toEnd()
     this.#noticeMentions()
     this.#draw()
+    if (this.#isLoneRoot) this.#anchor.toStart()
     this.#moved()
     this.#leave = chat.on('change', () => {
       this.#noticeMentions()
@@ -221,20 +223,22 @@ export class MessageList extends Follower {
     enterAt(this.#items.lastElementChild, this.#items.children)
     write(this.#below, String(conversation.unread || ''))
     this.#anchor.isGrowing = timeline.slice(start, end).some(({ streaming }) => streaming)
-    this.#anchor.follows = end === timeline.length && !hasNewer
+    this.#anchor.follows = end === timeline.length && !hasNewer && !this.#isLoneRoot
     this.#anchor.hold()
   }
 
   /** How those who are mentioned may be written in the text. */
-  #namesIn({ mentions }) {
-    if (!mentions.length) return []
-    const mentioned = this.chat.members.filter(({ id }) => mentions.includes(id))
-    return [...mentioned.flatMap(({ name, username }) => [name, username]), ...mentions.filter(id => id === 'all')]
+  #namesIn({ mentions, mentioned }) {
+    const everybody = mentions.includes('all') ? ['all', ...ALSO_EVERYBODY] : []
+    return [...mentioned.flatMap(({ name, username }) => [name, username]), ...everybody]
   }
+
+  /** A thread without replies is read from the top of its root, however long that is. */
+  get #isLoneRoot() { return this.chat.timeline.length === 1 && this.chat.timeline[0].seq === this.chat.rootSeq }
 
   #moved() {
     if (!this.chat) return
-    this.#latest.hidden = this.#anchor.atEnd
+    this.#latest.hidden = this.#anchor.atEnd || this.#isLoneRoot
     this.#mentions?.update()
     this.#readMark.update()
     this.#extend()

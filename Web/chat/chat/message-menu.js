@@ -11,8 +11,7 @@ import { sameEmoji } from '../text/parse.js'
 import { isFixedPoll, isText, kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
 import { closeWith } from './close-with.js'
 import { current, isInMain } from './gone.js'
-
-const FAVOURITES = ['👍', '❤️', '😂', '😮', '😢', '🙏']
+import { FAVOURITES, react } from './reacting.js'
 
 /** All that one may do to a message: reactions first, the rest by how often it is wanted. */
 export function messageMenu(chat, message, place, actions) {
@@ -76,11 +75,11 @@ function reactions(chat, message, place) {
   const isMine = emoji => message.reactions.some(reaction => reaction.mine && sameEmoji(reaction.emoji, emoji))
   const buttons = FAVOURITES.map(emoji => element('button', {
     type: 'button', role: 'menuitemcheckbox', ariaChecked: isMine(emoji), ariaLabel: t('React with {emoji}', { emoji }),
-    onclick: () => attempt(chat.react(message, emoji)),
+    onclick: () => react(chat, message, emoji),
   }, emoji))
   const more = element('button', {
     type: 'button', role: 'menuitem', ariaLabel: t('More emoji'),
-    onclick: () => show('emoji-picker', place, emoji => attempt(chat.react(message, emoji, true))),
+    onclick: () => show('emoji-picker', place, emoji => react(chat, message, emoji, true)),
   }, '+')
   return element('div', { role: 'group', className: 'emoji-row' }, ...buttons, more)
 }

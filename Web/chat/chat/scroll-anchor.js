@@ -49,6 +49,11 @@ export class ScrollAnchor {
     this.hold()
   }
 
+  toStart() {
+    this.#view.scrollTop = 0
+    this.#take()
+  }
+
   /** Puts an element at a part of the view's height: 0 is the bottom, 1 the top. */
   to(element, part = 0.5) {
     this.#held = element

@@ -1,6 +1,6 @@
-import { copyText } from '../clipboard.js'
-import { element, icon } from '../dom.js'
+import { element } from '../dom.js'
 import { t } from '../language.js'
+import { codeBlock, scroller } from '../text/code-block.js'
 import { classOfMention } from '../text/rich-text.js'
 
 /**
@@ -43,26 +43,6 @@ function task(label, tick) {
 
 /** @param {HTMLElement} inside */
 const table = inside => Object.assign(scroller('div', t('Table'), element('table', {}, inside)), { inside })
-
-/** @param {string} language */
-function codeBlock(language) {
-  const inside = element('code')
-  const onclick = () => copyText(block.span?.code ?? '')
-  const button = element('button', { type: 'button', className: 'icon', onclick }, icon('copy', t('Copy code')))
-  /** @type {Drawn} */
-  const block = element('div', { className: 'code', dir: 'ltr', inside },
-    element('div', {}, element('small', {}, language), button), scroller('pre', t('Code'), inside))
-  return block
-}
-
-/** @param {string} tag @param {string} ariaLabel @param {HTMLElement} content */
-function scroller(tag, ariaLabel, content) {
-  // The list of messages would take these keys to move the focus.
-  const onkeydown = (/** @type {KeyboardEvent} */ event) => {
-    if (['ArrowLeft', 'ArrowRight'].includes(event.key)) event.stopPropagation()
-  }
-  return element(tag, { className: 'sideways', role: 'group', tabIndex: 0, ariaLabel, onkeydown }, content)
-}
 
 /**
  * Makes the children of `parent`, from the one at `from` on, show these parts. Whatever can stay does, and with it the

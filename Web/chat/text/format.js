@@ -1,7 +1,7 @@
 import { UNSPACED } from './links.js'
 
 /**
- * @typedef {{ kind: string, text: string }} Piece what `parse` gives
+ * @typedef {{ kind: string, text: string, label?: string }} Piece what `parse` gives
  * @typedef {{ kind: string, children: Part[], number?: number }} Span
  * @typedef {Piece | Span} Part
  */
@@ -29,8 +29,8 @@ const CONTENT = /[\p{L}\p{N}\p{Extended_Pictographic}\ufffc]/u
  */
 export function format(pieces) {
   /** @type {Piece[]} In reverse, so that they can be popped. */
-  const objects = pieces.flatMap(({ kind, text }) => kind === 'text'
-    ? Array.from(text.matchAll(/\ufffc/g), () => ({ kind, text: OBJECT })) : [{ kind, text }]).reverse()
+  const objects = pieces.flatMap(({ kind, text, ...more }) => kind === 'text'
+    ? Array.from(text.matchAll(/\ufffc/g), () => ({ kind, text: OBJECT })) : [{ kind, text, ...more }]).reverse()
   /** @param {string} text @returns {Part[]} */
   const plain = text => text.split(/(\ufffc)/).filter(Boolean)
     .map(text => text === OBJECT ? /** @type {Piece} */ (objects.pop()) : { kind: 'text', text })
@@ -96,7 +96,7 @@ function pairedSigns(line) {
  * @param {Part[]} parts @returns {string}
  */
 export const wordsOf = parts => parts.map(part => {
-  const words = 'text' in part ? part.text : wordsOf(part.children)
+  const words = 'text' in part ? part.label ?? part.text : wordsOf(part.children)
   if ('number' in part) return ` ${part.number ? `${part.number}.` : '•'} ${words} `
   return part.kind === 'block' || part.kind === 'quote' ? ` ${words} ` : words
 }).join('')

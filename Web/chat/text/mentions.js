@@ -1,4 +1,4 @@
-import { fold } from './names.js'
+import { findNames, fold, wordsBehindSigns } from './names.js'
 import { parse } from './parse.js'
 
 /** @typedef {{ id: string, name: string, username: string }} Named */
@@ -8,6 +8,8 @@ const MAX_MENTIONS = 50
 
 /** @type {Named} */
 export const EVERYBODY = { id: 'all', name: 'all', username: 'all' }
+/** Other chats have these words for it. */
+export const ALSO_EVERYBODY = ['here', 'channel', 'everyone']
 
 /**
  * The ids of those whom a text mentions, by their username or the name they chose.
@@ -17,6 +19,18 @@ export function mentionsIn(text, people) {
   const ids = idsByName(people)
   const written = parse(text, [...ids.keys()]).filter(({ kind }) => kind === 'mention')
   return [...new Set(written.flatMap(({ text }) => ids.get(fold(text.slice(1))) ?? []))].slice(0, MAX_MENTIONS)
+}
+
+/**
+ * The words that look like mentions and reach nobody, each with the place of its @.
+ * @param {string} text @param {Named[]} people
+ */
+export function unreachedIn(text, people) {
+  const names = [...idsByName(people)].flatMap(([name, id]) => id ? name : [])
+  const reached = findNames(text, names).map(({ start }) => start)
+  const outsideCode = parse(text).flatMap(piece => piece.kind === 'text' ? wordsBehindSigns(piece.text) : [])
+  return wordsBehindSigns(text)
+    .filter(({ word, start }) => !reached.includes(start) && outsideCode.some(each => each.word === word))
 }
 
 /**
@@ -44,6 +58,7 @@ function idsByName(people) {
   /** @type {Map<string, string | null>} */
   const ids = new Map()
   for (const { id, name } of people) ids.set(fold(name), ids.has(fold(name)) ? null : id)
+  if (people.includes(EVERYBODY)) for (const word of ALSO_EVERYBODY) ids.set(word, EVERYBODY.id)
   for (const { id, username } of people) ids.set(fold(username), id)
   return ids
 }

@@ -30,6 +30,24 @@ export const searchable = name => fold(name).normalize('NFD')
   .replace(/[^ -~]/g, letter => STAND_INS[letter] ?? letter).normalize('NFC')
 
 /**
+ * Whether a person's name or username, or a later word in it, begins with a text.
+ * @param {string} text @param {{ name: string, username: string }} person
+ */
+export function beginsNameOf(text, { name, username }) {
+  const spaced = (/** @type {string} */ words) => ` ${searchable(words).replace(/[\s._:-]/g, ' ')}`
+  return [name, username].some(each => spaced(each).includes(spaced(text)))
+}
+
+/**
+ * The words behind each @ that look like a name, unlike a time or the path of a package.
+ * @param {string} text
+ */
+export const wordsBehindSigns = text => [...text.matchAll(SIGN)].slice(0, MAX_SIGNS).flatMap(({ index: start = 0 }) => {
+  const [word] = /^\p{L}(?:[._@/-]?[\p{L}\p{M}\p{N}])*/u.exec(text.slice(start + 1, start + LONGEST_NAME)) ?? []
+  return word && !/[@/]/.test(word) ? { word, start } : []
+})
+
+/**
  * Where the last @ that may begin a mention stands, or -1.
  * @param {string} text
  */

@@ -17,8 +17,11 @@ export function parse(text, names = []) {
   for (let match = markup.exec(text); match; match = markup.exec(text)) {
     const [piece, length] = pieceOf(match)
     if (!piece) continue
-    pieces.push(...withMentions(text.slice(end, match.index), names), piece)
-    end = match.index + length
+    const before = text.slice(end, match.index)
+    const [opening = '', label] = (piece.kind === 'link' && text[match.index + length] === ')' && labelIn(before)) || []
+    pieces.push(...withMentions(before.slice(0, before.length - opening.length), names))
+    pieces.push(label ? { ...piece, label } : piece)
+    end = match.index + length + (label ? 1 : 0)
     // The rest of a candidate may hold another address. The bound keeps hostile texts from being read over and over.
     if (pieces.length < 200) markup.lastIndex = end
   }
@@ -31,6 +34,12 @@ function pieceOf(match) {
   if (code !== undefined) return [{ kind: 'code', text: code }, whole.length]
   const address = addressIn(whole)
   return address ? [{ kind: 'link', text: address }, address.length] : []
+}
+
+/** Finds the `[words](` with which a text ends. Words that look like an address could lie about where a link leads. */
+function labelIn(text) {
+  const found = /\[([^[\]\n]+)\]\($/.exec(text.slice(-300))
+  return found?.[1].trim() && !/[\p{L}\d]\.\p{L}{2}/u.test(found[1]) && found
 }
 
 const codeIn = block => block.replace(LANGUAGE, '').replace(/\r?\n$/, '')
@@ -48,9 +57,9 @@ function withMentions(text, names) {
 /** The first pieces, with about `length` characters. An address is never cut, since it would lead elsewhere. */
 export function beginning(pieces, length) {
   const kept = []
-  for (const { kind, text } of pieces) {
+  for (const { kind, text, ...more } of pieces) {
     if (length <= 0) break
-    kept.push({ kind, text: kind === 'link' ? text : cut(text, length) })
+    kept.push({ kind, text: kind === 'link' ? text : cut(text, length), ...more })
     length -= text.length
   }
   return kept
@@ -70,9 +79,9 @@ const EMOJI =
 /** Up to three emoji and nothing else: they are shown larger. */
 export const isEmoji = text => EMOJI.test(text)
 
-/** A colon at the start of a word, then two letters or more, one Han character, or the +1 and -1 of other chats. */
+/** A colon at the start of a word, then two letters or more, one Han character, or a code such as +1 or 100. */
 const SHORTCODE = new RegExp(String.raw`(?<=^|[\s(、。\p{Extended_Pictographic}\p{Emoji_Modifier}\uFE0F])[:：]` +
-  String.raw`(\p{L}[\p{L}\p{M}\d_-]{1,31}|\p{sc=Han}|[+-]1)[:：]?$`, 'u')
+  String.raw`(\p{L}[\p{L}\p{M}\d_-]{1,31}|\p{sc=Han}|[+-]1|\d\w{1,31}(?=:))[:：]?$`, 'u')
 
 /**
  * The name of an emoji with which a text ends, as in `:smile`, and where its colon stands. Null inside code.

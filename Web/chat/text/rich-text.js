@@ -1,6 +1,7 @@
 import { withModule } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { roost } from '../roost.js'
+import { codeBlock } from './code-block.js'
 import { format } from './format.js'
 import { targetOf } from './links.js'
 import { EVERYBODY, mentionsIn } from './mentions.js'
@@ -27,7 +28,7 @@ export const classOfMention = text => roost.me && mentionsIn(text, [roost.me, EV
 const draw = {
   text: plain,
   code: text => element('code', {}, text),
-  block: text => element('pre', { dir: 'ltr' }, element('code', {}, text)),
+  block: text => codeBlock('', text),
   mention: text =>
     element('mark', { className: classOfMention(text), dir: 'auto', role: 'button', tabIndex: -1 }, text),
   link: text => link(targetOf(text), text),
@@ -46,6 +47,8 @@ const enclose = {
 
 /** `isCut`: the part stands at the end of a text that is not shown whole. */
 function nodeOf(part, isCut) {
+  // A label can say anything, so the title tells where the link leads.
+  if (part.label) return Object.assign(link(targetOf(part.text), part.label), { title: part.text, dir: 'auto' })
   if (!part.children) return draw[part.kind](part.text, isCut)
   const made = enclose[part.kind](part)
   for (const child of part.children) made.append(nodeOf(child, isCut && child === part.children.at(-1)))

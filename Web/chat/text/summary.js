@@ -125,8 +125,8 @@ export const lastWords = ({ type, lastMessage }) => lastMessage
 export const howMany = count => t('{count} members', { count })
 
 /** "Ann", "Ann and Bob", "Ann, Bob and 3 others". */
-export function names(people) {
-  const shown = people.slice(0, 2).map(nameOf)
+export function names(people, limit = 2) {
+  const shown = people.slice(0, limit).map(nameOf)
   const count = people.length - shown.length
   return new Intl.ListFormat(locale).format(count ? [...shown, t('{count} others', { count })] : shown)
 }

@@ -1,0 +1,25 @@
+import { element } from '../dom.js'
+import { t } from '../language.js'
+import { richText } from '../text/rich-text.js'
+import { openDialog } from './dialog.js'
+
+/** How to format a message, and what the keys do. */
+export function show() {
+  const control = /Mac|iP/.test(navigator.platform) ? '⌘' : t('Ctrl')
+  const formats = [
+    [`*${t('bold')}*`, 'B'], [`_${t('italic')}_`, 'I'], [`~${t('struck')}~`, '⇧ X'], [`\`${t('Code')}\``, 'E'],
+    [`[${t('Link')}](https://example.org)`, 'K'], [`> ${t('Quote')}`], [`- ${t('List')}`],
+  ].map(([text, key]) => row(richText(text), text.replace('example.org', '…'), key && `${control} ${key}`))
+  const keys = [
+    [t('New line'), '⇧ ↵'], [t('Edit your last message'), '↑'], [t('Search'), `${control} K`],
+    [t('Previous or next chat'), 'Alt ↑ ↓'], [t('Reply to the selected message'), 'R'], [t('Reply in thread'), 'T'],
+    [t('Formatting and keys'), `${control} /`],
+  ].map(([what, key]) => row(what, '', key))
+  const others = [row(t('Code block'), '```'), row(t('Notify everybody'), '@all'), row('🎉', ':tada:')]
+  openDialog(t('Formatting and keys'),
+    element('ul', { className: 'help' }, ...formats, ...others), element('ul', { className: 'help' }, ...keys))
+}
+
+/** @param {Node | string} result @param {string} typed @param {string} [key] */
+const row = (result, typed, key = '') => element('li', {},
+  element('div', {}, result), element('code', { dir: 'auto' }, typed), element('kbd', { dir: 'ltr' }, key))

@@ -1,0 +1,56 @@
+import { element } from '../dom.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { spelling, unreachedIn } from '../text/mentions.js'
+import { beginsNameOf, findNames } from '../text/names.js'
+import { handleOf, mayAddTo } from '../text/summary.js'
+
+/** @typedef {import('/client.js').User} User */
+
+const SHOWN = 3
+
+/**
+ * Says that a name in the field reaches nobody, and offers those whom it may mean.
+ * @param {HTMLElement} place @param {HTMLTextAreaElement} field @param {import('/client.js').Chat} chat
+ * @param {import('../text/mentions.js').Named[]} people
+ */
+export async function show(place, field, chat, people) {
+  const text = field.value
+  const [unreached] = unreachedIn(text, people)
+  if (!unreached) return
+  const { word, start } = unreached
+  /** @param {User} person @returns {number | undefined} where their whole name ends, if that is what was written */
+  const endOf = ({ name, username }) => findNames(text, [name, username]).find(each => each.start === start)?.end
+  const members = chat.members.filter(each => !each.disabled && each.id !== roost.me?.id && beginsNameOf(word, each))
+  const sentence = element('span', {}, t('{name} reaches nobody.', { name: `@${word}` }))
+  const anyway = element('button', { className: 'link' }, t('Send anyway'))
+  const offers = buttons(members, name => t('Mention {name}', { name }), mention)
+  place.replaceChildren(sentence, ...offers, anyway)
+
+  const found = (await roost.findPeople(word).catch(() => [])).filter(({ id }) => !people.some(each => each.id === id))
+  const outsiders = found.some(endOf) ? found.filter(endOf) : members.length ? [] : found
+  if (!outsiders.length) return
+  if (outsiders.length === 1) sentence.textContent = t('{name} is not in this group.', { name: outsiders[0].name })
+  if (!mayAddTo(chat.conversation)) return sentence.append(' ', t('An admin can add people.'))
+  sentence.after(...buttons(outsiders, name => t('Add {name}', { name }), async person => {
+    if (await attempt(chat.addPeople([person.id]).then(() => true), 'add')) mention(person)
+  }))
+
+  /** @param {User} person */
+  function mention(person) {
+    if (field.value !== text) return
+    const name = spelling(person, [...people.filter(({ id }) => id !== person.id), person])
+    field.setRangeText(name, start + 1, endOf(person) ?? start + 1 + word.length)
+    if (field.value.endsWith(name)) field.value += ' '
+    field.dispatchEvent(new Event('input', { bubbles: true }))
+    field.focus()
+  }
+}
+
+/** @param {User[]} people @param {(name: string) => string} label @param {(person: User) => void} choose */
+const buttons = (people, label, choose) => people.slice(0, SHOWN).map(person => {
+  const isShared = people.some(other => other !== person && other.name === person.name)
+  return element('button', { type: 'button', className: 'link', onclick: () => choose(person) },
+    label(isShared ? `${person.name} (${handleOf(person)})` : person.name))
+})
