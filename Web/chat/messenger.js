@@ -7,11 +7,13 @@ import './sidebar/conversation-list.js'
 import './some-people.js'
 import { claimDrafts } from './chat/drafts.js'
 import { preload, show, withModule } from './dialogs/show.js'
-import { floatIn } from './dom.js'
+import { floatIn, listen } from './dom.js'
 import { copy } from './markup.js'
 import { openMenusOnHold } from './menu.js'
 import { roost } from './roost.js'
 import { listenForKeys } from './shortcuts.js'
+import { onDevice } from './storage.js'
+import { CHOSEN_DENSITY } from './styles.js'
 
 /** Fills the frame of an element with the list and the open chat, until the signal ends. */
 export function showMessenger(frame, route, signal) {
@@ -21,6 +23,9 @@ export function showMessenger(frame, route, signal) {
   for (const touch of ['pointerdown', 'focusin']) frame.addEventListener(touch, () => floatIn(frame), true)
   listenForKeys(frame)
   openMenusOnHold(frame)
+  const applyDensity = () => frame.toggleAttribute('compact', onDevice.getItem(CHOSEN_DENSITY) === 'compact')
+  listen(window, 'storage', applyDensity, { signal })
+  applyDensity()
   frame.append(copy('messenger'))
   for (const place of frame.querySelectorAll('.welcome')) place.append(copy('welcome'))
 

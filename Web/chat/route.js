@@ -37,8 +37,8 @@ export class Route extends EventTarget {
   thread = 0
   /** The `seq` of a message that the open thread, or else the chat, has yet to jump to, or 0. */
   reply = 0
-  /** The sidebar shows the threads that the user follows instead of the chats. */
-  listsThreads = false
+  /** `threads` or `mentions`, if the sidebar shows those instead of the chats. */
+  otherList = null
   dialogs = []
   /** The page keeps `open` in its address, so links to chats work in other tabs. */
   isInAddress = false
@@ -54,7 +54,7 @@ export class Route extends EventTarget {
   get layers() {
     const { open, thread } = this
     const chat = open && !this.#skipsChat ? [open] : []
-    return [...this.listsThreads ? [null] : [], ...chat, ...thread ? [`${open}/${thread}`] : []]
+    return [...this.otherList ? [null] : [], ...chat, ...thread ? [`${open}/${thread}`] : []]
   }
 
   attach(frame, signal) {
@@ -64,7 +64,7 @@ export class Route extends EventTarget {
     frame.addEventListener('click', event => this.#followLink(event))
     signal.addEventListener('abort', () => {
       routes.delete(frame)
-      this.listsThreads = false
+      this.otherList = null
       // Somebody else may sign in next. The built-in chat reloads for that, which a step in its history would cancel.
       if (!this.isInAddress) this.go(this.#fixed)
     })
@@ -95,15 +95,15 @@ export class Route extends EventTarget {
 
   closeThread() { this.go(this.#skipsChat ? null : this.open) }
 
-  listThreads(isListed) {
-    this.listsThreads = isListed
+  showList(name) {
+    this.otherList = name
     this.dispatchEvent(new Event('change'))
   }
 
   /** Keeps only so many of the layers. */
   returnTo(depth) {
     const place = this.layers[depth - 1] ?? null
-    if (!depth) this.listsThreads = false
+    if (!depth) this.otherList = null
     this.go(place)
   }
 

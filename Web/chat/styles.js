@@ -2,6 +2,7 @@ import { HERE, own } from './storage.js'
 
 /** Where the user's choice in the settings is stored. `theme.js` reads it too. */
 export const CHOSEN_THEME = own('roost.theme')
+export const CHOSEN_DENSITY = own('roost.density')
 
 const FILES = ['frame', 'colors', 'base', 'messenger']
 const BY_NIGHT = '(prefers-color-scheme: dark)'

@@ -21,7 +21,8 @@ export class ChatEvent extends HTMLElement {
     this.#beginsDay = beginsDay
     this.replaceChildren(
       element('p', { className: 'day', hidden: !beginsDay }, day(event.sentAt, roost.now())),
-      ...sentencesOf(event).map(sentence => element('p', { title: exact(event.sentAt) }, linked(event, sentence))))
+      ...sentencesOf(event, roost.me?.id)
+        .map(sentence => element('p', { title: exact(event.sentAt) }, linked(event, sentence))))
   }
 }
 

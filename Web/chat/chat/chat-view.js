@@ -1,18 +1,17 @@
 import './message-composer.js'
 import './message-list.js'
-import { show } from '../dialogs/show.js'
+import { show, withModule } from '../dialogs/show.js'
 import { Follower, listen, parts, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { inviteIn } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
-import { writeName } from '../people.js'
+import { presenceOf, writeName } from '../people.js'
 import { followPins } from '../pins/follow.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { howMany, leads, titleOf, typists } from '../text/summary.js'
-import { lastSeen } from '../text/time.js'
+import { howMany, isGroup, mayAddTo, titleOf, typists } from '../text/summary.js'
 import { drawThreadCount } from '../threads/count.js'
 import { followRootless } from '../threads/rootless.js'
 import { conversationMenu } from './conversation-menu.js'
@@ -30,6 +29,7 @@ export class ChatView extends Follower {
   #parts = parts(this.querySelector('header'))
   #list = this.querySelector('roost-messages')
   #composer = this.querySelector('roost-composer')
+  #intro = /** @type {HTMLElement} */ (this.querySelector('.intro'))
   #route
   #chat
   #leave
@@ -47,12 +47,16 @@ export class ChatView extends Follower {
     this.#parts.about.addEventListener('click', () => this.#details())
     this.#parts.threads.addEventListener('click', () => show('../threads/list', this, this.#chat.id))
     this.#parts.voice.addEventListener('click', () => show('../calls/actions', this.#chat.conversation.peer, false))
-    this.#parts.video.addEventListener('click', () => show('../calls/actions', this.#chat.conversation.peer, true))
+    this.#parts.video.addEventListener('click', () => {
+      const { peer } = this.#chat.conversation
+      if (peer) show('../calls/actions', peer, true)
+      else show('../calls/meeting', this.#chat)
+    })
     this.#parts.more.addEventListener('click', event => {
       const { conversation } = this.#chat
       conversationMenu(conversation, placeOf(event), [
         ['info', t('Details'), () => this.#details()],
-        leads(conversation) && ['link', t('Invite with a link'), () => show('invite-links', this.#chat)],
+        mayAddTo(conversation) && ['link', t('Invite with a link'), () => show('invite-links', this.#chat)],
         ['camera', t('Photos and files'), () => show('selection', this.#chat, 'withFiles')],
         ['pin', t('Pinned messages'), () => show('selection', this.#chat, 'pinned')],
         !this.#route.isFixed &&
@@ -64,6 +68,7 @@ export class ChatView extends Follower {
     this.#list.addEventListener('edit', ({ detail }) => this.#composer.edit(detail))
     this.untilRemoved(
       roost.on('status', status => status === 'online' && this.#retry()),
+      roost.on('change', () => this.#chat && this.#draw()),
       () => this.#replace(this.#wanted = null))
     // Once the list and the field are in the page too.
     queueMicrotask(() => this.isConnected && this.#followRoute())
@@ -176,9 +181,12 @@ export class ChatView extends Follower {
     const { conversation } = this.#chat
     this.#parts.avatar.show(conversation)
     writeName(this.#parts.title, titleOf(conversation), conversation.peer)
-    write(this.#parts.status, statusOf(conversation))
+    write(this.#parts.status, subtitleOf(conversation))
     const { peer, canSend } = conversation
-    this.#parts.voice.hidden = this.#parts.video.hidden = !peer || peer.bot || !canSend
+    this.#parts.voice.hidden = !peer || peer.bot || peer.disabled || !canSend
+    this.#parts.video.hidden = isGroup(conversation) ? !canSend || !roost.me?.groupCallUrl : this.#parts.voice.hidden
+    this.#intro.hidden = this.#chat.messages.length > 0 || this.#chat.hasOlder
+    if (!this.#intro.hidden) withModule('../chat/intro', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()
   }
@@ -194,12 +202,11 @@ async function loadToUnread(chat) {
   if (hasEarlierUnread(chat)) await chat.jumpTo(chat.conversation.readSeq)
 }
 
-function statusOf({ type, typing, peer, role, memberCount }) {
+function subtitleOf({ type, typing, peer, role, memberCount, description }) {
   if (typing.length) return typists({ type, typing })
   if (type === 'self') return t('Notes to yourself')
-  if (type !== 'direct') return role ? howMany(memberCount) : ''
-  if (peer?.online) return t('online')
-  return peer?.lastSeen ? lastSeen(peer.lastSeen, roost.now()) : ''
+  const parts = peer ? [presenceOf(peer), peer.status?.text] : role ? [howMany(memberCount), description] : []
+  return parts.filter(Boolean).join(' · ')
 }
 
 customElements.define('roost-view', ChatView)

@@ -3,9 +3,6 @@ import { isOpen } from '../route.js'
 
 /** @typedef {import('/client.js').User} User */
 
-/** How many more pages of one's chats are searched for the one with a person. */
-const MAX_PAGES = 40
-
 /** @type {User | undefined} Whose address was asked for last: opening it needs no connection. */
 let chosen
 
@@ -88,6 +85,6 @@ export class UnstartedChat {
 
   async #loadOlderChats() {
     const list = roost.conversations()
-    for (let page = 0; page < MAX_PAGES && list.hasMore && !conversationWith(this.person); page++) await list.loadMore()
+    if (list.hasMore && !conversationWith(this.person)) await list.find(this.person.username)
   }
 }

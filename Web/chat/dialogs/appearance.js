@@ -3,7 +3,7 @@ import { CHOSEN_LANGUAGE, LANGUAGES, t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { keep, onDevice } from '../storage.js'
-import { CHOSEN_THEME } from '../styles.js'
+import { CHOSEN_DENSITY, CHOSEN_THEME } from '../styles.js'
 import { section, select } from './dialog.js'
 
 /** @typedef {import('../element.js').RoostChat} RoostChat */
@@ -11,14 +11,14 @@ import { section, select } from './dialog.js'
 /** @type {Record<string, string>} Each in itself, so that people find theirs whatever the page is in. */
 const NAMES = { en: 'English', de: 'Deutsch', es: 'Español', ja: '日本語', ar: 'العربية' }
 
-/** The section for language and theme. It leaves out what the element's attributes decide, and so may be none. */
+/** The section for language, theme and density. It leaves out what the element's attributes decide. */
 export function appearance() {
   const chat = /** @type {RoostChat} */ (/** @type {ShadowRoot} */ (layer().getRootNode()).host)
   // A new language takes a reload, which loses the choice and the session where nothing can be stored.
-  const choices = [!chat.lang && !roost.storageError && language, !chat.hasAttribute('theme') && theme]
+  const choices = [!chat.lang && !roost.storageError && language, !chat.hasAttribute('theme') && theme, density]
     .flatMap(choice => choice || [])
   const content = () => element('div', {}, ...choices.map(choice => choice(chat)))
-  return choices.length ? [section(t('Language and theme'), content)] : []
+  return section(t('Language and theme'), content)
 }
 
 /** @param {RoostChat} chat */
@@ -35,9 +35,17 @@ function language(chat) {
 /** @param {RoostChat} chat */
 function theme(chat) {
   const choices = { system: t('Automatic'), light: t('Light'), dark: t('Dark') }
-  return select(t('Theme'), choices, onDevice.getItem(CHOSEN_THEME) ?? chat.defaultTheme, chosen => {
-    keep(CHOSEN_THEME, chosen)
+  return stored(t('Theme'), choices, CHOSEN_THEME, chat.defaultTheme)
+}
+
+const density = () =>
+  stored(t('Density'), { comfortable: t('Comfortable'), compact: t('Compact') }, CHOSEN_DENSITY, 'comfortable')
+
+/** @param {string} label @param {Record<string, string>} choices @param {string} key @param {string} usual */
+function stored(label, choices, key, usual) {
+  return select(label, choices, onDevice.getItem(key) ?? usual, chosen => {
+    keep(key, chosen)
     // The browser tells only the other tabs.
-    dispatchEvent(new StorageEvent('storage', { key: CHOSEN_THEME, newValue: chosen }))
+    dispatchEvent(new StorageEvent('storage', { key, newValue: chosen }))
   })
 }

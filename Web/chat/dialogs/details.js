@@ -1,6 +1,6 @@
 import './people-picker.js'
 import { ask } from '../ask.js'
-import { arrange, element, icon, write } from '../dom.js'
+import { arrange, element, icon, layer, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { descriptionField } from '../groups/description.js'
 import { restrictions, rules } from '../groups/rules.js'
@@ -11,7 +11,7 @@ import { personRow, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { richText } from '../text/rich-text.js'
-import { handleOf, howMany, leads, mayRestrict, nameOf } from '../text/summary.js'
+import { handleOf, howMany, leads, mayAddTo, mayRestrict, nameOf } from '../text/summary.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from './dialog.js'
 import { photoButton } from './photo-button.js'
 import { show as showDialog } from './show.js'
@@ -23,8 +23,8 @@ const MAX_RELOADED = 5000
 const ROLES = { owner: t('Owner'), admin: t('Admin'), member: '' }
 
 /** Who belongs to a conversation, what it is called, and how to leave it. */
-export function show(chat) {
-  const { type, title, role } = chat.conversation
+export function show(chat, isAdding = false) {
+  const { id, type, title, role } = chat.conversation
   if (type === 'self' || type === 'direct') return showPerson(chat)
   const restricted = section(t('Banned and silenced'), () => restrictions(chat))
   // Its list is loaded anew when it is unfolded.
@@ -35,16 +35,28 @@ export function show(chat) {
   const count = element('h3')
   const members = element('ul', { ariaLabel: t('Members') })
   const picker = document.createElement('roost-people')
+  const avatar = element('roost-avatar')
+  const adding = addPeople(chat, picker)
+  const mute = wideButton('muted', '', () => attempt(roost.conversations().mute(id, !chat.conversation.muted)))
+  const facts = element('small')
   const dialog = openDialog(title,
-    ...(leads(chat.conversation) ? [
-      editor(chat), wideButton('link', t('Invite with a link'), () => showDialog('invite-links', chat)),
-      addPeople(chat, picker),
-      section(t('Group settings'), () => element('div', {}, rules(chat), disappearing(chat))), restricted,
-    ] : [description, facts(chat.conversation)]),
+    element('div', { className: 'invitation' }, avatar, description, facts),
+    element('div', { className: 'tiles' }, mute, ...ways(chat)),
+    ...mayAddTo(chat.conversation)
+      ? [wideButton('link', t('Invite with a link'), () => showDialog('invite-links', chat)), adding] : [],
+    ...leads(chat.conversation) ? [
+      section(t('Group settings'), () => element('div', {}, editor(chat), rules(chat), disappearing(chat))),
+      section(t('Incoming webhooks'), () => showDialog('../programs/hooks', chat)), restricted,
+    ] : [],
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
       t('Leave group')))
+  adding.open = isAdding
+  if (isAdding) picker.querySelector('input').focus()
   const draw = () => {
+    avatar.show(chat.conversation)
+    write(facts, factsOf(chat.conversation))
+    write(mute.lastChild, chat.conversation.muted ? t('Unmute') : t('Mute'))
     write(dialog.querySelector('h2'), chat.conversation.title)
     if (described !== chat.conversation.description) {
       described = chat.conversation.description
@@ -78,11 +90,23 @@ function showPerson(chat) {
 }
 
 /** What members should know before they write. */
-function facts({ visibility, history }) {
-  return element('small', {}, [
-    visibility === 'open' ? t('Anybody can find and join this group') : t('This group is private'),
-    history === 'all' ? t('New members see earlier messages') : t('New members do not see earlier messages'),
-  ].join(' · '))
+const factsOf = ({ visibility, history }) => [
+  visibility === 'open' ? t('Anybody can find and join this group') : t('This group is private'),
+  history === 'all' ? t('New members see earlier messages') : t('New members do not see earlier messages'),
+].join(' · ')
+
+/** The ways to find something in a chat. */
+function ways(chat) {
+  const route = routeOf()
+  const search = () => {
+    route.go(route.open)
+    showDialog('../sidebar/search-results', layer().querySelector('roost-results'), chat.conversation)
+  }
+  return [
+    ...route.isFixed ? [] : [wideButton('search', t('Search'), search)],
+    wideButton('camera', t('Media'), () => showDialog('selection', chat, 'withFiles')),
+    wideButton('pin', t('Pinned'), () => showDialog('selection', chat, 'pinned')),
+  ]
 }
 
 /** Only what was edited is saved, so that it does not undo what another admin has changed meanwhile. */
@@ -113,7 +137,7 @@ function addPeople(chat, picker) {
   picker.group = chat
   picker.pick = async person => {
     if (!await attempt(chat.addPeople([person.id]).then(() => true), 'add')) return
-    note(t('{name} added {names}', { name: roost.me.name, names: person.name }))
+    note(t('You added {names}', { names: person.name }))
     picker.reset()
   }
   return element('details', {}, element('summary', {}, t('Add people')), picker)

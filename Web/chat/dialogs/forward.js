@@ -6,6 +6,7 @@ import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
 import { personRow } from '../people.js'
 import { roost } from '../roost.js'
+import { findChats } from '../sidebar/operators.js'
 import { searchable } from '../text/names.js'
 import { openDialog, searchField } from './dialog.js'
 
@@ -43,7 +44,7 @@ export function show(chat, message) {
 
   async function search() {
     const name = field.value.trim()
-    const found = await findPeople(name).catch(() => null)
+    const [found] = await Promise.all([findPeople(name).catch(() => null), findChats(name)])
     if (name !== field.value.trim()) return
     const people = found?.people ?? []
     morePeople = found?.more ?? ''
@@ -54,7 +55,7 @@ export function show(chat, message) {
   }
 
   function draw() {
-    chats.items.filter(({ canSend }) => canSend).forEach(learn)
+    chats.items.filter(({ canSend, peer }) => canSend && !peer?.disabled).forEach(learn)
     const wanted = searchable(field.value.trim())
     const found = known.filter(({ title, peer }) => searchable(title).includes(wanted) || matches.has(peer?.id ?? ''))
     arrange(list, found, row, (/** @type {HTMLElement} */ item, /** @type {Target} */ { id }) => {

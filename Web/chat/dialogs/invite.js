@@ -5,13 +5,13 @@ import { linkBox } from '../groups/link-box.js'
 import { t } from '../language.js'
 import { personRow } from '../people.js'
 import { roost } from '../roost.js'
-import { howMany, leads } from '../text/summary.js'
+import { howMany, mayAddTo } from '../text/summary.js'
 import { openDialog, wideButton } from './dialog.js'
 import { show as showDialog } from './show.js'
 
-/** Brings people in: into a group that one leads, or into a chat with oneself. */
+/** Brings people in: into a group to which one may add them, or into a chat with oneself. */
 export function show() {
-  const rows = roost.conversations().items.filter(leads).map(({ id, title, avatar, memberCount }) =>
+  const rows = roost.conversations().items.filter(mayAddTo).map(({ id, title, avatar, memberCount }) =>
     personRow({ id, name: title, avatar }, howMany(memberCount),
       element('button', { type: 'button', onclick: () => attempt(inviteTo(id)) }, t('Invite'))))
   openDialog(t('Invite people'),

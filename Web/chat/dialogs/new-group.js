@@ -18,7 +18,9 @@ export function show(wantsLink = false) {
     const people = [...picker.chosen.keys()]
     // Nodes of version 1.1 refuse even an empty description.
     const description = values.description.trim() || undefined
-    const chat = await attempt(roost.createGroup({ ...values, name: values.name.trim(), description, people }))
+    const membersAdd = values.visibility === 'open' || undefined
+    const group = { ...values, name: values.name.trim(), description, people, membersAdd }
+    const chat = await attempt(roost.createGroup(group))
     if (!chat) return
     route.go(chat.id)
     if (wantsLink || !people.length) showDialog('invite-links', chat)

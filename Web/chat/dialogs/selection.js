@@ -2,7 +2,7 @@ import { arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { Hits } from '../sidebar/hits.js'
-import { emptyRow, fill, messageRow } from '../sidebar/search-results.js'
+import { emptyRow, fill, messageRow } from '../sidebar/result-rows.js'
 import { kindOf } from '../text/summary.js'
 import { openDialog } from './dialog.js'
 import { show as showDialog } from './show.js'
@@ -40,7 +40,7 @@ export function show(chat, which) {
 /** @param {HTMLElement} list @param {Message[]} messages */
 function drawPinned(list, messages) {
   arrange(list, messages, emptyRow, (/** @type {HTMLElement} */ row, /** @type {Message} */ message) =>
-    fill(row.firstChild, { ...messageRow(message), who: message.sender, by: '' }))
+    fill(row, { ...messageRow(message), who: message.sender, by: '' }))
 }
 
 /** @param {HTMLElement} parent @param {Hits} hits @param {Chat} chat */

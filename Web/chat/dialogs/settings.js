@@ -4,6 +4,8 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { personRow } from '../people.js'
+import { quietTime } from '../quiet/quiet-time.js'
+import { statusForm } from '../quiet/status.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
 import { day, lastSeen } from '../text/time.js'
@@ -14,7 +16,8 @@ import { photoButton } from './photo-button.js'
 /** Everything about oneself. `more` goes at the end. */
 export function show(...more) {
   openDialog(t('Profile and settings'),
-    profile(), section(t('Privacy'), privacy), section(t('Devices'), devices), ...appearance(), ...more)
+    profile(), section(t('Status'), statusForm), section(t('Quiet time'), quietTime), section(t('Privacy'), privacy),
+    section(t('Devices'), devices), appearance(), ...more)
 }
 
 /** The photo, the name and the few words that others see. */

@@ -24,16 +24,18 @@ export function rules(chat) {
     const question = t('All members, also those who join later, will be able to read all earlier messages.')
     return await ask(question, [t('Show the history')]) ? set({ history: 'all' }) : draw()
   } }, t('New members see earlier messages'))
+  const adding = option(t('Members can add people'), { onchange: () => set({ membersAdd: adding.control.checked }) })
   const { slowSeconds } = chat.conversation
   const slow = select(t('Slow mode'), durations(t('Off'), [10, 30, 60, 300, 3600, slowSeconds]), slowSeconds,
     (/** @type {string} */ seconds) => set({ slowSeconds: Number(seconds) }))
   function draw() {
     open.control.checked = chat.conversation.visibility === 'open'
     history.control.checked = chat.conversation.history === 'all'
+    adding.control.checked = chat.conversation.membersAdd
     slow.control.value = chat.conversation.slowSeconds
   }
   draw()
-  return element('div', {}, open, history, slow)
+  return element('div', {}, open, history, adding, slow)
 }
 
 /**

@@ -1,3 +1,4 @@
+import { draftOf } from '../chat/drafts.js'
 import { element, icon, parts, write } from '../dom.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
@@ -13,6 +14,7 @@ export class ConversationRow extends HTMLElement {
   #parts
   #shown
   #hasPassedMention
+  #draft = ''
 
   show(conversation, open, isMarked, hasPassedMention) {
     this.#parts ??= this.#build()
@@ -20,7 +22,11 @@ export class ConversationRow extends HTMLElement {
     const { type, unread, threadUnread, totalUnread = unread } = conversation
     this.#parts.marked.hidden = !isMarked || totalUnread > 0
     this.toggleAttribute('unread', isMarked || totalUnread > 0)
-    if (conversation === this.#shown && hasPassedMention === this.#hasPassedMention) return
+    const { text, files } = draftOf(conversation.id)
+    const draft = open ? '' : text.trim().slice(0, 200) || files.map(({ name }) => `📎 ${name}`).join(' ')
+    if (conversation === this.#shown && hasPassedMention === this.#hasPassedMention && draft === this.#draft) return
+    this.#draft = draft
+    this.toggleAttribute('draft', draft !== '')
     this.#shown = conversation
     this.#hasPassedMention = hasPassedMention
 
@@ -49,13 +55,15 @@ export class ConversationRow extends HTMLElement {
     const text = !count && isMentioned ? '@' : `${isMentioned ? '@ ' : ''}${count > 999 ? '999+' : count}`
     unread.hidden = !count && !isMentioned
     write(unread, text)
+    unread.classList.toggle('mention', isMentioned)
     if (!isMentioned) unread.ariaLabel = t('{count} unread', { count })
     else unread.ariaLabel = count ? t('{count} unread, you are mentioned', { count }) : t('You are mentioned')
   }
 
   #writeLast() {
     const shown = this.#shown
-    writeLine(this.#parts.last, shown.typing.length ? { words: [typists(shown)] } : lastWords(shown))
+    const line = this.#draft ? { by: t('Draft'), words: [this.#draft] } : lastWords(shown)
+    writeLine(this.#parts.last, shown.typing.length ? { words: [typists(shown)] } : line)
     wordsReady(shown.lastMessage)?.then(() => this.#writeLast())
   }
 

@@ -1,18 +1,14 @@
 import { arrowKeys } from '../arrow-keys.js'
-import { addressFor } from '../chat/unstarted-chat.js'
 import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
-import { writeName } from '../people.js'
 import { roost } from '../roost.js'
-import { routeOf, threadOf } from '../route.js'
-import { searchable } from '../text/names.js'
-import { nearMatch, withoutSigns } from '../text/excerpt.js'
-import { handleOf, lastWords, speaker, summary, wordsReady } from '../text/summary.js'
-import { brief } from '../text/time.js'
-import { writeLine } from './conversation-row.js'
+import { routeOf } from '../route.js'
 import { Hits } from './hits.js'
+import { findChats, interpret, loadedChats } from './operators.js'
+import { parseQuery } from './query.js'
+import { chatRow, emptyRow, fill, messageRow, openGroupRow, personRow } from './result-rows.js'
 
 const PAUSE_MS = 200
 const NOBODY = { people: [], more: '' }
@@ -20,15 +16,17 @@ const NOBODY = { people: [], more: '' }
 /** The search is loaded like a dialog, when the user begins to type or wants to search one conversation. */
 export const show = (results, conversation) => results?.within(conversation)
 
-/** One field finds all: chats by their title, people to write to, and one's own messages. */
+/** One field finds all: chats by their title, people to write to, open groups, and one's own messages. */
 export class SearchResults extends Follower {
   #field = /** @type {HTMLInputElement} */ (this.parentElement.querySelector('#search'))
   #everywhere = this.#field.placeholder
   #sections = {
     chats: section(t('Chats'), chatRow),
     people: section(t('People'), personRow),
+    groups: section(t('Open groups'), openGroupRow),
     messages: section(t('Messages'), messageRow),
   }
+  #suggestions = element('div', { className: 'suggestions', role: 'group', ariaLabel: t('Narrow the search') })
   #more = element('button', { type: 'button', className: 'link more' }, t('Show more'))
   #morePeople = element('p', { className: 'empty', role: 'status' })
   #remark = element('p', { className: 'empty' })
@@ -37,11 +35,14 @@ export class SearchResults extends Follower {
   #timer
   /** What was found, and for which text. */
   #text = ''
+  /** The same text, unless it is meant only for messages. */
+  #name = ''
+  #groups = []
   #people = null
   #hits = null
 
   connectedCallback() {
-    this.append(...Object.values(this.#sections).map(({ root }) => root), this.#more, this.#remark)
+    this.append(this.#suggestions, ...Object.values(this.#sections).map(({ root }) => root), this.#more, this.#remark)
     this.#sections.people.root.append(this.#morePeople)
     this.#field.addEventListener('input', () => {
       clearTimeout(this.#timer)
@@ -49,7 +50,7 @@ export class SearchResults extends Follower {
     })
     for (const place of [this.#field, this]) place.addEventListener('keydown', event => this.#key(event))
     // The messages stay, since the first one opened is often not the one that was wanted.
-    for (const { root } of [this.#sections.chats, this.#sections.people]) {
+    for (const { root } of [this.#sections.chats, this.#sections.people, this.#sections.groups]) {
       root.addEventListener('click', ({ target }) => target.closest('.result') && this.close())
     }
     this.#more.addEventListener('click', () => this.#hits.loadMore())
@@ -85,36 +86,59 @@ export class SearchResults extends Follower {
 
   /** What is known here is there at once; the server's answer comes below it. */
   async #search() {
-    const text = this.#field.value.trim()
-    if (!text) return this.close()
+    const text = this.#field.value
+    if (!text.trim()) return this.close()
     if (text === this.#text) return
     this.#hits?.close()
-    const conversationId = this.#within?.id
-    const ask = page => roost.searchPage(text, { ...page, conversationId, partial: true })
-    const hits = new Hits(ask, () => this.#draw())
+    const { words, operators } = parseQuery(text)
+    const meaning = interpret(text)
+    const hits = new Hits(async page => {
+      const { options, problem } = await meaning
+      if (problem !== undefined) throw new Error(problem)
+      return roost.searchPage(words, { ...page, conversationId: this.#within?.id, ...options, partial: true })
+    }, () => this.#draw())
+    const name = this.#name = this.#within || operators.length ? '' : words
     this.#text = text
     this.#hits = hits
     this.#people = null
+    this.#groups = []
     this.#draw()
-    const people = this.#within ? NOBODY : await findPeople(text).catch(() => NOBODY)
+    meaning.then(({ suggestions }) => hits === this.#hits && this.#suggest(suggestions))
+    const [people = NOBODY, groups] = !name ? [] : await Promise.all([
+      findPeople(name).catch(() => NOBODY), roost.directory({ query: name }).catch(() => null), findChats(name),
+    ])
     if (hits !== this.#hits || !this.#text) return
     this.#people = people
+    this.#groups = groups?.items ?? []
     this.#draw()
   }
 
+  #suggest(suggestions) {
+    const choose = ({ text, take }) => {
+      take?.()
+      this.#field.value = text
+      this.#field.focus()
+      this.#text = ''
+      this.#search()
+    }
+    this.#suggestions.replaceChildren(...suggestions.map(suggestion => element('button', {
+      type: 'button', dir: 'auto', className: suggestion.take ? '' : 'operator', onclick: () => choose(suggestion),
+    }, suggestion.label)))
+  }
+
   #draw() {
-    const wanted = searchable(this.#text)
-    const all = this.#within ? [] : roost.conversations().items
-    const chats = all.filter(({ title }) => searchable(title).includes(wanted))
+    const chats = this.#name ? loadedChats(this.#name) : []
+    const groups = this.#groups.filter(({ id }) => !roost.conversations().get(id)?.role)
     const known = new Set(chats.map(({ peer }) => peer?.id))
     const found = this.#people ?? NOBODY
     const people = found.people.filter(({ id }) => !known.has(id))
     // Messages wait for the people, who would push them aside under the user's finger.
     const isAnswered = this.#people !== null && this.#hits.isAnswered
     const messages = isAnswered ? this.#hits.messages : []
-    const isEmpty = !chats.length && !people.length && !messages.length
+    const isEmpty = !chats.length && !people.length && !groups.length && !messages.length
     this.#sections.chats.show(chats)
     this.#sections.people.show(people)
+    this.#sections.groups.show(groups)
     if (found.more) this.#sections.people.root.hidden = false
     write(this.#morePeople, found.more)
     this.#sections.messages.show(messages)
@@ -126,8 +150,8 @@ export class SearchResults extends Follower {
 
   /** The arrows go from the field through the results, Enter takes the first. */
   #key(event) {
-    const buttons = [...this.querySelectorAll('button')].filter(button => !button.hidden)
-    const isCurrent = this.#text === this.#field.value.trim()
+    const buttons = [...this.querySelectorAll('button:not(.operator)')].filter(button => !button.hidden)
+    const isCurrent = this.#text === this.#field.value
     if (event.key === 'Escape' && (this.#field.value || this.#within)) event.preventDefault()
     if (event.key === 'Escape') this.close()
     else if (event.key === 'Enter' && event.target === this.#field) isCurrent ? buttons[0]?.click() : this.#search()
@@ -148,50 +172,9 @@ function section(title, describe) {
   const root = element('section', { hidden: true }, element('h2', {}, title), list)
   const show = items => {
     root.hidden = !items.length
-    arrange(list, items, emptyRow, (row, item) => fill(row.firstChild, describe(item)))
+    arrange(list, items, emptyRow, (row, item) => fill(row, describe(item)))
   }
   return { root, show }
-}
-
-const chatRow = chat => ({ who: chat, ...lastWords(chat), open: route => route.go(chat.id) })
-
-const personRow = person => ({
-  who: person,
-  words: [person.id === roost.me.id ? t('Notes to yourself') : handleOf(person)],
-  open: route => route.go(addressFor(person)),
-})
-
-// A row is drawn only once, so the code for its words loads while the node is asked for the messages.
-wordsReady({ type: 'markdown' })
-
-/** The node has already taken the signs out of Markdown. */
-const excerptOf = ({ type, excerpt }) => excerpt && type !== 'markdown' ? withoutSigns(excerpt) : excerpt
-
-export function messageRow(message) {
-  const chat = roost.conversations().get(message.conversationId)
-  const [start, ...rest] = nearMatch(excerptOf(message) ?? [summary(message)])
-  return {
-    who: chat ?? message.sender,
-    by: speaker(chat?.type, message),
-    words: [message.poll && message.excerpt ? `📊 ${start}` : start, ...rest],
-    time: brief(message.sentAt, roost.now()),
-    isReply: Boolean(message.thread),
-    open: (route, frame) => message.thread ? route.go(threadOf(message))
-      : frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
-  }
-}
-
-export const emptyRow = () => element('li', {}, element('button', { type: 'button', className: 'result' },
-  element('roost-avatar'), element('strong', { className: 'clip', dir: 'auto' }), element('time'),
-  element('span', { className: 'clip', dir: 'auto' })))
-
-export function fill(button, { who, by, words, isReply = false, time = '', open }) {
-  const [avatar, title, when, detail] = button.children
-  button.onclick = () => open(routeOf(button), button.closest('#frame'))
-  avatar.show(who)
-  writeName(title, who.title ?? who.name, who.peer ?? who)
-  write(when, time)
-  writeLine(detail, { by, words, isReply })
 }
 
 customElements.define('roost-results', SearchResults)

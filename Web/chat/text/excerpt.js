@@ -14,12 +14,14 @@ export const withoutSigns = excerpt =>
   wordsOf(format(parse(excerpt.map(text => text.replaceAll(EDGE, '')).join(EDGE)))).trim().split(EDGE)
 
 /**
- * An excerpt of a search with so little before its first match that the match fits into a narrow row.
+ * An excerpt of a search with so little before its first match that the match fits into a row's three lines.
  * @param {string[]} excerpt
  */
 export function nearMatch(excerpt) {
   const [before, ...rest] = excerpt.map(text => text.replace(/\s+/g, ' '))
   const all = Array.from(letters.segment(before), ({ segment }) => segment)
-  if (!rest.length || all.length <= 16) return [before, ...rest]
-  return [`…${all.slice(-14).join('').replace(/^\S* (?=\S)/, '')}`, ...rest]
+  // Chinese, Japanese and Korean are twice as wide.
+  const room = /[\u2e80-\ud7ff]/.test(before) ? 24 : 48
+  if (!rest.length || all.length <= room) return [before, ...rest]
+  return [`…${all.slice(2 - room).join('').replace(/^\S* (?=\S)/, '')}`, ...rest]
 }

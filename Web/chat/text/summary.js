@@ -84,8 +84,10 @@ export const nameOf = person => person.deleted ? t('Deleted account') : person.n
 
 export const titleOf = ({ peer, title }) => peer?.deleted ? nameOf(peer) : title
 
+export const isGroup = ({ type }) => type === 'group' || type === 'channel'
+
 /** Whether the user is the owner or an admin of a group or channel. */
-export const leads = ({ type, role }) => ['group', 'channel'].includes(type) && ['owner', 'admin'].includes(role)
+export const leads = ({ type, role }) => isGroup({ type }) && ['owner', 'admin'].includes(role)
 
 export const mayAddTo = conversation => leads(conversation) || Boolean(conversation.role && conversation.membersAdd)
 

@@ -2,12 +2,13 @@ import { arrowKeys } from '../arrow-keys.js'
 // The client loads this when it is first needed, by when the node that served the page may have failed.
 import '../client/thread-list.js'
 import { openDialog } from '../dialogs/dialog.js'
-import { Follower, arrange, element, icon, listen, write } from '../dom.js'
+import { Follower, arrange, element, listen, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { addressOf, routeOf } from '../route.js'
 import { writeLine } from '../sidebar/conversation-row.js'
+import { showInstead } from '../sidebar/other-list.js'
 import { speaker, summary, titleOf, wordsReady } from '../text/summary.js'
 import { drawReplies, replyParts } from './marks.js'
 
@@ -20,29 +21,12 @@ export const styles = 'threads'
  * @param {HTMLElement} origin the list of chats, or the open chat @param {string} [conversationId]
  */
 export function show(origin, conversationId) {
-  if (conversationId) openDialog(t('Threads'), new ThreadList(conversationId))
-  else if (routeOf(origin)?.listsThreads === false) showInSidebar(origin)
-}
-
-/** @param {HTMLElement} chats */
-function showInSidebar(chats) {
-  const route = routeOf(chats)
-  const list = new ThreadList()
-  const back = element('button', { type: 'button', className: 'icon back', onclick: () => route.listThreads(false) },
-    icon('back', t('Back to all chats')))
+  const list = new ThreadList(conversationId)
+  if (conversationId) return openDialog(t('Threads'), list)
   const onlyUnread = element('input', { type: 'checkbox', onchange: () => list.load(onlyUnread.checked) })
   list.append(
-    element('header', {}, back, element('h2', {}, t('Threads'))),
     element('div', { className: 'choices' }, element('label', {}, onlyUnread, t('Only unread')), list.markAll))
-  list.untilRemoved(listen(route, 'change', () => {
-    if (route.listsThreads) return
-    const hasFocus = list.matches(':focus-within')
-    list.remove()
-    if (hasFocus) chats.querySelector('button')?.focus()
-  }))
-  route.listThreads(true)
-  chats.after(list)
-  back.focus()
+  return showInstead(origin, 'threads', list)
 }
 
 /** The threads that the user follows, the one with the latest reply first. */
@@ -153,6 +137,7 @@ function drawRow(link, { id, conversationId, root, replies, unread: count, menti
   if (chat) /** @type {import('../avatar.js').UserAvatar} */ (avatar).show(chat)
   write(title, chat ? titleOf(chat) : '')
   write(badge, count ? `${mentions ? '@ ' : ''}${count > 999 ? '999+' : count}` : '')
+  badge.classList.toggle('mention', mentions > 0)
   badge.ariaLabel = mentions ? t('{count} unread, you are mentioned', { count }) : t('{count} unread', { count })
   writeLine(line, root ? { by: speaker(chat?.type, root), words: [summary(root)] } : { words: [t('Earlier message')] })
   drawReplies(lastLine, replies)

@@ -1,0 +1,20 @@
+import { form, openDialog } from '../dialogs/dialog.js'
+import { element } from '../dom.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+
+/**
+ * Posts the link to a new room of the operator's meeting server, and opens it.
+ * @param {import('/client.js').Chat} chat
+ */
+export function show(chat) {
+  // Whoever knows a room's name can enter it.
+  const room = Array.from(crypto.getRandomValues(new Uint8Array(24)), byte => (byte % 32).toString(32)).join('')
+  const url = String(roost.me?.groupCallUrl).replaceAll('{room}', room)
+  const what = element('p', {}, t('Everybody here gets a link to a new room at {site}.', { site: new URL(url).host }))
+  const dialog = openDialog(t('Video call'), form({}, [what], t('Start the call'), () => {
+    chat.send(`📹 ${t('Join the call:')} ${url}`)
+    open(url, '_blank', 'noopener,noreferrer')
+    dialog.close()
+  }))
+}

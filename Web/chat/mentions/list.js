@@ -1,0 +1,73 @@
+import { arrowKeys } from '../arrow-keys.js'
+import { Follower, arrange, element, write } from '../dom.js'
+import { explain } from '../errors.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { Hits } from '../sidebar/hits.js'
+import { showInstead } from '../sidebar/other-list.js'
+import { emptyRow, fill, messageRow } from '../sidebar/result-rows.js'
+
+/** @typedef {import('/client.js').Message} Message */
+
+/** A search finds a new message within this time. */
+const INDEXED_AFTER_MS = 1500
+
+/** @param {HTMLElement} chats */
+export const show = chats => showInstead(chats, 'mentions', new Mentions())
+
+/** The messages of all chats that mention the user, the newest first. */
+class Mentions extends Follower {
+  #rows = element('ul')
+  #remark = element('p', { className: 'empty', role: 'status' })
+  #more = element('button', { type: 'button', className: 'link more', hidden: true })
+  /** @type {Hits | undefined} */
+  #hits
+  /** @type {Set<string>} Stands for the mentions that the chats showed when they last changed. */
+  #known = signsOfMentions()
+  #timer = 0
+
+  connectedCallback() {
+    this.append(this.#rows, this.#remark, this.#more)
+    this.#more.onclick = () => this.#hits?.loadMore()
+    this.addEventListener('keydown', event => arrowKeys(event, [...this.#rows.querySelectorAll('button')]))
+    this.untilRemoved(roost.conversations().on('change', () => this.#changed()),
+      () => clearTimeout(this.#timer), () => this.#hits?.close())
+    this.#load()
+  }
+
+  #load() {
+    this.#timer = 0
+    this.#hits?.close()
+    this.#hits = new Hits(page => roost.searchPage('', { ...page, mentions: true, partial: true }), () => this.#draw())
+  }
+
+  #changed() {
+    const signs = signsOfMentions()
+    const isNew = [...signs].some(sign => !this.#known.has(sign))
+    if (isNew) this.#timer ||= setTimeout(() => this.#load(), INDEXED_AFTER_MS)
+    this.#known = signs
+    this.#draw()
+  }
+
+  #draw() {
+    if (!this.#hits?.isAnswered) return
+    const { messages, problem, hasMore, isIncomplete } = this.#hits
+    arrange(this.#rows, messages, emptyRow, (/** @type {HTMLElement} */ row, /** @type {Message} */ message) => {
+      fill(row, messageRow(message))
+      const { readSeq = Infinity } = roost.conversations().get(message.conversationId) ?? {}
+      row.toggleAttribute('unread', !message.thread && Number(message.seq) > readSeq)
+    })
+    this.#more.hidden = !hasMore && !problem
+    write(this.#more, problem ? t('Try again') : t('Show more'))
+    const none = messages.length ? '' : t('Messages that mention you appear here.')
+    const lacking = isIncomplete && t('Some chats cannot be searched right now.')
+    write(this.#remark, problem ? explain(problem) : lacking || none)
+  }
+}
+
+const signsOfMentions = () => new Set(roost.conversations().items.flatMap(chat => [
+  ...Array.from({ length: chat.mentions + chat.threadMentions }, (_, number) => `${chat.id} ${number}`),
+  ...chat.lastMessage?.mentionsMe ? [chat.lastMessage.id] : [],
+]))
+
+customElements.define('roost-mentions', Mentions)

@@ -1,0 +1,81 @@
+import { field, option } from '../dialogs/dialog.js'
+import { element, write } from '../dom.js'
+import { attempt } from '../errors.js'
+import { locale, t } from '../language.js'
+import { roost } from '../roost.js'
+import { when } from '../text/time.js'
+import { DAYS, rangesOf, weekOf } from './week.js'
+
+const HOUR_MS = 3_600_000
+const MORNING = 8
+const USUAL = { from: '18:00', to: '08:00', wholeDays: ['sat', 'sun'] }
+
+/** The settings for a pause and for quiet hours. Each change is saved at once. */
+export async function quietTime() {
+  const settings = await attempt(roost.settings())
+  return settings && element('div', { className: 'close-set' },
+    element('small', {}, t('Nothing notifies you and no call rings, on any of your devices.')),
+    ...pause(settings.quietUntil), hours(settings.quietHours))
+}
+
+/** @param {number | null} until */
+function pause(until) {
+  const state = element('p', { role: 'status' })
+  const first = element('button', { type: 'button', onclick: () => set(until ? null : roost.now() + HOUR_MS) })
+  const second = element('button', { type: 'button', onclick: () => set(nextMorning()) }, t('Pause until morning'))
+  draw()
+  return [element('div', { className: 'pair' }, first, second), state]
+
+  function draw() {
+    write(first, until ? t('Resume') : t('Pause for an hour'))
+    write(state, until ? t('Paused until {time}', { time: when(until, roost.now()) }) : '')
+  }
+
+  /** @param {number | null} quietUntil */
+  async function set(quietUntil) {
+    if (await attempt(roost.updateSettings({ quietUntil }))) until = quietUntil
+    draw()
+  }
+}
+
+function nextMorning() {
+  const now = new Date(roost.now())
+  return now.setHours(now.getHours() < MORNING ? MORNING : MORNING + 24, 0, 0, 0)
+}
+
+/** @param {import('/client.js').QuietHours | null} saved */
+function hours(saved) {
+  const isOn = option(t('Quiet hours'), {})
+  const [from, to] = [t('Every day from'), t('Until')].map(label => field(label, { type: 'time', dir: 'ltr' }))
+  // The year 2024 began on a Monday.
+  const days = DAYS.map((_, day) => option(new Date(2024, 0, 1 + day).toLocaleString(locale, { weekday: 'short' }), {}))
+  const remark = element('small')
+  const times = element('div', { className: 'close-set' }, element('div', { className: 'pair' }, from, to),
+    element('fieldset', {}, element('legend', {}, t('And all day on')), ...days), remark)
+  let saving = Promise.resolve()
+  draw()
+  return element('div', { onchange: () => { saving = saving.then(save) } }, isOn, times)
+
+  function draw() {
+    const week = (saved && weekOf(saved.ranges)) ?? USUAL
+    times.hidden = !(isOn.control.checked = Boolean(saved))
+    from.control.value = week.from
+    to.control.value = week.to
+    days.forEach(({ control }, day) => { control.checked = week.wholeDays.includes(DAYS[day]) })
+    write(remark, saved && week === USUAL ? t('Another app has set other hours. A change here replaces them.') : zone())
+  }
+
+  function zone() { return t('Time zone: {zone}', { zone: saved?.zone ?? '' }) }
+
+  async function save() {
+    const week = {
+      from: from.control.value, to: to.control.value, wholeDays: DAYS.filter((_, day) => days[day].control.checked),
+    }
+    if (isOn.control.checked && !(week.from && week.to)) return
+    const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
+    const quietHours = isOn.control.checked ? { zone: timeZone, ranges: rangesOf(week) } : null
+    if (!await attempt(roost.updateSettings({ quietHours }))) return draw()
+    times.hidden = !(saved = quietHours)
+    write(remark, zone())
+  }
+}
