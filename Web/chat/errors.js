@@ -19,6 +19,7 @@ const sentences = () => ({
   storage_denied: t('This browser lets Roost save nothing: a reload signs you out and loses unsent messages.'),
   full: t('Too much is waiting to be sent. Try again when you are connected.'),
   registration_closed: t('You cannot create an account here. Ask whoever runs this server.'),
+  mcp_off: t('This server lets no agents in.'),
   replaced: t('Roost is open in another window.'),
 })
 

@@ -21,7 +21,13 @@ const STATES = {
 
 const goesOn = (before, message) =>
   !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS &&
-  before.thread === message.thread && !before.replies
+  before.thread === message.thread && !before.replies && senderOf(before) === senderOf(message)
+
+/** A hook's payload may name a user. That stands only beside the hook's own name, so it forges no sender. */
+function senderOf({ sender, meta }) {
+  const other = sender.bot && typeof meta?.username === 'string' && meta.username !== sender.name && meta.username
+  return other ? `\u2068${nameOf(sender)}\u2069 · \u2068${other}\u2069` : nameOf(sender)
+}
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */
 export class ChatMessage extends HTMLElement {
@@ -41,6 +47,7 @@ export class ChatMessage extends HTMLElement {
     this.#parts.thread.hidden = isInThread || !canSend || !message.seq || message.deleted
     this.#drawOnDemand('poll', '../polls/poll', place.chat, message)
     this.#drawOnDemand('call', '../calls/line', place.chat, message)
+    this.#drawOnDemand('buttons', '../programs/buttons', place.chat, message)
     this.#drawOnDemand('preview', '../previews/card', place.chat, message)
     if (drawn.message === message && drawn.before === before && drawn.unread === unread && drawn.names === names) return
     this.#drawn = { message, before, unread, names, isInThread }
@@ -62,7 +69,7 @@ export class ChatMessage extends HTMLElement {
       this.#parts.avatar.show(message.sender)
       this.#parts.avatar.ariaLabel = nameOf(message.sender)
       this.#parts.avatar.dataset.person = this.#parts.sender.dataset.person = message.sender.id
-      writeName(this.#parts.sender, nameOf(message.sender), message.sender)
+      writeName(this.#parts.sender, senderOf(message), message.sender)
       this.#parts.sender.style.setProperty('--hue', hueOf(message.sender.id))
     }
     if (drawn.message !== message || drawn.names !== names) this.#drawMessage(message, drawn, names)
@@ -95,6 +102,9 @@ export class ChatMessage extends HTMLElement {
     if (message.streaming) this.#limit = Infinity
     this.ariaBusy = message.streaming || null
     this.classList.toggle('interrupted', message.interrupted)
+    const color = message.meta?.color
+    const hasBar = typeof color === 'string' && /^#([\da-f]{3}){1,2}$/i.test(color)
+    this.#parts.bubble.style.borderInlineStart = hasBar ? `4px solid ${color}` : ''
     this.#drawQuote(message)
     // A reaction must not close what somebody has unfolded, nor end their selection.
     const isOther = ['text', 'type', 'deleted', 'streaming'].some(key => message[key] !== drawn.message?.[key])
@@ -178,10 +188,11 @@ function drawPlain(root, { text }, names, limit) {
   root.append('…', element('button', { type: 'button', className: 'link', onclick: all }, t('Read more')))
 }
 
-function remark({ state, error, waiting, deleted, pinned, editedAt, interrupted, attachments }) {
+function remark({ state, error, waiting, deleted, pinned, editedAt, interrupted, attachments, agent }) {
   if (state === 'failed') return explain(error, attachments.some(file => !file.id) ? 'upload' : 'send')
   if (waiting) return t('Slow mode: waiting until {time}', { time: toTheSecond(waiting.until) })
-  return [pinned && t('Pinned'), editedAt && !deleted && t('Edited'), interrupted && t('Interrupted')]
+  const via = agent && t('via {name}', { name: agent })
+  return [via, pinned && t('Pinned'), editedAt && !deleted && t('Edited'), interrupted && t('Interrupted')]
     .filter(Boolean).join(' · ')
 }
 

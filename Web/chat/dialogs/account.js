@@ -19,6 +19,7 @@ export function show() {
   const hasPassword = !roost.me?.username.includes(':')
   showDialog('settings',
     section(t('Notifications'), () => element('div', {}, notifications(), sound())),
+    section(t('Agents'), () => showDialog('../programs/agents')),
     ...hasPassword ? [section(t('Password'), password), section(t('Delete account'), deletion)] : [],
     element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
 }

@@ -6,7 +6,9 @@ import { addStyles } from '../styles.js'
 const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
   'new-chat', 'new-group', 'people', 'person', 'reactions', 'receipts', 'recorder', 'report', 'restrict',
-  'selection', 'settings',
+  'selection', 'settings', 'help',
+  '../calls/meeting', '../chat/hover', '../chat/intro', '../groups/join', '../mentions/hint', '../mentions/list',
+  '../previews/late', '../programs/agents', '../programs/buttons', '../programs/hooks',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../chat/mention-list', '../mentions/jump', '../pins/bar',
   '../calls/actions', '../calls/line', '../calls/window',

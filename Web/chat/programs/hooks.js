@@ -1,0 +1,20 @@
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { HERE } from '../storage.js'
+import { when } from '../text/time.js'
+import { credentials } from './credentials.js'
+
+/**
+ * The section for a group's incoming webhooks.
+ * @param {import('/client.js').Chat} chat
+ */
+export const show = ({ hooks }) => credentials(hooks, {
+  purpose: t('Any tool that can post to Slack can post here, such as your monitoring or your CI.'),
+  describe: ({ createdAt }) => t('Created: {time}', { time: when(createdAt, roost.now()) }),
+  async create(name) {
+    const hook = await hooks.create(name)
+    // Behind a proxy, the page knows its address better than a node does.
+    const url = `${HERE}hooks/${hook.url.split('/').at(-1)}`
+    return [hook, { [t('Address')]: url, [t('Try it')]: `curl -d '{"text":"Hello"}' '${url}'` }]
+  },
+})
