@@ -18,6 +18,7 @@ package final class NodeCounters: Sendable {
     let presenceTold = Counter("roost_presence_told_total", "Presence frames written to sessions.")
     let unavailable = Counter("roost_sends_unavailable_total", "Sends whose outcome is unknown.")
     let elections = Counter("roost_elections_total", "Elections this node stood in.")
+    let failovers = Counter("roost_failover_elections_total", "Elections this node stood in after losing a leader.")
     let deaths = Counter("roost_deaths_total", "Times this node declared another one dead.")
     let proposalsResent = Counter("roost_proposals_resent_total", "Proposals and reads sent again.")
     let streamsReopened = Counter("roost_streams_reopened_total", "Streams opened again.")
@@ -47,6 +48,7 @@ package final class NodeCounters: Sendable {
             sessionsOpened.family, sessionsPutOff.family, sessionsRevoked.family, sendsLimited.family,
             sessionsReplaced.family, framesReceived.family, framesRejected.family, accepted.family, delivered.family,
             redelivered.family, acknowledged.family, presenceTold.family, unavailable.family, elections.family,
+            failovers.family,
             deaths.family, proposalsResent.family, streamsReopened.family, streamGaps.family, catchUpBytes.family,
             entriesCompacted.family, snapshotsInstalled.family, snapshotBytes.family,
             internalErrors.family, damagedRows.family, repairedRows.family, statesRebuilt.family, floorsRaised.family,

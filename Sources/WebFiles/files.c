@@ -46,6 +46,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/buttons.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/buttons.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/calling.js"
         };
         return (struct web_file){"Clients/JavaScript/client/calling.js", bytes, sizeof bytes};
@@ -358,6 +364,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/programs.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/programs.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/push.js"
         };
         return (struct web_file){"Clients/JavaScript/client/push.js", bytes, sizeof bytes};
@@ -646,6 +658,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/devices.js"
+        };
+        return (struct web_file){"Web/chat/calls/devices.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/calls/length.js"
         };
         return (struct web_file){"Web/chat/calls/length.js", bytes, sizeof bytes};
@@ -655,6 +673,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/calls/line.js"
         };
         return (struct web_file){"Web/chat/calls/line.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/calls/meeting.js"
+        };
+        return (struct web_file){"Web/chat/calls/meeting.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -724,9 +748,27 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/formatting.js"
+        };
+        return (struct web_file){"Web/chat/chat/formatting.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/gone.js"
         };
         return (struct web_file){"Web/chat/chat/gone.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/hover.js"
+        };
+        return (struct web_file){"Web/chat/chat/hover.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/intro.js"
+        };
+        return (struct web_file){"Web/chat/chat/intro.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -769,6 +811,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/chat/outgoing.js"
         };
         return (struct web_file){"Web/chat/chat/outgoing.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/reacting.js"
+        };
+        return (struct web_file){"Web/chat/chat/reacting.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -865,6 +913,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/forward.js"
         };
         return (struct web_file){"Web/chat/dialogs/forward.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/help.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/help.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1036,6 +1090,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/join.js"
+        };
+        return (struct web_file){"Web/chat/groups/join.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/groups/link-box.js"
         };
         return (struct web_file){"Web/chat/groups/link-box.js", bytes, sizeof bytes};
@@ -1168,9 +1228,21 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/hint.js"
+        };
+        return (struct web_file){"Web/chat/mentions/hint.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/mentions/jump.js"
         };
         return (struct web_file){"Web/chat/mentions/jump.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/list.js"
+        };
+        return (struct web_file){"Web/chat/mentions/list.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1312,15 +1384,63 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/late.js"
+        };
+        return (struct web_file){"Web/chat/previews/late.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/previews/link.js"
         };
         return (struct web_file){"Web/chat/previews/link.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/programs/agents.js"
+        };
+        return (struct web_file){"Web/chat/programs/agents.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/programs/buttons.js"
+        };
+        return (struct web_file){"Web/chat/programs/buttons.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/programs/credentials.js"
+        };
+        return (struct web_file){"Web/chat/programs/credentials.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/programs/hooks.js"
+        };
+        return (struct web_file){"Web/chat/programs/hooks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/provider-login.js"
         };
         return (struct web_file){"Web/chat/provider-login.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/quiet/quiet-time.js"
+        };
+        return (struct web_file){"Web/chat/quiet/quiet-time.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/quiet/status.js"
+        };
+        return (struct web_file){"Web/chat/quiet/status.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/quiet/week.js"
+        };
+        return (struct web_file){"Web/chat/quiet/week.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1366,9 +1486,39 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/filters.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/filters.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/sidebar/hits.js"
         };
         return (struct web_file){"Web/chat/sidebar/hits.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/operators.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/operators.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/other-list.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/other-list.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/query.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/query.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/result-rows.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/result-rows.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1414,6 +1564,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/buttons.css"
+        };
+        return (struct web_file){"Web/chat/styles/buttons.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/calls.css"
         };
         return (struct web_file){"Web/chat/styles/calls.css", bytes, sizeof bytes};
@@ -1432,6 +1588,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/compact.css"
+        };
+        return (struct web_file){"Web/chat/styles/compact.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/dialogs.css"
         };
         return (struct web_file){"Web/chat/styles/dialogs.css", bytes, sizeof bytes};
@@ -1447,6 +1609,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/frame.css"
         };
         return (struct web_file){"Web/chat/styles/frame.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/hover.css"
+        };
+        return (struct web_file){"Web/chat/styles/hover.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1555,6 +1723,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/text/browser-name.js"
         };
         return (struct web_file){"Web/chat/text/browser-name.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/code-block.js"
+        };
+        return (struct web_file){"Web/chat/text/code-block.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

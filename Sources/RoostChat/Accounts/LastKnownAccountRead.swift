@@ -45,7 +45,8 @@ extension Command {
         guard let command = self.as(ChangeAccountCommand.self), command.user == user else { return false }
         switch command.change {
         case .disabled, .passwordHash, .deleted: return true
-        case .hidesLastSeen, .hidesReceipts, .reachability, .profile, .block, .unblock, .cleanedUp, .mayStream:
+        case .hidesLastSeen, .hidesReceipts, .reachability, .profile, .block, .unblock, .cleanedUp, .mayStream, .link,
+            .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent:
             return false
         }
     }

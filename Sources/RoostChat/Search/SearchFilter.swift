@@ -1,5 +1,5 @@
 package import RoostCore
-package import RoostModel
+internal import RoostModel
 
 /// What a message must be like besides having the words of a search.
 package struct SearchFilter: Sendable, Equatable, WireRecord {

@@ -74,6 +74,7 @@ extension RaftGroup {
         let next: UInt64 = options.drawsTerms ? RaftTerm.following(term, random: generator.next()) : term + 1
         becomeFollower(term: next, leader: nil, now, &actions)
         role = .candidate
+        isFailover = !transfer && log.lastTerm > 0
         votes = []
         hardState.vote = me
         outbox.stage(hardState)

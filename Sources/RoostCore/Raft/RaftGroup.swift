@@ -78,6 +78,8 @@ package struct RaftGroup: Sendable {
     var handOvers = 0
 
     // Elections
+    /// Whether the last campaign was for a lost leader, and neither the group's first nor a handover.
+    package internal(set) var isFailover = false
     /// When to campaign or, as a learner, to give up the leader.
     var electionDeadline: UInt64?
     /// Randomised for each election.

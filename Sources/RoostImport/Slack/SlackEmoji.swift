@@ -6,7 +6,7 @@ internal import CEmojiNames
 #endif
 
 /// Slack's names of emoji.
-enum SlackEmoji {
+package enum SlackEmoji {
     /// The table merges the names of several products. Slack means something else by these, or is alone in having them.
     private static let exceptions: [String: String] = ["pencil": "📝", "m": "Ⓜ️", "simple_smile": "🙂"]
     /// These sequences are newer than the table, and Swift knows only the names of single characters.
@@ -39,6 +39,12 @@ enum SlackEmoji {
         }
         return table.merging(exceptions) { $1 }.merging(sequences) { $1 }
     }()
+
+    /// All names with their emoji, as a JSON object.
+    package static var json: String {
+        let fields: [String] = table.map { "\(JSON.quoted($0)):\(JSON.quoted(Emoji.qualified($1)))" }
+        return "{\(fields.sorted().joined(separator: ","))}"
+    }
 
     private static var source: String {
         #if canImport(CEmojiNames)

@@ -23,7 +23,7 @@ struct RecentActivity {
         let commits = context.storage.metrics().commitSeconds
         let quick = zip(commits.bounds, commits.counts).reduce(UInt64(0)) { $0 + ($1.0 <= 0.1 ? $1.1 : 0) }
         return Totals(
-            elections: context.counters.elections.value, unavailableSends: context.counters.unavailable.value,
+            elections: context.counters.failovers.value, unavailableSends: context.counters.unavailable.value,
             lateTicks: lateTicks, commits: commits.count, slowCommits: commits.count - quick)
     }
 

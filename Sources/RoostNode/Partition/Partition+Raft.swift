@@ -143,6 +143,7 @@ extension Partition {
 
     private func roleChanged(_ role: RaftGroup.Role, term: UInt64, leader: RaftPeer?) {
         if role == .candidate { context.counters.elections.increment() }
+        if role == .candidate, raft.isFailover { context.counters.failovers.increment() }
         endStreams()
         if isLeader {
             readSteps = 0

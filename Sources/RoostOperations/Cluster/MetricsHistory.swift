@@ -16,7 +16,7 @@ struct MetricsHistory: FeaturePart {
     /// As in `Web/dashboard/parts/vitals.js`.
     private static let charted = [
         "roost_messages_accepted_total", "roost_messages_delivered_total", "roost_commit_seconds", "roost_sessions",
-        "roost_elections_total",
+        "roost_elections_total", "roost_failover_elections_total",
     ]
     /// For each node's answer.
     private static let milliseconds = 2_000

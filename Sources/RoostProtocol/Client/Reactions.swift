@@ -2,7 +2,7 @@ package import RoostModel
 
 extension UserReactions: JSONRecord, NestedRecord {
     /// Reactions of one user to one message.
-    static let limit = 8
+    package static let limit = 8
 
     init(_ json: JSONObject) throws(FrameError) {
         try self.init(user: json.required("user_id"), emoji: json.required("emoji"))

@@ -1,3 +1,4 @@
+internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
@@ -128,6 +129,8 @@ struct AdminUserRoutes: FeaturePart {
             .whole().flatMap(\.answer)
         let conversations = try? await node.gather(from: footprint) { _ in ConversationCountRead(of: user) }
             .whole().reduce(0) { $0 + $1.answer }
+        // The SDKs keep the names of devices there.
+        let names: JSONBody? = account.profile.meta.flatMap { try? JSONBody(ByteBuffer(string: $0)) }?["roost_devices"]
         let online = await node.presence(of: [user]).filter(\.online)
         let partition = PartitionID(of: user.uuid, count: node.configuration.partitions)
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
@@ -138,6 +141,7 @@ struct AdminUserRoutes: FeaturePart {
             $0.objects("devices", devices) { json, record in
                 let view = online.first { $0.device == record.device }
                 json.field("device_id", record.device)
+                json.field("name", ifPresent: names?[record.device.description] as String?)
                 json.field("session", view?.session.description)
                 json.field("node_id", view?.node.name)
                 json.field("pending", pending?.filter { $0.device == record.device }.map(\.count).reduce(0, +))

@@ -35,7 +35,7 @@ struct LoginRoutes: FeaturePart {
             throw Problem(.forbidden, "account_disabled", "the account \(identity.username) is disabled or deleted")
         }
         try await node.requireOwner(identity, of: account.user, account.signOn)
-        try await node.follow(name: identity.name, in: account)
+        try await node.follow(identity, in: account)
         let issued = try await services.tokens.issue(
             to: account, role: .user, device: device, isRenewable: false,
             lifetimeSeconds: outcome.issuer.login?.lifetimeSeconds)

@@ -88,6 +88,8 @@ struct LoginTicket: Codable, Equatable, Sendable {
             let parts: [String] = token.values(of: "given_name") + token.values(of: "family_name")
             let others: [String] = [parts.joined(separator: " ")] + token.values(of: "preferred_username")
             identity.name = identity.name ?? others.compactMap(DisplayName.cleaned(_:)).first
+            identity.loginName = token.values(of: "preferred_username").compactMap(DisplayName.cleaned(_:))
+                .first { !identity.username.hasSuffix(":" + $0) && $0 != identity.name }
             return identity
         } catch {
             guard [ProviderToken.expired, ProviderToken.notValidYet].contains(error) else {

@@ -33,11 +33,17 @@ extension NodeService {
     }
 
     /// Takes over a name that has changed at the provider. Until then, one that the user chose in the chat stays.
-    func follow(name: String?, in account: AccountRecord) async throws(Problem) {
-        guard let name, name != account.signOn.name, await speaks(IdentityLink.since) else { return }
-        if account.signOn.name != nil || account.profile.name == nil {
-            try await changeAccount(of: account.user, .profile(ProfileChange(name: name)))
+    /// At first, the login name becomes the user's `about`, which tells them from others of their name.
+    func follow(_ identity: ProviderToken.Identity, in account: AccountRecord) async throws(Problem) {
+        guard let name = identity.name, name != account.signOn.name, await speaks(IdentityLink.since) else { return }
+        var change = ProfileChange()
+        if account.signOn.name != nil || account.profile.name == nil { change.name = name }
+        if account.signOn.name == nil, account.profile.about == nil, AccountRecord.isExternal(account.username),
+            let login = identity.loginName
+        {
+            change.about = login
         }
+        if change != ProfileChange() { try await changeAccount(of: account.user, .profile(change)) }
         try await apply(ChangeAccountCommand(account.user, .signedOn(subject: nil, name: name)))
     }
 }

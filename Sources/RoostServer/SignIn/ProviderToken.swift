@@ -89,6 +89,8 @@ struct ProviderToken: Sendable {
         /// Where users are named by their e-mail address, this is the provider's own id of the person.
         var subject: String?
         var isAddressVerified: Bool
+        /// What they sign in with at the provider, unless their username says that already.
+        var loginName: String?
     }
 
     /// Checks everything but the signature.
