@@ -1,5 +1,6 @@
 """A client for Roost. Begin with `connect`."""
 
+from .buttons import Button, Buttons
 from .conversations import ListChanges
 from .errors import Closed, Disconnected, Replaced, RoostError, SignedOut, Unreachable
 from .events import (
@@ -43,6 +44,8 @@ from .threads import Thread, with_reply
 
 __all__ = [
     "Attachment",
+    "Button",
+    "Buttons",
     "Call",
     "Change",
     "Closed",

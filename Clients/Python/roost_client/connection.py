@@ -113,7 +113,7 @@ class Connection:
     def _path(self) -> str:
         query = {
             "device_id": self._sign_in.device,
-            "features": "changes,signals,streams,polls,state",
+            "features": "changes,signals,streams,polls,buttons,state",
             # Only matters if the cluster does not know this device, or has forgotten it.
             "start": self._bookmark.start,
         }

@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, Self, TypeAlias
 
 from .actions import Status
+from .buttons import Buttons
 from .emoji import distinct, merged
 from .frames import Frame, Json
 from .records import Conversation, ConversationSettings, Message, Preview, Readable, Record, User, Visibility
@@ -14,7 +15,7 @@ class Change(Record):
     """A change of the message whose `seq` is `target`, or of the conversation itself."""
 
     kind: str
-    """`edit`, `delete`, `pin`, `reactions`, `poll`, `members` or `conversation`. Ignore those that you don't know."""
+    """`edit`, `delete`, `pin`, `reactions`, `poll`, `pressed`, `members` or `conversation`. Ignore any other."""
     seq: int
     target: int | None = None
     conversation_id: str = ""
@@ -38,6 +39,9 @@ class Change(Record):
     options: list[int] = field(default_factory=list)
     preview: Preview | None = None
     """Of `edit`: the preview, if the message keeps it."""
+    buttons: Buttons | None = None
+    button: str | None = None
+    """Of `pressed`: the id of the button that `sender_id` has pressed."""
     thread: int | None = None
     """Of `edit` and `delete`: the root, if the target is a reply."""
     also_in_main: bool = False
@@ -71,6 +75,7 @@ class Change(Record):
                 "counts": merged(counts) if isinstance(counts, dict) else {},
                 "option_counts": counts if isinstance(counts, list) else [],
                 "preview": Preview.maybe(frame.get("preview")),
+                "buttons": Buttons.maybe(frame.get("buttons")),
                 "users": [
                     user | {"emoji": distinct(user["emoji"])} if "emoji" in user else user
                     for user in frame.get("users", [])

@@ -23,6 +23,7 @@ def changed(message: Message, change: Change, me: str) -> Message:
     match change.kind:
         case "edit" if change.sent_at >= (message.edited_at or 0):
             told = {name: getattr(change, name) for name in ("type", "content", "done", "interrupted", "preview")}
+            told["buttons"] = change.buttons
             mentions = message.mentions if change.mentions is None else change.mentions
             return replace(later, **told, mentions=mentions, streaming=False, edited_at=change.sent_at, excerpt=[])
         case "delete":
@@ -31,6 +32,9 @@ def changed(message: Message, change: Change, me: str) -> Message:
             return replace(later, pinned=change.pinned)
         case "reactions":
             return replace(later, reactions=change.counts, my_reactions=own.get("emoji", message.my_reactions))
+        case "pressed" if message.buttons and message.buttons.once:
+            pressed = {"button": change.button or "", "user_id": change.sender_id}
+            return replace(later, buttons=replace(message.buttons, pressed=pressed))
         case "poll" if message.poll:
             poll = replace(message.poll, counts=change.option_counts, closed=message.poll.closed or change.closed)
             return replace(later, poll=poll, my_votes=own.get("options", message.my_votes))

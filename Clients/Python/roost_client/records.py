@@ -7,6 +7,7 @@ from collections.abc import AsyncIterable, Awaitable, Callable
 from dataclasses import dataclass, field, fields
 from typing import Any, Literal, Self, TypeAlias
 
+from .buttons import Buttons
 from .emoji import distinct, merged
 from .errors import RoostError
 from .frames import Frame, Json
@@ -190,6 +191,7 @@ class Message(Record):
     """The indexes of the options that the user has chosen."""
     counted_votes: list[int] | None = field(default=None, repr=False)
     preview: Preview | None = None
+    buttons: Buttons | None = None
     call: Call | None = None
     """None unless it is the message of a call. Its `text` says the same in English."""
     changed_at: dict[str, int] = field(default_factory=dict, repr=False)
@@ -212,6 +214,7 @@ class Message(Record):
                 "replies": Replies.maybe(frame.get("replies")),
                 "poll": Poll.maybe(frame.get("poll")),
                 "preview": Preview.maybe(frame.get("preview")),
+                "buttons": Buttons.maybe(frame.get("buttons")),
                 "call": Call.maybe(frame.get("call")),
             }
         )

@@ -17,6 +17,7 @@ import aiohttp
 from .account import Account
 from .actions import Status
 from .api import Api
+from .buttons import Buttons
 from .cluster_time import Bookmark, Clock, Start
 from .connection import Connection
 from .conversation_news import ConversationNews
@@ -70,6 +71,7 @@ class Extras(TypedDict, total=False):
     """The content is its question. Like a reply, it raises `unsupported` at nodes before version 1.2."""
     preview: Preview | None
     """From `Roost.preview`."""
+    buttons: Buttons
     mentions: list[str]
     attachments: list[Attachment]
     """From `files.upload`, or from another message to forward them."""
@@ -328,6 +330,8 @@ class Roost:
             fields["poll"] = {"options": poll.options, "multiple": poll.multiple}
         if preview := fields.pop("preview", None):
             fields["preview"] = asdict(preview)
+        if "buttons" in extras:
+            fields["buttons"] = extras["buttons"].frame()
         if fields.get("thread") is None:
             fields.pop("thread", None)
             fields.pop("also_in_main", None)
@@ -381,6 +385,17 @@ class Roost:
     async def close_poll(self, message: Message) -> Message:
         """The poll's sender, the conversation's owner and its admins may close it."""
         return await self._change(message, "close_poll")
+
+    async def press(self, message: Message, button: str) -> Message:
+        """It fails with `not_allowed` if somebody was first, it is for others, or the message has been edited since."""
+        return await self._change(message, "press", button=button, revision=message.revision or message.seq)
+
+    async def set_buttons(self, message: Message, buttons: Buttons | None) -> Message:
+        """Replaces or removes the buttons of the user's own message."""
+        return await self._keep_text(message, buttons=buttons and buttons.frame())
+
+    async def _keep_text(self, message: Message, **extras: object) -> Message:
+        return await self._change(message, "edit", type=message.type, content=message.content, **extras)
 
     async def _change(self, message: Message, op: str, **fields: Any) -> Message:
         target = repaired({"seq": message.seq, **fields})
