@@ -3,8 +3,9 @@
 from typing import Literal, TypedDict, Unpack
 
 from .api import Api, segment
+from .errors import RoostError
 from .frames import Json
-from .records import Device, Me, Settings
+from .records import Device, Me, QuietHours, Settings, UserStatus
 from .sign_in import SignIn
 
 
@@ -16,6 +17,9 @@ class Profile(TypedDict, total=False):
     about: str | None
     meta: Json
     hide_receipts: bool
+    status: UserStatus | None
+    quiet_until: float | None
+    quiet_hours: QuietHours | None
 
 
 class SettingChanges(TypedDict, total=False):
@@ -34,7 +38,10 @@ class Account:
         return Me.of(await self._api.get("/me"))
 
     async def update(self, **profile: Unpack[Profile]) -> Me:
-        return Me.of(await self._api.call("PUT", "/me", {**profile}))
+        answer = await self._api.call("PUT", "/me", {**profile})
+        if "quiet" not in answer and any(profile.get(name) for name in ("status", "quiet_until", "quiet_hours")):
+            raise RoostError("unsupported", "a status and quiet hours need nodes of version 1.3: upgrade the cluster")
+        return Me.of(answer)
 
     async def settings(self) -> Settings:
         return Settings.of(await self._api.get("/settings"))

@@ -21,6 +21,7 @@ class Changes(TypedDict, total=False):
     visibility: Visibility
     history: Readable
     slow_seconds: int
+    members_add: bool
 
 
 class Setup(TypedDict, total=False):
@@ -30,6 +31,7 @@ class Setup(TypedDict, total=False):
     visibility: Visibility
     history: Readable
     slow_seconds: int
+    members_add: bool
 
 
 class OwnSettings(TypedDict, total=False):

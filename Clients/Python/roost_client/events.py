@@ -40,6 +40,8 @@ class Change(Record):
     preview: Preview | None = None
     """Of `edit`: the preview, if the message keeps it."""
     buttons: Buttons | None = None
+    same_text: bool = False
+    """Of `edit`: only the preview or the buttons have changed."""
     button: str | None = None
     """Of `pressed`: the id of the button that `sender_id` has pressed."""
     thread: int | None = None
@@ -145,6 +147,8 @@ class Presence(Record):
     user_id: str
     status: Literal["online", "offline"]
     last_seen: float | None = None
+    quiet: bool = False
+    """They have paused notifications, or have quiet hours now."""
 
 
 @dataclass(frozen=True)

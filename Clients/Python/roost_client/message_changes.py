@@ -25,7 +25,8 @@ def changed(message: Message, change: Change, me: str) -> Message:
             told = {name: getattr(change, name) for name in ("type", "content", "done", "interrupted", "preview")}
             told["buttons"] = change.buttons
             mentions = message.mentions if change.mentions is None else change.mentions
-            return replace(later, **told, mentions=mentions, streaming=False, edited_at=change.sent_at, excerpt=[])
+            edited_at = message.edited_at if change.same_text else change.sent_at
+            return replace(later, **told, mentions=mentions, streaming=False, edited_at=edited_at, excerpt=[])
         case "delete":
             return tombstone(message)
         case "pin":

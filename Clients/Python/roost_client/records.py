@@ -5,7 +5,7 @@ Fields have the names of docs/client-protocol.md. Times are UNIX seconds, as of 
 
 from collections.abc import AsyncIterable, Awaitable, Callable
 from dataclasses import dataclass, field, fields
-from typing import Any, Literal, Self, TypeAlias
+from typing import Any, Literal, Self, TypeAlias, TypedDict
 
 from .buttons import Buttons
 from .emoji import distinct, merged
@@ -37,6 +37,24 @@ class Record:
         return cls.of(frame) if frame else None
 
 
+class UserStatus(TypedDict, total=False):
+    """A few words beside a user's name. Nodes leave it out from `until` on."""
+
+    emoji: str | None
+    text: str | None
+    until: float | None
+
+
+QuietRange = TypedDict("QuietRange", {"days": list[str], "from": str, "to": str})
+"""Days are `mon` to `sun`, and times are like `18:00`. It belongs to the day on which it begins."""
+
+
+class QuietHours(TypedDict):
+    zone: str
+    """Such as `Europe/Berlin`."""
+    ranges: list[QuietRange]
+
+
 @dataclass(frozen=True, kw_only=True)
 class User(Record):
     user_id: str
@@ -46,6 +64,8 @@ class User(Record):
     about: str | None = None
     bot: bool = False
     """An operator or an API key has marked the account as that of a program."""
+    disabled: bool = False
+    status: UserStatus | None = field(default=None, hash=False)
     deleted: bool = False
     revision: int = field(default=0, compare=False)
 
@@ -59,6 +79,10 @@ class Me(User):
     meta: Json = None
     role: str = "user"
     hide_receipts: bool = False
+    quiet: bool = False
+    """Nothing is pushed and no call rings now, because of one of the following."""
+    quiet_until: float | None = None
+    quiet_hours: QuietHours | None = field(default=None, hash=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -192,6 +216,8 @@ class Message(Record):
     counted_votes: list[int] | None = field(default=None, repr=False)
     preview: Preview | None = None
     buttons: Buttons | None = None
+    agent: str | None = None
+    """The name of the agent that has sent it for its sender."""
     call: Call | None = None
     """None unless it is the message of a call. Its `text` says the same in English."""
     changed_at: dict[str, int] = field(default_factory=dict, repr=False)
@@ -273,6 +299,7 @@ class Conversation(Record, Streamable):
     visibility: Visibility = "private"
     history: Readable = "joined"
     slow_seconds: int = 0
+    members_add: bool = False
     """How long plain members wait between two messages."""
     silenced_until: float | None = None
     """Until when the user may not send, edit, react or pin. It may be past."""

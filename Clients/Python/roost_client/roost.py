@@ -394,6 +394,10 @@ class Roost:
         """Replaces or removes the buttons of the user's own message."""
         return await self._keep_text(message, buttons=buttons and buttons.frame())
 
+    async def set_preview(self, message: Message, preview: Preview | None) -> Message:
+        """Adds or removes the preview of the user's own message, which does not count as edited."""
+        return await self._keep_text(message, preview=preview and asdict(preview))
+
     async def _keep_text(self, message: Message, **extras: object) -> Message:
         return await self._change(message, "edit", type=message.type, content=message.content, **extras)
 
