@@ -282,3 +282,13 @@ export const resumeHook = (name) => ({
   what: 'It continues where it stopped.',
   carryOut: (admin) => admin.post(`/admin/hooks/${name}/resume`),
 })
+
+/** @param {{ id: string, name: string, conversation_id: string }} hook @returns {Change} */
+export const revokeIncomingHook = ({ id, name, conversation_id: conversation }) => ({
+  title: `Revoke the incoming webhook ${name}?`,
+  button: 'Revoke',
+  isGrave: true,
+  done: `${name} is revoked.`,
+  what: 'Its address stops working at once. Its messages stay.',
+  carryOut: (admin) => admin.delete(`/admin/conversations/${conversation}/incoming-hooks/${id}`),
+})

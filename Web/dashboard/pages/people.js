@@ -5,6 +5,7 @@ import { isID } from '../model/people.js'
 import { accountButtons } from '../parts/account.js'
 import { search } from '../parts/header.js'
 import { missing, toConversation, toUser } from '../parts/links.js'
+import { menu } from '../parts/menu.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
@@ -91,7 +92,7 @@ const accounts = (list, change) =>
     Role: ({ role, bot }) => (bot ? `${role}, bot` : role),
     Account: ({ deleted, disabled }) => (deleted ? 'deleted' : disabled ? missing('disabled') : 'active'),
     Created: (account) => time(account.created_at),
-    '': (account) => div({ class: 'choices' }, accountButtons(account, change)),
+    '': (account) => div({ class: 'choices' }, menu(`Change ${account.username}`, accountButtons(account, change))),
   })
 
 /** @param {number} found @param {string} text */

@@ -1,4 +1,6 @@
 import { deleteAccount, logOut, markAsBot } from '../model/actions.js'
+import { isID } from '../model/people.js'
+import { link, readmit, unlink } from '../model/sign-on.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
 import { accountButtons } from '../parts/account.js'
@@ -11,7 +13,7 @@ const { section, h1, h2, p, button, span, code, bdi } = html
 
 /**
  * `pending` is null while a partition has no leader.
- * @typedef {{ device_id: string, node_id: string | null, pending: number | null }} Device
+ * @typedef {{ device_id: string, name?: string, node_id: string | null, pending: number | null }} Device
  * @typedef {{ username: string }} Member
  * @typedef {{
  *   id: string, name: string | null, last_at: number | null, members: Member[], pending: number
@@ -36,7 +38,8 @@ export const user = {
   draw({ change }, loaded, id) {
     if (!loaded) return null
     const { account, list, pushes } = loaded
-    const { username, name, about, bot, role, disabled, deleted, devices } = account
+    const { username, name, about, bot, role, disabled, deleted, devices, linked_to: identity } = account
+    const linking = (identity ? unlink : link)(id, username)
     const state = deleted ? 'deleted' : disabled ? 'disabled' : presence(devices)
     return [
       h1({ class: 'title' }, bdi(username), span({ class: 'word' }, state)),
@@ -49,6 +52,10 @@ export const user = {
         '. ',
         code({ class: 'id' }, id),
       ),
+      identity && p('Signs in as ', bdi(identity), '.'),
+      deleted &&
+        username.includes(':') &&
+        p(button({ type: 'button', onclick: () => change(readmit(username)) }, 'Let back in…')),
       Boolean(about) && p('About: ', bdi(about)),
       section(h2('Devices'), devices.length ? devicesTable(devices, pushes) : p('They have never connected a device.')),
       list.length > 0 && section(h2('Conversations'), conversationsTable(list, username)),
@@ -61,6 +68,7 @@ export const user = {
             { type: 'button', onclick: () => change(markAsBot(id, username, !bot)) },
             bot ? 'Unmark as bot…' : 'Mark as bot…',
           ),
+          button({ type: 'button', onclick: () => change(linking) }, `${linking.button}…`),
           accountButtons(account, change),
           button(
             { type: 'button', class: 'grave', onclick: () => change(deleteAccount(id, username)) },
@@ -82,7 +90,7 @@ const waiting = (/** @type {number} */ messages) => (messages ? missing(count(me
 /** @param {Device[]} devices @param {import('../parts/pushes.js').Pushes[]} [pushes] */
 const devicesTable = (devices, pushes) =>
   tableOf('Devices', devices, (device) => device.device_id, {
-    Device: (device) => device.device_id,
+    Device: ({ device_id: id, name }) => bdi({ title: id }, name ?? (isID(id) ? `A browser (${id.slice(-4)})` : id)),
     'Connected to': (device) => (device.node_id ? toNode(device.node_id) : 'not connected'),
     'Waiting messages': ({ pending }) =>
       pending === null ? 'not known while a partition has no leader' : waiting(pending),

@@ -52,8 +52,8 @@ const vitalSigns = [
   },
   {
     name: 'Elections',
-    means: 'How often nodes stood for leader of a partition. Some are normal when a node goes; they must end.',
-    metric: 'roost_elections_total',
+    means: 'How often nodes stood to replace a lost leader. Some are normal when a node goes; they must end.',
+    metric: 'roost_failover_elections_total',
     kind: 'rate',
     floor: 1,
     write: (value) => (value ? `${count(value * 60)}/min` : 'none'),

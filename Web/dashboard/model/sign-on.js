@@ -1,0 +1,36 @@
+/**
+ * What operators can do for the users of an identity provider.
+ * @typedef {import('../parts/confirm.js').Change} Change
+ */
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const link = (id, name) => ({
+  title: `Link ${name} to a provider’s user?`,
+  button: 'Link',
+  done: `${name} is linked.`,
+  what:
+    `That person then signs in to this account, and reads all that ${name} can. ` +
+    'An account that they have had until now is disabled.',
+  fields: [{ name: 'to', label: 'Who they are at the provider, such as acme:una', value: '' }],
+  carryOut: (admin, { to }) => admin.put(`/admin/users/${id}/link`, { to: to.trim() }),
+})
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const unlink = (id, name) => ({
+  title: `Unlink ${name}?`,
+  button: 'Unlink',
+  isGrave: true,
+  done: `${name} is unlinked.`,
+  what: `The provider’s user no longer signs in to this account, and ${name} is logged out on all devices.`,
+  carryOut: (admin) => admin.delete(`/admin/users/${id}/link`),
+})
+
+/** @param {string} name of the deleted account @returns {Change} */
+export const readmit = (name) => ({
+  title: 'Let this person back in?',
+  button: 'Let back in',
+  done: 'They can sign in again.',
+  what: 'They get a new, empty account. The deleted one does not come back.',
+  fields: [{ name: 'username', label: 'Who they are at the provider', value: name.replace(/ \(\d+\)$/, '') }],
+  carryOut: (admin, { username }) => admin.post('/admin/readmissions', { username: username.trim() }),
+})
