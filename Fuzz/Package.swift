@@ -41,7 +41,7 @@ let package = Package(
             name: "RoostServer",
             dependencies: [
                 "RoostNode", "RoostImport", nio("NIOPosix"), nio("NIOTLS"), nio("NIOConcurrencyHelpers"), crypto,
-                logging,
+                nio("NIOHTTP1"), logging,
             ],
             swiftSettings: settings),
         .target(name: "RoostImport", dependencies: ["RoostModel", nio("NIOCore")], swiftSettings: settings),

@@ -135,6 +135,20 @@ def test_a_deleted_message_is_taken_back_and_leaves_the_badge(nodes, apns, fcm, 
     assert everywhere() == (taken_back, {"badge": 0, "content-available": 1}, topic)
 
 
+def test_a_quiet_user_gets_nothing_and_no_flood_afterwards(nodes, apns):
+    user, token = nodes.subscribe("apns")
+    witness, other_token = nodes.subscribe("apns")
+    group = nodes.api("POST", "/conversations", {"type": "group", "user_ids": [user, witness]}, "ann")["id"]
+    nodes.api("PUT", "/me", {"quiet_until": time.time() + 3_600}, user)
+    night = nodes.api("POST", "/server/messages", {"as": "ann", "conversation_id": group, "content": "night"})
+    apns.next(other_token)
+    assert "paused notifications" in str(nodes.admin(f"/admin/messages/{night['id']}/push"))
+    nodes.api("PUT", "/me", {"quiet_until": None}, user)
+    nodes.send(user, "morning")
+    aps = apns.next(token).json["aps"]
+    assert (aps["alert"]["body"], aps["badge"]) == ("morning", 2)
+
+
 def test_after_a_5xx_apns_gets_the_next_message_at_once(nodes, apns):
     user, token = nodes.subscribe("apns")
     apns.answers[token] = [(503, {"reason": "ServiceUnavailable"})]

@@ -75,7 +75,7 @@ def check_frames(client, headers, file):
 
     def session(user):
         url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=calls,changes,polls,signals,streams"
-        url += ",state" if user == "bob" else ""
+        url += ",buttons,state" if user == "bob" else ""
         return connect(url, subprotocols=["roost.v1"], additional_headers={**headers, "Roost-As": user})
 
     with session("alice") as alice, session("bob") as bob:
@@ -95,6 +95,8 @@ def check_frames(client, headers, file):
         poll = send(alice, "send", "accepted", **there, content="?", poll={"options": ["a", "b"]}, thread=first["seq"])
         send(alice, "vote", "accepted", **there, seq=poll["seq"], options=[1])
         send(alice, "close_poll", "accepted", **there, seq=poll["seq"])
+        asked = send(alice, "send", "accepted", **there, content="?", buttons={"items": [{"id": "a", "label": "A"}]})
+        send(alice, "press", "accepted", **there, seq=asked["seq"], button="a")
         answer = {**there, "seq": send(bob, "send", "accepted", **there, content="", streaming=True)["seq"]}
         send(bob, "append", "resend", **answer, offset=2, text="!")
         send(bob, "append", **answer, offset=0, text="Hi!")

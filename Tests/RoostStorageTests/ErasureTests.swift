@@ -24,6 +24,7 @@ import Testing
         // The row of a call names two devices, but is deleted half a minute after the call.
         "call_messages", "voice_calls",
         "thread_follows", "thread_replies", "thread_sightings", "votes", "replaced_changes",
+        "identity_links", "incoming_hooks",
     ]
 
     private let store: SQLiteStore

@@ -22,7 +22,7 @@ import Testing
             50: "thread_replies", 51: "thread_follows", 52: "push_lines",
             55: "descriptions", 56: "newcomers",
             60: "voice_calls", 61: "call_messages",
-            70: "replaced_changes", 71: "thread_sightings",
+            70: "replaced_changes", 71: "thread_sightings", 72: "identity_links", 73: "incoming_hooks",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -74,6 +74,8 @@ import Testing
             by: MessageRow(
                 conversation: conversation(1), seq: 4, index: 5, sentAt: 6, id: MessageID(.zero), sender: user(2),
                 contentHash: 7, target: 3)),
+        IdentityLink(from: user(1), to: user(2)),
+        IncomingHook(in: conversation(1), id: InviteID(.zero), user: user(2), creator: user(1), createdAt: 3),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {

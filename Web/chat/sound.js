@@ -96,4 +96,4 @@ async function start() {
 }
 
 /** Audio that runs keeps the device awake, even while it is silent. */
-const rest = () => holders.size || context?.suspend().catch(() => {})
+const rest = () => holders.size ? undefined : context?.suspend().catch(() => {})

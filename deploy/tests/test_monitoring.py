@@ -77,7 +77,7 @@ class MonitoringTests(DeployTest):
         self.execute("promtool", "check", "metrics", input=get(self.nodes[0]["admin_port"], "/metrics"))
 
         targets = {f"10.0.0.{n}:9001": f"127.0.0.1:{node['admin_port']}" for n, node in enumerate(self.nodes, 1)}
-        self.adapt("prometheus/prometheus.yml", targets | {"15s": "2s"})
+        self.adapt("prometheus/prometheus.yml", targets | {"15s": "2s", ":9093": f":{self.free_port()}"})
         self.adapt("prometheus/alerts.yml", {})
         (self.directory / "roost-admin-token").write_text(TOKEN)
         port = self.free_port()

@@ -71,7 +71,8 @@ export class Listing {
   /** @param {string} name */
   async find(name) {
     const found = []
-    for (let cursor; cursor !== null && found.length < PAGE;) {
+    let cursor
+    while (cursor !== null && found.length < PAGE) {
       /** @type {Page} */
       const page = await this.#core.http.get('/conversations', { q: name, limit: PAGE, cursor })
       this.#core.catalog.learn(page.conversations)

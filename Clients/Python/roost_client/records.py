@@ -168,6 +168,8 @@ class Call(Record):
     video: bool = False
     duration: int = 0
     """Whole seconds. It is 0 unless the call was answered."""
+    failed: bool = False
+    """It was answered, but never connected. Its outcome is `missed`."""
 
 
 @dataclass(frozen=True, kw_only=True)

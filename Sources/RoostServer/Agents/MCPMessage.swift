@@ -18,20 +18,6 @@ struct MCPMessage {
         var message: String
         var status: HTTPResponseStatus = .badRequest
         var data: JSONText?
-
-        func reply(to id: ByteBuffer?) -> Response {
-            var reply: Response = .object {
-                $0.field("jsonrpc", "2.0")
-                $0.field("id", id)
-                $0.object("error") {
-                    $0.field("code", code.rawValue)
-                    $0.field("message", message)
-                    $0.field("data", ifPresent: data)
-                }
-            }
-            reply.status = status
-            return reply
-        }
     }
 
     /// This revision has no handshake.
@@ -77,17 +63,5 @@ struct MCPMessage {
             $0.field("requested", asked)
         }
         throw Failure(code: .unsupportedVersion, message: "this protocol version is not supported", data: data)
-    }
-
-    func reply(_ fields: (inout JSONText) -> Void) -> Response {
-        .object {
-            $0.field("jsonrpc", "2.0")
-            $0.field("id", id)
-            $0.object("result") {
-                // Older clients refuse a field in the answer to a ping.
-                if method != "ping" || version != nil { $0.field("resultType", "complete") }
-                fields(&$0)
-            }
-        }
     }
 }

@@ -17,14 +17,30 @@ import Testing
                 PushSubscription(.webhook, token: text)))
     }
 
-    private func subscribed(after commands: Command...) -> [PushRecipient.Device] {
+    private func subscribed(after commands: Command..., at seconds: Int64 = 0, _ signIns: SignInPolicy = SignInPolicy())
+        -> [PushRecipient.Device]
+    {
         var machine = Machine()
         machine.apply(Command(account(1)))
         machine.apply(Self.subscribe(1, "one"), stamp: 10)
         machine.apply(Self.subscribe(2, "two"), stamp: 10)
         for command in commands { machine.apply(command, stamp: 20) }
         machine.restart()
-        return PushRecipient(user(1), in: machine.state)?.devices ?? []
+        let replica = ReplicaView(
+            state: machine.state, known: machine.tables, node: "n1", time: seconds * 1_000_000, generation: nil,
+            isGone: false, group: RaftConfiguration(voters: []), persistedIndex: 0, searches: false, duties: [])
+        replica.signIns = signIns
+        return PushRecipient(user(1), in: replica)?.devices ?? []
+    }
+
+    @Test func pushesEndWithASignInThatOnlyAProviderCanRenew() {
+        let (link, acme) = (
+            Command(ChangeAccountCommand(user(1), .link("acme:una"))), SignInPolicy(issuersWithLogin: ["acme"])
+        )
+        #expect(subscribed(after: link, at: 999, acme).count == 2)
+        #expect(subscribed(after: link, at: 1_000, acme).isEmpty)
+        #expect(subscribed(at: 1_000, acme).count == 2)
+        #expect(subscribed(at: 1_000, SignInPolicy(allowsPasswords: false)).isEmpty)
     }
 
     @Test func signingOutEndsASubscription() {

@@ -34,6 +34,8 @@ enum FuzzedInput {
         case preview
         /// Long texts that repeat themselves, for the parsers of Markdown, HTML and links.
         case text
+        /// What incoming hooks and agents send.
+        case program
 
         init?(_ byte: UInt8) { self.init(rawValue: Int(byte & 15)) }
     }
@@ -57,6 +59,7 @@ enum FuzzedInput {
         case .export: FuzzedExport.flaw(in: Array(input.dropFirst()))
         case .preview: FuzzedPreview.flaw(in: Array(input.dropFirst()))
         case .text: FuzzedText(input.dropFirst()).flaw
+        case .program: FuzzedProgram.flaw(in: Array(input.dropFirst()))
         case nil: nil
         }
     }

@@ -3,7 +3,7 @@ import RoostModel
 
 @testable import RoostServer
 
-/// A long text for the parsers of Markdown, HTML and links. The input is a beginning, a piece that is repeated, and an
+/// A long text for the parsers of Markdown, mrkdwn, HTML and links. The input is a beginning, a repeated piece and an
 /// end, with a zero byte between them. Repetition is what makes a parser that is not linear slow.
 struct FuzzedText {
     private let parts: [[UInt8]]
@@ -37,7 +37,7 @@ struct FuzzedText {
             if words.utf8.count > 4 * text.utf8.count { return "the words are much longer than the text" }
         }
         _ = WebLink("https://example.org/a")?.appears(in: text)
-        return FuzzedPreview.flaw(in: bytes)
+        return FuzzedPreview.flaw(in: bytes) ?? FuzzedProgram.flaw(inText: text)
     }
 
     private func seconds(for length: Int) -> Double {

@@ -104,7 +104,7 @@ export const mayHaveLink = text => /:\/\/|www\./i.test(text)
  * @param {string} text @returns {Promise<string>}
  */
 const withEmoji = text => Promise.race([
-  load('../chat/emoji-completion').then(module => module.withEmoji(text)).catch(() => text),
+  load('../chat/emoji-completion').then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])
 

@@ -19,7 +19,8 @@ export const styles = 'buttons'
  */
 export function draw(place, chat, message) {
   place.message = message
-  const { items = [], pressed = null, for: meant = [] } = message.buttons ?? {}
+  if (!message.buttons) return place.replaceChildren(place.drawing = '')
+  const { items, pressed, for: meant } = message.buttons
   const { role, silencedUntil, blocked } = chat.conversation
   const isForOthers = meant.length > 0 && !meant.includes(String(roost.me?.id))
   const disabled = isForOthers || !role || blocked || Boolean(silencedUntil)

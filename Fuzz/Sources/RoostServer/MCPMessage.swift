@@ -1,0 +1,1 @@
+../../../Sources/RoostServer/Agents/MCPMessage.swift

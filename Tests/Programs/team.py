@@ -1,0 +1,103 @@
+"""Real nodes and their users, by plain HTTP: ROOST=.build/release/roost python3 -m pytest Tests/Programs"""
+
+import contextlib
+import http.client
+import json
+import os
+import subprocess
+import time
+import uuid
+from pathlib import Path
+from urllib.parse import urlsplit
+
+REPOSITORY = Path(__file__).parents[2]
+ROOST = Path(os.environ.get("ROOST", REPOSITORY / ".build/release/roost")).resolve()
+PATIENCE = 120
+PASSWORD = "correct horse battery"
+
+
+def until(condition):
+    deadline = time.monotonic() + PATIENCE
+    while time.monotonic() < deadline:
+        with contextlib.suppress(ConnectionError):
+            if result := condition():
+                return result
+        time.sleep(0.1)
+    raise TimeoutError(condition)
+
+
+def request(method, url, body=None, token=None, **headers):
+    """Returns the status, and the JSON or else the bytes of the answer."""
+    place = urlsplit(url)
+    headers = {"Content-Type": "application/json"} | {name.replace("_", "-"): text for name, text in headers.items()}
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    with contextlib.closing(http.client.HTTPConnection(place.netloc, timeout=PATIENCE)) as connection:
+        target = url.partition(place.netloc)[2]
+        connection.request(method, target, data, headers | ({"Authorization": f"Bearer {token}"} if token else {}))
+        answer = connection.getresponse()
+        content = answer.read()
+        return answer.status, json.loads(content) if content.startswith((b"{", b"[")) else content
+
+
+def succeed(*arguments, **options):
+    status, answer = request(*arguments, **options)
+    assert status == 200, answer
+    return answer
+
+
+class Team(contextlib.ExitStack):
+    def __init__(self, directory, port, count, **settings):
+        super().__init__()
+        nodes = [
+            {"id": f"n{n}", "host": "127.0.0.1", "data_dir": f"n{n}"}
+            | {f"{kind}_port": port + 3 * n + step for step, kind in enumerate(("client", "peer", "admin"))}
+            for n in range(count)
+        ]
+        self.directory = directory
+        self.urls = [f"http://127.0.0.1:{node['client_port']}" for node in nodes]
+        self.admin = f"http://127.0.0.1:{port + 2}/admin"
+        usual = {"cluster": "test", "replication": count, "partitions": 4, "security": {"scrypt_log_n": 10}}
+        (directory / "cluster.json").write_text(json.dumps(usual | settings | {"nodes": nodes}))
+        log = self.enter_context((directory / "log").open("w"))
+        process = subprocess.Popen([ROOST, "up"], cwd=directory, stdout=subprocess.PIPE, stderr=log, text=True)
+        self.callback(process.communicate)
+        self.callback(process.terminate)
+        assert any(line.startswith("cluster test ready") for line in process.stdout), (directory / "log").read_text()
+        self.key = succeed("POST", self.admin + "/apikeys", {"name": "tests", "scope": "write"})["key"]
+
+    def user(self, name):
+        username = f"u{uuid.uuid4().hex[:8]}"
+        succeed("POST", self.urls[0] + "/api/register", {"username": username, "password": PASSWORD})
+        user = User(self, username)
+        user.call("PUT", "/me", {"name": name})
+        return user
+
+    def is_online(self, user):
+        return any(device["node_id"] for device in succeed("GET", f"{self.admin}/users/{user}")["devices"])
+
+    def run(self, *arguments):
+        return subprocess.check_output([ROOST, *arguments], cwd=self.directory, text=True, timeout=PATIENCE)
+
+
+class User:
+    def __init__(self, team, username):
+        self.team, self.username = team, username
+        login = succeed("POST", team.urls[0] + "/api/login", {"username": username, "password": PASSWORD})
+        self.id, self.token = login["user_id"], login["access_token"]
+
+    def attempt(self, method, path, body=None):
+        return request(method, f"{self.team.urls[0]}/api{path}", body, self.token)
+
+    def call(self, method, path, body=None):
+        return succeed(method, f"{self.team.urls[0]}/api{path}", body, self.token)
+
+    def group(self, name, *others):
+        wanted = {"type": "group", "name": name, "user_ids": [other.id for other in others]}
+        return self.call("POST", "/conversations", wanted)["id"]
+
+    def send(self, conversation, content, **more):
+        message = {"as": self.id, "conversation_id": conversation, "content": content, **more}
+        return succeed("POST", self.team.urls[0] + "/api/server/messages", message, self.team.key)["seq"]
+
+    def messages(self, conversation):
+        return self.call("GET", f"/conversations/{conversation}/messages?after=0")

@@ -1,0 +1,102 @@
+"""Programs that were written for Slack post into a group."""
+
+import shutil
+import subprocess
+
+import apprise
+import pytest
+from slack_sdk.webhook import WebhookClient
+from team import REPOSITORY, Team, request, succeed, until
+
+OK = (200, b"ok")
+GONE = (404, b"no_service")
+
+
+@pytest.fixture
+def hook(ann, group):
+    return ann.call("POST", f"/conversations/{group}/incoming-hooks", {"name": "Alerts"})
+
+
+def test_an_alert_fires_and_resolves(bob, group, hook, tmp_path):
+    example = (REPOSITORY / "deploy/prometheus/alertmanager.yml").read_text()
+    (tmp_path / "config.yml").write_text(example.replace("10s", "0s").replace("1m", "1s"))
+    (tmp_path / "roost-hook-url").write_text(hook["url"] + "\n")
+    options = ["--config.file=config.yml", "--storage.path=.", "--web.listen-address=127.0.0.1:19419"]
+    program = shutil.which("prometheus-alertmanager")
+    with subprocess.Popen([program, *options, "--cluster.listen-address="], cwd=tmp_path) as alertmanager:
+        try:
+            url = "http://127.0.0.1:19419/api/v2/alerts"
+            alert = {"labels": {"alertname": "RoostNodeDown"}, "annotations": {"summary": "node_2 does not answer"}}
+            until(lambda: request("POST", url, [alert])[0] == 200)
+            until(lambda: bob.messages(group))
+            began = succeed("GET", url)[0]["updatedAt"]
+            succeed("POST", url, [alert | {"endsAt": began}])
+            until(lambda: bob.messages(group)[1:])
+        finally:
+            alertmanager.kill()
+    firing, resolved = bob.messages(group)
+    assert "[FIRING:1] RoostNodeDown" in firing["content"] and "node_2 does not answer" in firing["content"]
+    assert "[RESOLVED]" in resolved["content"]
+    assert (firing["meta"]["color"], resolved["meta"]["color"]) == ("#a30200", "#2eb886")
+
+
+def test_slack_sdk_and_apprise(bob, group, hook):
+    blocks = [
+        {"type": "header", "text": {"type": "plain_text", "text": "ビルド 7"}},
+        {"type": "section", "fields": [{"type": "mrkdwn", "text": "*Log:* <https://ci.example/7|open>"}]},
+    ]
+    assert WebhookClient(hook["url"]).send(text="for the notification", blocks=blocks).body == "ok"
+    assert apprise.Apprise(hook["url"].replace("http", "mmost", 1).replace("/hooks/", "/")).notify("резервная копия")
+    texts = [message["content"] for message in bob.messages(group)]
+    assert texts == ["**ビルド 7**\n\n**Log:** [open](https://ci.example/7)", "резервная копия"]
+
+
+def test_a_sender_forges_nothing(ann, bob, group, hook):
+    other = ann.group("other")
+    forged = {"as": ann.id, "channel": other, "mentions": ["all"], "buttons": {"items": [{"id": "a", "label": "a"}]}}
+    assert request("POST", hook["url"], {"text": "@all", "username": "Анна", **forged}) == OK
+    assert request("POST", hook["url"], {"text": "<!here> down"}) == OK
+    plain, loud = bob.messages(group)
+    assert (plain["sender_id"], plain["type"], plain["meta"]) == (hook["user_id"], "markdown", {"username": "Анна"})
+    assert not {"mentions", "buttons"} & set(plain) and loud["mentions"] == ["all"] and not ann.messages(other)
+    conversation = bob.call("GET", f"/conversations/{group}")
+    assert [conversation[field] for field in ("member_count", "unread", "mentions")] == [2, 2, 1]
+
+
+def test_bad_bodies_get_plain_words_and_a_long_one_is_shortened(bob, group, hook):
+    assert request("POST", hook["url"], b"{") == (400, b"invalid_payload")
+    assert request("POST", hook["url"], {"text": " ", "blocks": []}) == (400, b"no_text")
+    assert request("POST", hook["url"][:-6] + "AAAAAA", {"text": "a"}) == GONE
+    assert request("POST", hook["url"], {"text": "ж" * 60_000}) == OK
+    [message] = bob.messages(group)
+    assert message["content"].endswith("жж…")
+
+
+def test_a_repeated_delivery_is_one_message_at_any_node(team, bob, group, hook):
+    for url in team.urls:
+        assert request("POST", hook["url"].replace(team.urls[0], url), {"text": "a"}, X_Gitea_Delivery="7") == OK
+    assert len(bob.messages(group)) == 1
+
+
+def test_it_outlasts_its_maker_until_it_is_ended(team, ann, bob, group, hook):
+    path = f"/conversations/{group}/incoming-hooks"
+    calls = [("GET", path), ("POST", path, {"name": "a"}), ("DELETE", f"{path}/{hook['id']}")]
+    assert [bob.attempt(*call)[0] for call in calls] == [403] * 3
+    ann.call("DELETE", "/me", {})
+    until(lambda: bob.attempt("GET", path)[0] == 200)
+    assert request("POST", hook["url"], {"text": "a"}) == OK
+    url = hook.pop("url")
+    assert bob.call("GET", path)["hooks"] == [hook] and hook in succeed("GET", team.admin + "/incoming-hooks")["hooks"]
+    succeed("DELETE", f"{team.admin}{path}/{hook['id']}")
+    assert request("POST", url, {"text": "a"}) == GONE
+    assert url.rpartition("/")[2] not in (team.directory / "log").read_text()
+
+
+def test_a_flood_gets_503_and_leaves_others_alone(tmp_path):
+    with Team(tmp_path, 19_410, 1, limits={"calls_per_second_user": 2}) as team:
+        ann = team.user("Ann")
+        path = f"/conversations/{ann.group('ops')}/incoming-hooks"
+        loud, calm = (ann.call("POST", path, {"name": name})["url"] for name in "ab")
+        answers = (request("POST", loud, {"text": "a" * 400_000}) for _ in range(50))
+        assert next(answer for answer in answers if answer != OK) == (503, b"rate_limited")
+        assert request("POST", calm, {"text": "a"}) == OK
