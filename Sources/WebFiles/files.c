@@ -2014,6 +2014,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/sign-on.js"
+        };
+        return (struct web_file){"Web/dashboard/model/sign-on.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/watch.js"
         };
         return (struct web_file){"Web/dashboard/model/watch.js", bytes, sizeof bytes};
@@ -2149,6 +2155,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/parts/lost.js"
         };
         return (struct web_file){"Web/dashboard/parts/lost.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/menu.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/menu.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -151,6 +151,6 @@ suite('a device that returns', () => {
     await device.visit('s3', { state: 's3' })
     await eventually(() => frames.some(({ op }) => op === 'subscribe'))
     await (await device.roost.open('dan')).send('hi')
-    assert.deepEqual(frames.filter(({ op }) => op === 'subscribe').map(({ presence }) => presence.length), [2])
+    assert.deepEqual(frames.filter(({ op }) => op === 'subscribe').map(({ presence }) => presence.length), [3])
   })
 })

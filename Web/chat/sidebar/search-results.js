@@ -150,7 +150,7 @@ export class SearchResults extends Follower {
 
   /** The arrows go from the field through the results, Enter takes the first. */
   #key(event) {
-    const buttons = [...this.querySelectorAll('button:not(.operator)')].filter(button => !button.hidden)
+    const buttons = [...this.querySelectorAll('button')].filter(button => !button.matches('[hidden], .operator'))
     const isCurrent = this.#text === this.#field.value
     if (event.key === 'Escape' && (this.#field.value || this.#within)) event.preventDefault()
     if (event.key === 'Escape') this.close()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { barriers, skip as noAxe } from './support/axe.js'
-import { Key } from './support/browser.js'
+import { Key, PHONE } from './support/browser.js'
 import { all, startPhones } from './support/phones.js'
 import { skip } from './support/scene.js'
 
@@ -132,5 +132,42 @@ describe('calls', { skip, timeout: 600_000 }, () => {
     await bob.reaches('ended')
     await all([ann, bob, bobsOther], ({ page }) => page.seeInList('📞 Video call'))
     await bobsOther.page.until(() => wakeLocks.size === 0)
+  })
+
+  test('on a phone a video call fills the screen, also if it is answered without video', async () => {
+    await bob.page.resize(PHONE)
+    await ann.press('Video call')
+    await bob.press('Answer without video')
+    await bob.page.see('.call.large .remote')
+    assert.equal(await bob.page.run(() => client.call.camera), false)
+  })
+
+  test('another microphone takes over, and a screen that the system refuses is told', async () => {
+    const before = await ann.page.run(() => {
+      navigator.mediaDevices.getDisplayMedia = () =>
+        Promise.reject(new DOMException('Permission denied by system', 'NotAllowedError'))
+      return client.call.localAudio.id
+    })
+    await ann.press('Camera and microphone')
+    await ann.page.click('.menu button', 'Fake Audio Input 2')
+    await ann.page.until(before => (client.call.localAudio?.id ?? before) !== before, before)
+    await bob.receives('audio')
+    await ann.press('Share screen')
+    await ann.page.seeNote('The screen cannot be shared')
+    await ann.press('Hang up')
+    await bob.reaches('ended')
+  })
+
+  test('a call that never connects has failed, and one to somebody quiet is missed without a ring', async () => {
+    await ann.page.run(() => { RTCPeerConnection.prototype.setLocalDescription = () => new Promise(() => {}) })
+    await ann.press('Voice call')
+    await bob.press('Answer')
+    await ann.reaches('connecting')
+    await ann.press('Hang up')
+    await bob.page.see('.call-line', 'Call failed')
+    const last = await bob.page.run(() => client.updateSettings({ quietUntil: 4e12 }).then(() => client.call.id))
+    await ann.press('Voice call')
+    await bobsOther.page.seeInList('📞 Missed call')
+    assert.equal(await bob.page.run(() => client.call.id), last)
   })
 })

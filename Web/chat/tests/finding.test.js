@@ -113,7 +113,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     await seeInView('remember this')
 
     await page.showList()
-    await page.click('.filter')
+    await page.click('.filters [value=unread]')
     await page.until(() => $$('roost-conversation').map(row => row.conversation.title).join() === 'Old')
     await scene.open('Old')
     await until(dan.conversations(), list => list.get(old.id)?.unread === 0)

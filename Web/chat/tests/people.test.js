@@ -23,7 +23,7 @@ describe('people', { skip, timeout: 600_000 }, () => {
     await page.see('.welcome .person', scene.bob.me.name)
     const names = Array.from({ length: 50 }, (_, number) => `user${10 + number}`)
     for (const username of names) await operate('POST', 'users', { username, password: 'long enough' })
-    await page.click('roost-conversations > .people')
+    await page.click('#sidebar .people')
     await page.see('dialog .person', 'user10')
     await page.click('dialog button', 'Show more')
     await page.see('dialog .person:has(:focus)', 'user57')

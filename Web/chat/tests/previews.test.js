@@ -74,14 +74,18 @@ describe('link previews', { skip, timeout: 600_000 }, () => {
     assert.equal((await scene.say(chat, '')).preview, null)
   })
 
-  test('a slow page does not delay its message, and its late answer is ignored', async () => {
+  test('a slow page does not delay its message, which gets its preview afterwards and can lose it again', async () => {
     const chat = await scene.openGroup('Hurrying')
     const asked = once(held, 'request')
     await paste(`http://${host}/slow`)
     const [response] = await asked
-    assert.equal((await scene.say(chat, '')).preview, null)
-    response.end(pageOf('Too late'))
-    await paste(`http://${host}/next`)
-    assert.match(await page.run(card => card.textContent, await page.see('.card')), /^Page next/)
+    const sent = scene.say(chat, '')
+    held.on('request', again => sent.then(() => again.end(pageOf('Late'))))
+    assert.equal((await sent).preview, null)
+    response.end(pageOf('Late'))
+    await page.see('roost-message .card', 'Late')
+    await scene.press('Late', 'Remove the preview')
+    await page.until(() => !$('.card'))
+    await page.seeNo('Edited')
   })
 })

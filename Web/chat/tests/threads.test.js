@@ -67,7 +67,7 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     const root = await rootOfAnn(chat, 'Ideas?')
     await Promise.all(Array.from({ length: 40 }, (_, index) => chat.send({ text: `idea ${index}`, thread: root.seq })))
     await countIs(chat, 40)
-    await page.see('roost-conversations > .threads', '40')
+    await page.see('[value=threads][title^="40 "]')
     await page.see('roost-conversation .thread-count', '40')
     await page.see('roost-conversation .last:has([aria-label="In a thread"])', 'idea 39')
     await scene.open('Counting')
@@ -90,11 +90,11 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await countIs(chat, 0)
 
     await chat.send({ text: 'the last', thread: root.seq })
-    await page.click('roost-conversations > .threads', '1')
+    await page.click('[value=threads][title^="1 "]')
     await page.see('roost-threads .result .count', '1')
     await page.click('roost-threads button', 'Mark all as read')
     await seeNone('roost-threads .count')
-    await page.click('roost-threads .back')
+    await page.click('.filters [value=all]')
   })
 
   test('a reply in a direct chat counts like any message, in the row and in the title', async () => {
@@ -206,11 +206,11 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await scene.open('News')
     await page.click('roost-view .replies')
     await page.see('roost-thread .closed', 'Only admins write here.')
-    await page.click('roost-conversations > .threads')
+    await page.click('[value=threads]')
     await page.click('roost-thread .follow', 'Follow')
     await page.see('roost-threads .result', 'We are open')
     assert.deepEqual(await barriers(page), [])
-    await page.click('roost-threads .back')
+    await page.click('.filters [value=all]')
     await page.click('roost-thread header .back')
   })
 

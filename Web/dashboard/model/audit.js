@@ -40,6 +40,10 @@ const deeds = {
     role ? `made ${role === 'admin' ? 'an admin' : 'a plain user'}` : 'given another role',
   ],
   'PUT /admin/users/*/bot': (user, { bot }) => [[user], bot === 'false' ? 'unmarked as a bot' : 'marked as a bot'],
+  'PUT /admin/users/*/link': (user) => [[user], 'linked to a provider’s user'],
+  'DELETE /admin/users/*/link': (user) => [[user], 'unlinked'],
+  'POST /admin/readmissions': () => ['A provider’s user', 'let back in'],
+  'DELETE /admin/conversations/*/incoming-hooks/*': () => ['An incoming webhook', 'revoked'],
   'POST /admin/invites': () => ['An invite', 'created'],
   'DELETE /admin/invites/*': () => ['An invite', 'revoked'],
   'POST /admin/conversations/*/members': (_, { action = '', users }) => [

@@ -13,7 +13,7 @@ const policy = "default-src 'self'; object-src 'none'; base-uri 'none'; form-act
 /** Nodes that are dead, and what was posted. */
 let dead = []
 const posted = []
-const metrics = { roost_elections_total: 0 }
+const metrics = { roost_failover_elections_total: 0 }
 const message = { id: 'm', sender_id: 'mallory', content: '<b>buy now</b>', poll: { options: ['pills', 'more'] } }
 const reports = [{ conversation_id: 'c', seq: 7, reporter_id: 'ann', reason: 'spam', reported_at: 1, message }]
 reports[0].reporter_count = 1

@@ -232,6 +232,19 @@ export class Browser {
     await this.#call('POST', `/element/${element[ELEMENT]}/value`, { text })
   }
 
+  /** Types wherever the focus is. */
+  typeBlindly(text) {
+    const actions = [...text].flatMap(value => [{ type: 'keyDown', value }, { type: 'keyUp', value }])
+    return this.#call('POST', '/actions', { actions: [{ type: 'key', id: 'keyboard', actions }] })
+  }
+
+  async hover(selector) {
+    const origin = await this.see(selector)
+    await this.run(origin => origin.scrollIntoView({ block: 'center' }), origin)
+    const actions = [{ type: 'pointerMove', origin, x: 0, y: 0 }]
+    await this.#call('POST', '/actions', { actions: [{ type: 'pointer', id: 'mouse', actions }] })
+  }
+
   async allowNotifications() {
     const origin = await this.run(() => navigator.serviceWorker.ready.then(() => location.origin))
     await this.#engine.allowNotifications(origin)
@@ -305,4 +318,5 @@ function keepNotes() {
 /** Keys as WebDriver names them. */
 export const Key = {
   Enter: '\uE007', ArrowUp: '\uE013', ArrowDown: '\uE015', ArrowLeft: '\uE012', Escape: '\uE00C', Control: '\uE009',
+  Release: '\uE000',
 }

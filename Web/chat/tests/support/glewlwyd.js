@@ -32,8 +32,7 @@ export class Glewlwyd {
       }
       this.#process.on('exit', () => reject(new Error(said)))
     })
-    const login = await this.call('POST', 'auth', { username: 'admin', password: 'password' })
-    ;[this.#cookie] = login.headers.get('set-cookie').split(';')
+    await this.#become('admin')
     const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
     await this.call('POST', 'mod/plugin', { module: 'oidc', name: 'oidc', parameters: {
       iss: this.issuer, 'jwt-type': 'rsa', 'jwt-key-size': '256', 'jwks-show': true,
@@ -71,6 +70,18 @@ export class Glewlwyd {
   addUser(username, name) {
     const email = `${username}@acme.example`
     return this.call('POST', 'user', { username, name, email, password: 'password', scope: ['openid'] })
+  }
+
+  async consent(username, client) {
+    await this.#become(username)
+    await this.call('PUT', `auth/grant/${client}`, { scope: 'openid' })
+    await this.#become('admin')
+  }
+
+  async #become(username) {
+    this.#cookie = ''
+    const login = await this.call('POST', 'auth', { username, password: 'password' })
+    ;[this.#cookie] = login.headers.get('set-cookie').split(';')
   }
 
   async call(method, path, body) {

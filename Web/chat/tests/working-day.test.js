@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { barriers, skip as noAxe } from './support/axe.js'
+import { Key, isPhone } from './support/browser.js'
+import { Scene, skip } from './support/scene.js'
+
+describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, () => {
+  let scene, page, chat
+
+  before(async () => {
+    ;({ page } = scene = await Scene.start(23_520, 'en-US', { calls: { group_url: 'https://meet.example/{room}' } }))
+    await scene.bob.updateProfile({ name: 'Anna Karlsson' })
+    chat = await scene.openGroup('Office')
+  })
+  after(() => scene?.stop())
+
+  const arrives = text => until(chat, () => chat.messages.at(-1)?.text === text)
+  const hasNoBarriers = async () => assert.deepEqual(await barriers(page), [])
+  async function unfold(opener, title) {
+    await page.click(opener)
+    await page.click('dialog summary', title)
+  }
+
+  test('an empty chat says what to do', () => page.see('.intro', 'Write a message'))
+
+  test('typing after a click goes to the field whole, and takes no reaction or vote back', async () => {
+    await chat.send({ text: 'Monday?', poll: { options: ['yes', 'no'] } })
+    for (const place of ['[data-part=text]', '.quick button', 'label']) {
+      await page.click(`roost-message ${place}`)
+      await page.typeBlindly(` sorry, ${place}${Key.Enter}`)
+      await arrives(`sorry, ${place}`)
+      await page.hover('roost-message [data-part=text]')
+    }
+    await until(chat, () => chat.messages[0].reactions[0]?.count === 1 && chat.messages[0].poll.counts[0] === 1)
+    await page.hover('.reactions button')
+    await page.see(`[data-who="${scene.ann.me.name}"]`)
+  })
+
+  test('keys format, a code block takes Enter, and codes become emoji', async () => {
+    const bold = `${Key.Control}b${Key.Release}`
+    await page.send(`${bold}now${bold} [plan](https://a.example/b) :100: :raised_hands:`)
+    await arrives('*now* [plan](https://a.example/b) 💯 🙌')
+    await page.see('a[href="https://a.example/b"]', 'plan')
+    await page.send(['```', 'a :100:', '```'].join(Key.Enter))
+    await arrives('```\na :100:\n```')
+    await page.see('.code button')
+  })
+
+  test('a paste keeps its text, and twelve files all arrive', async () => {
+    assert.ok(await page.run(() => {
+      const clipboardData = new DataTransfer()
+      clipboardData.setData('text/plain', 'a\tb')
+      for (let number = 0; number < 12; number++) clipboardData.items.add(new File(['x'], `${number}.txt`))
+      return $('textarea').dispatchEvent(new ClipboardEvent('paste', { bubbles: true, cancelable: true, clipboardData }))
+    }))
+    await page.send('files')
+    await until(chat, () => chat.messages.flatMap(({ attachments }) => attachments).length === 12)
+  })
+
+  test('a mention that would reach nobody gets a hint', async () => {
+    await page.type('textarea', '@Anna K')
+    await page.click('#mentions li', 'Anna Karlsson')
+    assert.deepEqual((await scene.say(chat, 'and @here look')).mentions.includes('all'), true)
+    await page.send('@Anna please')
+    await page.click('.hint button', 'Mention Anna Karlsson')
+    assert.deepEqual((await scene.say(chat, '')).mentions, [scene.bob.me.id])
+    await chat.setRules({ membersAdd: true })
+    const { me: dora } = await scene.join('dora')
+    await page.send(`@${dora.username} hello`)
+    await page.see('.hint', 'is not in this group')
+    await hasNoBarriers()
+    await page.click('.hint button', 'Add dora')
+    await page.see('roost-view header', '4 members')
+    await page.until(() => $('.hint').hidden)
+    assert.deepEqual((await scene.say(chat, '')).mentions, [dora.id])
+  })
+
+  test('a button is pressed, and a call goes to the meeting server', async () => {
+    await chat.send({ text: 'Deploy?', buttons: { once: true, items: [{ id: 'y', label: '<b>Go', style: 'primary' }] } })
+    await page.click('[data-part=buttons] button', '<b>Go')
+    await page.see('[data-part=buttons]', `<b>Go, by ${scene.ann.me.name}`)
+    await page.run(() => { globalThis.open = url => { globalThis.opened = url } })
+    await page.click('[data-part=video]')
+    await page.click('dialog button', 'Start the call')
+    const url = await page.run(() => globalThis.opened)
+    assert.match(url, /^https:..meet.example.\w{24}$/)
+    await arrives(`📹 Join the call: ${url}`)
+  })
+
+  test('an admin makes a hook, and anybody a token, a status and a pause', async () => {
+    await chat.setRole(scene.ann.me.id, 'admin')
+    await page.see('roost-event', 'You are now an admin')
+    const create = async () => {
+      await page.type('details[open] input', `Robot${Key.Enter}`)
+      const secret = await page.until(() => $('.to-copy pre')?.textContent)
+      await hasNoBarriers()
+      return secret
+    }
+    await unfold('header [data-part=about]', 'Incoming webhooks')
+    await fetch(await create(), { method: 'POST', body: '{"username":"CI","text":"*built*"}' })
+    await scene.closeDialogs()
+    await page.see('roost-markdown b', 'built')
+    await unfold('[data-show=settings]', 'Agents')
+    assert.match(await create(), /^agent_/)
+    await page.click('summary', 'Status')
+    await page.type('details[open] .line input', `Lunch${Key.Enter}`)
+    await until(chat, () => chat.members.some(({ status }) => status?.text === 'Lunch'))
+    await page.until(() => !$('details[open]'))
+    await page.click('summary', 'Quiet time')
+    await page.click('dialog button', 'Pause for an hour')
+    await page.click('dialog label', 'Quiet hours')
+    await page.see('dialog small', 'Time zone')
+    await hasNoBarriers()
+    assert.equal((await scene.ann.settings()).quietHours.ranges.length, 2)
+    await scene.closeDialogs()
+    await page.see('#sidebar roost-avatar[quiet]')
+  })
+
+  test('a link into an open group offers to join it, and the chat that is left shows its draft', async () => {
+    const open = await scene.bob.createGroup({ name: 'Lisbon', people: [], visibility: 'open', history: 'all' })
+    await open.send('the itinerary')
+    await page.type('textarea', 'half a')
+    await scene.search('lisb')
+    await page.see('roost-results section', 'Open groups')
+    await page.type('#search', Key.Escape)
+    await page.visit(`${scene.cluster.urls[0]}/#${open.id}/0/1`)
+    await page.click('dialog button', 'Join')
+    await page.see('roost-message', 'the itinerary')
+    await page.see('roost-event', 'You joined')
+    await page.seeInList('Draft: half a')
+  })
+
+  test('a new device finds what lies behind 55 other chats', async () => {
+    await chat.send({ text: 'the budget is yours', mentions: [scene.cem.me.id] })
+    await scene.cem.conversations().archive(chat.id)
+    for (let number = 0; number < 55; number++) await scene.cem.createGroup({ name: `Room ${number}`, people: [] })
+    await page.run(() => { import('/roost.js').then(({ roost }) => roost.logout()) })
+    while (!await page.run(() => $('sign-in')?.hidden === false).catch(() => false));
+    await scene.signIn(scene.cem)
+    await page.see('roost-conversations .link', 'Archived (1)')
+    await page.click('.filters button', 'Mentions')
+    await page.see('roost-mentions', 'the budget is yours')
+    await hasNoBarriers()
+    await scene.search('in:offi has:poll from:karl')
+    await page.click('.suggestions button', 'Anna Karlsson')
+    await page.see('roost-results .result', 'Monday?')
+    assert.equal(await page.run(() => $$('roost-results .result').length), 1)
+    await hasNoBarriers()
+  })
+})
