@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+from pathlib import Path
 
 import apprise
 import pytest
@@ -22,8 +23,10 @@ def test_an_alert_fires_and_resolves(bob, group, hook, tmp_path):
     (tmp_path / "config.yml").write_text(example.replace("10s", "0s").replace("1m", "1s"))
     (tmp_path / "roost-hook-url").write_text(hook["url"] + "\n")
     options = ["--config.file=config.yml", "--storage.path=.", "--web.listen-address=127.0.0.1:19419"]
-    program = shutil.which("prometheus-alertmanager")
-    with subprocess.Popen([program, *options, "--cluster.listen-address="], cwd=tmp_path) as alertmanager:
+    program = Path(shutil.which("prometheus-alertmanager")).resolve()
+    # Debian's build has its templates in /usr/share, also if it was unpacked elsewhere.
+    inside = ["unshare", "-rm", "sh", "-c", 'mount --bind "$0" /usr/share && exec "$@"', program.parents[1] / "share"]
+    with subprocess.Popen([*inside, program, *options, "--cluster.listen-address="], cwd=tmp_path) as alertmanager:
         try:
             url = "http://127.0.0.1:19419/api/v2/alerts"
             alert = {"labels": {"alertname": "RoostNodeDown"}, "annotations": {"summary": "node_2 does not answer"}}
@@ -67,7 +70,7 @@ def test_bad_bodies_get_plain_words_and_a_long_one_is_shortened(bob, group, hook
     assert request("POST", hook["url"], b"{") == (400, b"invalid_payload")
     assert request("POST", hook["url"], {"text": " ", "blocks": []}) == (400, b"no_text")
     assert request("POST", hook["url"][:-6] + "AAAAAA", {"text": "a"}) == GONE
-    assert request("POST", hook["url"], {"text": "ж" * 60_000}) == OK
+    assert request("POST", hook["url"], {"text": "ж" * 40_000}) == OK
     [message] = bob.messages(group)
     assert message["content"].endswith("жж…")
 
@@ -97,6 +100,6 @@ def test_a_flood_gets_503_and_leaves_others_alone(tmp_path):
         ann = team.user("Ann")
         path = f"/conversations/{ann.group('ops')}/incoming-hooks"
         loud, calm = (ann.call("POST", path, {"name": name})["url"] for name in "ab")
-        answers = (request("POST", loud, {"text": "a" * 400_000}) for _ in range(50))
+        answers = (request("POST", loud, {"text": "a" * 200_000}) for _ in range(50))
         assert next(answer for answer in answers if answer != OK) == (503, b"rate_limited")
         assert request("POST", calm, {"text": "a"}) == OK

@@ -25,8 +25,9 @@ const goesOn = (before, message) =>
 
 /** A hook's payload may name a user. That stands only beside the hook's own name, so it forges no sender. */
 function senderOf({ sender, meta }) {
-  const other = sender.bot && typeof meta?.username === 'string' && meta.username !== sender.name && meta.username
-  return other ? `\u2068${nameOf(sender)}\u2069 · \u2068${other}\u2069` : nameOf(sender)
+  const other = sender.bot && typeof meta?.username === 'string' && meta.username
+  const isNews = other && other.toLowerCase() !== sender.name.toLowerCase()
+  return isNews ? `\u2068${nameOf(sender)}\u2069 · \u2068${other}\u2069` : nameOf(sender)
 }
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */

@@ -6,7 +6,7 @@ import { t } from '../language.js'
 import { writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
-import { nearMatch, withoutSigns } from '../text/excerpt.js'
+import { fromStartOfLine, nearMatch, withoutSigns } from '../text/excerpt.js'
 import { handleOf, howMany, lastWords, speaker, summary, wordsReady } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { writeLine } from './conversation-row.js'
@@ -38,8 +38,8 @@ wordsReady({ type: 'markdown' })
  * The node has already taken the signs out of Markdown. An excerpt without a match says less than a summary.
  * @param {import('/client.js').Found} message
  */
-const excerptOf = ({ type, excerpt = [] }) =>
-  excerpt.length < 2 ? null : type === 'markdown' ? excerpt : withoutSigns(excerpt)
+const excerptOf = ({ type, text, excerpt = [] }) =>
+  excerpt.length < 2 ? null : type === 'markdown' ? excerpt : withoutSigns(fromStartOfLine(excerpt, text))
 
 /** @param {import('/client.js').Found} message @returns {Row} */
 export function messageRow(message) {

@@ -7,6 +7,15 @@ const letters = new Intl.Segmenter(undefined, { granularity: 'grapheme' })
 const EDGE = '\uffff'
 
 /**
+ * An excerpt with the beginning of its line, where a node has cut that off.
+ * @param {string[]} excerpt @param {string} text
+ */
+export function fromStartOfLine([before, ...rest], text) {
+  const start = before[0] === '…' ? text.indexOf(before.slice(1) + rest[0]) : -1
+  return [start < 0 ? before : text.slice(text.lastIndexOf('\n', start) + 1, start) + before.slice(1), ...rest]
+}
+
+/**
  * An excerpt of a search without the signs of its formatting.
  * @param {string[]} excerpt
  */

@@ -64,15 +64,15 @@ test('the first person is invited by a link, which can be revoked', options, asy
 })
 
 test('an account is promoted, gets a new password and is disabled', options, async () => {
-  await page.click('[aria-label="Change daniel"]')
+  await browser.click('[aria-label="Change daniel"]')
   await carryOut('[aria-label="Make admin: daniel"]', 'Make admin')
   await browser.see('[data-heading=Role]', 'admin')
-  await page.click('[aria-label="Change daniel"]')
+  await browser.click('[aria-label="Change daniel"]')
   await carryOut('[aria-label="Reset password: daniel"]', 'Reset password')
   const password = await secret()
   assert.equal((await call('POST', '/api/login', { username: 'daniel', password })).status, 200)
   await browser.click('dialog button', 'Done')
-  await page.click('[aria-label="Change daniel"]')
+  await browser.click('[aria-label="Change daniel"]')
   await carryOut('[aria-label="Disable: daniel"]', 'Disable')
   await browser.see('[data-heading=Account]', 'disabled')
   assert.deepEqual(await barriers(browser), [])

@@ -4,6 +4,8 @@ const ARGUMENTS = [
   // A name for this machine at which a page is as insecure as at any plain-HTTP address.
   '--host-resolver-rules=MAP roost.test 127.0.0.1',
 ]
+/** Without a screen, Chromium tells pages that nothing can hover. */
+const WITH_MOUSE = '--blink-settings=primaryHoverType=2,availableHoverTypes=2'
 
 /** What WebDriver cannot do, by https://chromedevtools.github.io/devtools-protocol. `Browser` describes the methods. */
 export class Chromium {
@@ -20,7 +22,7 @@ export class Chromium {
   static capabilities(language, phone) {
     const deviceMetrics = { ...phone, pixelRatio: 1, touch: true, mobile: true }
     const mobileEmulation = phone ? { deviceMetrics } : undefined
-    const args = [...ARGUMENTS, `--accept-lang=${language}`]
+    const args = [...ARGUMENTS, `--accept-lang=${language}`, ...phone ? [] : [WITH_MOUSE]]
     return { 'goog:chromeOptions': { args, mobileEmulation }, 'goog:loggingPrefs': { browser: 'ALL' } }
   }
 
