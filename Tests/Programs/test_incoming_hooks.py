@@ -100,6 +100,6 @@ def test_a_flood_gets_503_and_leaves_others_alone(tmp_path):
         ann = team.user("Ann")
         path = f"/conversations/{ann.group('ops')}/incoming-hooks"
         loud, calm = (ann.call("POST", path, {"name": name})["url"] for name in "ab")
-        answers = (request("POST", loud, {"text": "a" * 200_000}) for _ in range(50))
+        answers = (request("POST", loud, {"text": "a" * 100_000}) for _ in range(50))
         assert next(answer for answer in answers if answer != OK) == (503, b"rate_limited")
         assert request("POST", calm, {"text": "a"}) == OK

@@ -10,6 +10,9 @@ import Testing
         ("<https://ci.example/a_(1)?b&amp;c|build 7>", "[build 7](https://ci.example/a_%281%29?b&c)"),
         ("<javascript:alert(1)|x> &lt;b&gt;", "<javascript:alert(1)|x> <b>"),
         ("`*a* &amp; b`", "`*a* & b`"), ("log:```a *b*```end", "log:\n````\na *b*\n````\nend"),
+        ("*see https://a.example/?m=__uid__&q=*&i=a-*&b*", "**see https://a.example/?m=__uid__&q=*&i=a-*&b**"),
+        ("a raw\r\nline break", "a raw\nline break"), ("root:x:0 fe80::a:b:1", "root:x:0 fe80::a:b:1"),
+        ("[Build]: https://a.example", #"\[Build]: https://a.example"#), (#" - a\nSource"#, " - a\n\nSource"),
         (#"&gt; quoted\nnot quoted"#, "> quoted\n\nnot quoted"),
     ])
     func mrkdwnBecomesMarkdown(text: String, expected: String) {

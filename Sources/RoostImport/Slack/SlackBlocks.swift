@@ -11,7 +11,7 @@ struct SlackBlocks {
     func text(ofCard card: JSON) -> String {
         let title = card["title"].text.map {
             keepsLayout
-                ? bold(link(card["title_link"], label: literal($0)))
+                ? bold($0.contains("<http") ? $0 : link(card["title_link"], label: literal($0)))
                 : Markup.link(card["title_link"].text ?? $0, label: $0)
         }
         let fields = card["fields"].items.map {
@@ -27,7 +27,10 @@ struct SlackBlocks {
         }
         let main = body.isEmpty ? card["fallback"].text : Self.joined(body)
         let image = link(card["image_url"], label: nil)
-        return Self.joined([card["author_name"].text, main, image, Self.joined(buttons), card["footer"].text])
+        return Self.joined([
+            card["author_name"].text ?? card["author_subname"].text, main, image, Self.joined(buttons),
+            card["footer"].text,
+        ])
     }
 
     func source(of block: JSON) -> String {
@@ -89,7 +92,8 @@ struct SlackBlocks {
     private func literal(_ text: String) -> String { keepsLayout ? SlackMarkdown.literal(text) : text }
 
     private func link(_ address: JSON, label: String?) -> String {
-        address.text.map { "<\($0)|\((label ?? "").replacing("<", with: "&lt;").replacing(">", with: "&gt;"))>" }
+        if keepsLayout, address.text?.contains(":") == false { return label ?? "" }
+        return address.text.map { "<\($0)|\((label ?? "").replacing("<", with: "&lt;").replacing(">", with: "&gt;"))>" }
             ?? label ?? ""
     }
 

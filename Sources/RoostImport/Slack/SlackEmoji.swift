@@ -33,8 +33,8 @@ package enum SlackEmoji {
             guard parts.count == 5, parts[1].hasPrefix(":") else { continue }
             let name = String(parts[1].dropFirst().dropLast())
             // The table gives a gender to some names that have none, such as `raising_hand`.
-            let hasGender = ["man", "men", "male"].contains { name.contains($0) }
-            let signs = hasGender ? [] : [#"\u200d\u2640\ufe0f"#, #"\u200d\u2642\ufe0f"#]
+            let isPlain = parts[3].utf8.count < 20 || ["man", "men", "male"].contains { name.contains($0) }
+            let signs = isPlain ? [] : [#"\u200d\u2640\ufe0f"#, #"\u200d\u2642\ufe0f"#]
             table[name] = unescaped(signs.reduce(parts[3]) { $0.replacingOccurrences(of: $1, with: "") })
         }
         return table.merging(exceptions) { $1 }.merging(sequences) { $1 }
@@ -89,7 +89,8 @@ package enum SlackEmoji {
         text.allSatisfy { $0.isLetter || $0.isNumber || "_+-".contains($0) }
     }
 
-    static func replaced(in text: String) -> String {
+    /// - Parameter beforeLetters: whether a name counts if a letter or a digit follows, as in `root:x:0`.
+    static func replaced(in text: String, beforeLetters: Bool = true) -> String {
         guard text.utf8.contains(0x3a) else { return text }
         let parts = text.unicodeScalars.split(separator: ":", omittingEmptySubsequences: false).map { String($0) }
         var (result, index, isInPath) = (parts[0], 1, false)
@@ -106,7 +107,12 @@ package enum SlackEmoji {
                 result.last?.isHexDigit == true && parts[index].allSatisfy(\.isHexDigit)
                 && (goesOn || result.last?.isNumber == true)
             let isStep = isInPath && end + 1 < parts.count && parts[end].isEmpty
-            if end < parts.count, !isNumber, !isStep, let emoji = named(parts[index..<end].joined(separator: ":")) {
+            let isField =
+                !beforeLetters && result.last?.isWhitespace == false && end < parts.count
+                && parts[end].first.map { $0.isASCII && ($0.isLetter || $0.isNumber) } == true
+            if end < parts.count, !isNumber, !isField, !isStep,
+                let emoji = named(parts[index..<end].joined(separator: ":"))
+            {
                 result += emoji + parts[end]
                 index = end + 1
             } else {

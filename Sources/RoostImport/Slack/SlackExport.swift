@@ -138,7 +138,8 @@ final class SlackExport {
             throw InputFlaw("\(place): the message has no ts that can be read")
         }
         learn(entry["user"].text, from: entry["user_profile"])
-        var draft = Draft(key: "\(time)", number: time, sender: sender(of: entry), time: time)
+        let host = subtype == "huddle_thread" ? entry["room"]["created_by"].text.map { person($0) } : nil
+        var draft = Draft(key: "\(time)", number: time, sender: host ?? sender(of: entry), time: time)
         draft.edited = Self.time(entry["edited"]["ts"])
         draft.replyTo = Self.time(entry["thread_ts"]).flatMap { $0 == time ? nil : $0 }
         if draft.replyTo != nil { draft.isAlsoInMain = subtype == "thread_broadcast" }

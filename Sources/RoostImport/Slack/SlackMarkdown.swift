@@ -12,7 +12,7 @@ struct SlackMarkdown {
 
     /// Spells a text in mrkdwn so that none of its signs counts.
     static func literal(_ text: String) -> String {
-        SlackEmoji.replaced(in: text).unicodeScalars.map { scalar in
+        SlackEmoji.replaced(in: text, beforeLetters: false).unicodeScalars.map { scalar in
             entities.dropFirst().first { $0.sign == scalar }?.name ?? String(scalar)
         }.joined()
     }
@@ -30,12 +30,27 @@ struct SlackMarkdown {
             }
             for written in body.split(separator: "\n", omittingEmptySubsequences: body.isEmpty) {
                 let line: String = spans(of: written)
-                // In Markdown, a line would continue the quote above it.
-                if lines.last?.first == ">", line.first != ">" { lines.append("") }
-                lines.append(line)
+                // In Markdown, a line would continue the quote or the item above it.
+                if lines.last.map(Self.beginsBlock) == true, !Self.beginsBlock(line), line.first?.isWhitespace == false
+                {
+                    lines.append("")
+                }
+                // `[Build]: https://…` would vanish as a reference, and `# of errors` would be a heading.
+                let isReference: Bool = line.first == "[" && line.drop { $0 != "]" }.hasPrefix("]:")
+                let isCount: Bool = line.hasPrefix("# ") && line.dropFirst(2).first?.isLowercase == true
+                lines.append(isReference || isCount ? "\\" + line : line)
             }
         }
         return lines.joined(separator: "\n")
+    }
+
+    private static func beginsBlock(_ line: String) -> Bool {
+        let marks: Substring = line.drop { $0 == " " || $0.isNumber }
+        return line.first == ">" || ["- ", "* ", ". "].contains(where: marks.hasPrefix)
+    }
+
+    private static func isAddress(_ text: Text) -> Bool {
+        text.starts(with: "http://".unicodeScalars) || text.starts(with: "https://".unicodeScalars)
     }
 
     private mutating func spans(of line: Text) -> String {
@@ -62,8 +77,19 @@ struct SlackMarkdown {
                 } else if length == 1, after != " ", !before.isInWord {
                     openers[sign] = pieces.count - 1
                 }
+            } else if Self.isAddress(rest) {
+                // The signs in an address mean nothing, but one at its end may close a span.
+                var address: Text = rest.prefix { $0.isASCII && $0 > " " && $0 != "<" && $0 != "`" }
+                while let last = address.last, "*~.,".unicodeScalars.contains(last) { address.removeLast() }
+                pieces.append(Self.decoded(address))
+                length = address.count
             } else {
-                length += rest.dropFirst().prefix { !"`<*~".unicodeScalars.contains($0) }.count
+                length +=
+                    rest.indices.dropFirst().prefix {
+                        let next: Unicode.Scalar = rest[$0]
+                        return next != "`" && next != "<" && next != "*" && next != "~"
+                            && (next != "h" || !Self.isAddress(rest[$0...]))
+                    }.count
                 pieces.append(Self.words(rest.prefix(length)))
             }
             rest = rest.dropFirst(length)
@@ -103,7 +129,9 @@ struct SlackMarkdown {
             ? label : label.replacing("[", with: "&#91;").replacing("]", with: "&#93;")
     }
 
-    private static func words(_ text: Text) -> String { SlackEmoji.replaced(in: decoded(text, escaping: true)) }
+    private static func words(_ text: Text) -> String {
+        SlackEmoji.replaced(in: decoded(text, escaping: true), beforeLetters: false)
+    }
 
     /// - Parameter escaping: whether signs that only Markdown would act on get a backslash.
     private static func decoded(_ text: Text, escaping: Bool = false) -> String {

@@ -17,27 +17,44 @@ package struct SlackPayload: Sendable, Equatable {
     package init?(_ body: [UInt8]) {
         guard let json = Self.object(in: body) ?? Self.payload(ofForm: body).flatMap(Self.object) else { return nil }
         let reader = SlackBlocks(unreadable: { _ in }, keepsLayout: true)
-        let blocks: [String] = json["blocks"].items.map(reader.source).filter { !$0.isEmpty }
         let cards: [JSON] = json["attachments"].items
         var markdown = SlackMarkdown()
-        let given: String = json["text"].text ?? ""
+        let blocks: [String] = json["blocks"].items.map {
+            $0["type"].text == "markdown" ? $0["text"].text ?? "" : markdown.converted(reader.source(of: $0))
+        }.filter { !$0.isEmpty }
+        let (given, blocksMentionAll): (String, Bool) = (json["text"].text ?? "", markdown.mentionsAll)
         let summary: String = markdown.converted(
             json["mrkdwn"] == .literal("false") ? SlackMarkdown.literal(given) : given)
         // Beside blocks, `text` is only what Slack's notification shows, but its mentions count.
+        let isShown: Bool = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll
         let parts: [String] =
-            (blocks.isEmpty || markdown.mentionsAll ? [summary] : [])
-            + (blocks + cards.map(reader.text)).map { markdown.converted($0) }
+            (isShown ? [summary] : []) + blocks + cards.map { markdown.converted(reader.text(ofCard: $0)) }
         text = parts.filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n\n")
         color = cards.lazy.compactMap { $0["color"].text.flatMap(Self.color) }.first
         (username, mentionsAll, mentioned) = (json["username"].text, markdown.mentionsAll, markdown.mentioned)
     }
 
     private static func object(in bytes: [UInt8]) -> JSON? {
-        var rest: [UInt8] = bytes
+        var rest: [UInt8] = withEscapedLineBreaks(bytes)
         guard let reader = try? JSONReader(ByteSource("payload") { exchange(&rest, with: []) }),
             (try? reader.peek()) == "{", let json = try? reader.value(), (try? reader.end()) != nil
         else { return nil }
         return json
+    }
+
+    /// Shell scripts paste a command's output into a string, and Slack takes that.
+    private static func withEscapedLineBreaks(_ bytes: [UInt8]) -> [UInt8] {
+        var (result, isInString, isEscaped): ([UInt8], Bool, Bool) = ([], false, false)
+        for byte in bytes {
+            if byte == UInt8(ascii: "\""), !isEscaped { isInString.toggle() }
+            isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
+            if isInString, byte == 0x0a || byte == 0x0d {
+                result += (byte == 0x0a ? "\\n" : "\\r").utf8
+            } else {
+                result.append(byte)
+            }
+        }
+        return result
     }
 
     private static func payload(ofForm body: [UInt8]) -> [UInt8]? {

@@ -1,5 +1,4 @@
 internal import NIOHTTP1
-internal import RoostImport
 
 /// The static pages of a port. They contain no data, so they need no authentication.
 struct WebPages: Sendable {
@@ -7,11 +6,6 @@ struct WebPages: Sendable {
     /// Maps path prefixes to folders of the repository or of a Debian package. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
-
-    /// The chat knows the same names of emoji as imports and incoming hooks do.
-    private static let emojiCodes: WebFile = Array(SlackEmoji.json.utf8).withUnsafeBytes {
-        WebFile(path: "codes.json", bytes: $0)
-    }
 
     /// The web client and its SDK. The policy allows other hosts, because the client also uses other nodes.
     static func chat(_ source: WebSource) -> WebPages {
@@ -65,7 +59,6 @@ struct WebPages: Sendable {
 
     func file(at path: Substring) -> WebFile? {
         guard let place = folders.first(where: { path.hasPrefix($0.path) }) else { return nil }
-        if place.folder == "Web/chat", path == "/emoji/codes.json" { return Self.emojiCodes }
         return source.file("\(place.folder)\(path)\(path.last == "/" ? "index.html" : "")")
     }
 }
