@@ -36,6 +36,8 @@ package enum AccountChange: Sendable, Equatable {
     case mayStream(Bool)
     /// Lets this `issuer:subject` sign in to the account, or nobody but its own.
     case link(String?)
+    /// Notes that the account is about to be disabled, because its user has been linked to another.
+    case replaced
     /// Notes what the provider says of the user. A nil field is kept.
     case signedOn(subject: String?, name: String?)
     case quietUntil(Int64?)
@@ -58,7 +60,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
-        case .link, .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent: 4
+        case .link, .replaced, .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent: 4
         case .profile(let change): change.neededVersion
         default: 1
         }
@@ -81,6 +83,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
                 record.revocations.revokeAll()
             }
             record.disabled = disabled
+            if !disabled { record.signOn.isReplaced = false }
             // Repeat this for a disabled account, in case a node missed the first notice.
             if disabled { output.revoked.append(user) }
         case .hidesLastSeen(let hides): record.hidesLastSeen = hides
@@ -111,6 +114,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .removeAgent(let id):
             record.agentTokens.removeAll { $0.id == id }
             guard record != former else { return .rejected(.unknownKey) }
+        case .replaced: record.signOn.isReplaced = true
         case .link(let identity): record.signOn = SignOn(linkedTo: identity)
         case .signedOn(let subject, let name):
             (record.signOn.subject, record.signOn.name) = (subject ?? former.signOn.subject, name ?? former.signOn.name)
@@ -178,6 +182,7 @@ extension AccountChange: WireValue {
         case quietHours = 15
         case addAgent = 16
         case removeAgent = 17
+        case replaced = 18
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -193,6 +198,7 @@ extension AccountChange: WireValue {
         case .deleted(let cleanup): buffer.write(Kind.deleted, cleanup)
         case .cleanedUp: buffer.writeByte(Kind.cleanedUp.rawValue)
         case .mayStream(let may): buffer.write(Kind.mayStream, may)
+        case .replaced: buffer.writeByte(Kind.replaced.rawValue)
         case .link(let identity): buffer.write(Kind.link, identity)
         case .signedOn(let subject, let name): buffer.write(Kind.signedOn, subject, name)
         case .quietUntil(let end): buffer.write(Kind.quietUntil, end)
@@ -215,6 +221,7 @@ extension AccountChange: WireValue {
         case .deleted: self = .deleted(try buffer.read())
         case .cleanedUp: self = .cleanedUp
         case .mayStream: self = .mayStream(try buffer.read())
+        case .replaced: self = .replaced
         case .link: self = .link(try buffer.read())
         case .signedOn: self = try .signedOn(subject: buffer.read(), name: buffer.read())
         case .quietUntil: self = .quietUntil(try buffer.read())

@@ -78,7 +78,8 @@ package struct Welcome: Sendable, Equatable, WireValue {
     }
     package init(_ account: AccountRecord, of guest: UserID) {
         self.init(
-            user: account.user, reachability: account.reachability, isBlocked: account.blocked.contains(guest))
+            user: account.user, reachability: account.signOn.isReplaced ? .nobody : account.reachability,
+            isBlocked: account.blocked.contains(guest))
     }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -46,6 +46,7 @@ extension Command {
         switch command.change {
         case .disabled, .passwordHash, .deleted: return true
         case .hidesLastSeen, .hidesReceipts, .reachability, .profile, .block, .unblock, .cleanedUp, .mayStream, .link,
+            .replaced,
             .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent:
             return false
         }

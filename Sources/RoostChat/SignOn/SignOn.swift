@@ -9,12 +9,16 @@ package struct SignOn: Sendable, Equatable, WireRecord {
     package var subject: String?
     /// The display name that the provider gave last. The profile follows only when that changes.
     package var name: String?
+    /// Whether the account was disabled because its user signs in to another one. Nobody can start a chat with it.
+    package var isReplaced: Bool
 
-    package init(linkedTo: String? = nil, subject: String? = nil, name: String? = nil) {
-        (self.linkedTo, self.subject, self.name) = (linkedTo, subject, name)
+    package init(linkedTo: String? = nil, subject: String? = nil, name: String? = nil, isReplaced: Bool = false) {
+        (self.linkedTo, self.subject, self.name, self.isReplaced) = (linkedTo, subject, name, isReplaced)
     }
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.linkedTo, $0.subject, $0.name) }, Self.init) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.linkedTo, $0.subject, $0.name, $0.isReplaced) }, Self.init)
+    }
 }
 
 extension AccountRecord {

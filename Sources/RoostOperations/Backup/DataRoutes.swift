@@ -30,6 +30,7 @@ struct DataRoutes: FeaturePart {
                 $0.field("name", node.configuration.cluster)
                 $0.field("id", id.description)
                 $0.field("partitions", node.configuration.partitions)
+                $0.field("issuers", node.configuration.auth.issuers.map(\.name))
                 $0.field("max_members", node.configuration.limits.maxMembers)
                 $0.field("retention_seconds", node.configuration.durability.retentionSeconds)
             }

@@ -10,7 +10,7 @@ extension Import {
     package static func checkAccounts(chosen: [String], placeholders: [String], in client: DataClient) async throws
         -> Set<String>
     {
-        _ = try await client.begin("import", as: Cluster.self)
+        let issuers: [String] = try await client.begin("import", as: Cluster.self).issuers ?? []
         try await client.requireUpgraded()
         let wanted = chosen.map { (name: $0, isChosen: true) } + placeholders.map { (name: $0, isChosen: false) }
         let found = try await concurrently(wanted) { name, isChosen -> (present: String?, flaw: String?) in
@@ -19,8 +19,11 @@ extension Import {
             }
             guard let id = UsernameRules.userID(named: name), let account = try await client.ask(AccountRead(id)) else {
                 // A provider's user gets their account from the import, and finds it when they first sign in.
-                let isMissing: Bool = isChosen && !AccountRecord.isExternal(name)
-                return (nil, isMissing ? "--user: there is no account \(name): create it with roost users create" : nil)
+                if !isChosen || issuers.contains(where: { name.hasPrefix($0 + ":") }) { return (nil, nil) }
+                let advice: String =
+                    AccountRecord.isExternal(name)
+                    ? "correct its issuer, or add that to auth.issuers" : "create it with roost users create"
+                return (nil, "--user: there is no account \(name): \(advice)")
             }
             if isChosen { return (name, account.isDeleted ? "--user: the account \(name) is deleted" : nil) }
             let taken = "somebody has signed up as \(name), the name of a placeholder: choose an account with --user"

@@ -11,6 +11,7 @@ package struct Import: Sendable {
     struct Cluster: Decodable {
         var partitions: UInt16
         var maxMembers: Int?
+        var issuers: [String]?
         var retentionSeconds: Int64?
     }
 

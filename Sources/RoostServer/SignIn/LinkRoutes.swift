@@ -54,10 +54,15 @@ struct LinkRoutes: FeaturePart {
         if let other, other.user != identity.id {
             throw Problem(.conflict, "conflict", "\(identity.name) is linked to \(other.username): unlink that first")
         }
+        if let former = account.signOn.linkedTo, former != identity.name {
+            throw Problem(.conflict, "conflict", "\(account.username) is linked to \(former): unlink it first")
+        }
         try await node.apply(IdentityLink(from: identity.id, to: user))
-        if account.signOn.linkedTo != identity.name { try await unlink(account) }
         try await node.apply(ChangeAccountCommand(user, .link(user == identity.id ? nil : identity.name)))
-        if let other { try await node.changeAccount(of: other.user, .disabled(true)) }
+        if let other {
+            if !other.disabled { try await node.apply(ChangeAccountCommand(other.user, .replaced)) }
+            try await node.changeAccount(of: other.user, .disabled(true))
+        }
         for changed in [user, identity.id] { services.gate.forget(changed) }
         return .object {
             $0.field("status", "linked")
@@ -67,12 +72,18 @@ struct LinkRoutes: FeaturePart {
         }
     }
 
-    /// Whoever came in by the link is signed out.
+    /// Whoever came in by the link is signed out, and gets back the account that the link has replaced.
     private func unlink(_ account: AccountRecord) async throws {
-        guard account.signOn.linkedTo != nil else { return }
+        guard let identity = account.signOn.linkedTo.flatMap(UsernameRules.userID(of:)) else {
+            throw Problem(.conflict, "conflict", "\(account.username) is not linked")
+        }
+        // Somebody whom an operator has disabled meanwhile stays out.
+        if !account.disabled, try await node.ask(AccountRead(identity))?.signOn.isReplaced == true {
+            try await node.changeAccount(of: identity, .disabled(false))
+        }
         try await node.apply(RevokeTokensCommand(user: account.user, .all))
         try await node.apply(ChangeAccountCommand(account.user, .link(nil)))
-        services.gate.forget(account.user)
+        for changed in [account.user, identity] { services.gate.forget(changed) }
     }
 
     /// A deleted account never comes back, so the person gets a new one.

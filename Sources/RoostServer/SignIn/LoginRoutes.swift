@@ -23,9 +23,15 @@ struct LoginRoutes: FeaturePart {
     private func signInUser(_ request: Request) async throws -> Response {
         let device: DeviceID? = try request.json().device()
         let outcome: ProviderLogin.Outcome = try await chat.finish(request)
-        let identity: ProviderToken.Identity = outcome.identity
+        var identity: ProviderToken.Identity = outcome.identity
         let user: UserID = identity.caller.user
         var account: AccountRecord? = try await node.account(behind: user)
+        // Providers keep an e-mail address as somebody has typed it.
+        if account == nil, identity.subject != nil, let lower = UsernameRules.userID(of: identity.username.lowercased())
+        {
+            account = try await node.account(behind: lower)
+            if account != nil { identity.username = identity.username.lowercased() }
+        }
         if account == nil {
             let invite: SignUpInvite? = try await SignUpInvite.intoGroups(in: request, for: user, at: node)
             try await node.ensureAccount(user, username: identity.username, name: identity.name, invite: invite)

@@ -37,7 +37,8 @@ extension NodeService {
     func follow(_ identity: ProviderToken.Identity, in account: AccountRecord) async throws(Problem) {
         guard let name = identity.name, name != account.signOn.name, await speaks(IdentityLink.since) else { return }
         var change = ProfileChange()
-        if account.signOn.name != nil || account.profile.name == nil { change.name = name }
+        let isImported: Bool = account.createdAt == 0
+        if account.signOn.name != nil || account.profile.name == nil || isImported { change.name = name }
         if account.signOn.name == nil, account.profile.about == nil, AccountRecord.isExternal(account.username),
             let login = identity.loginName
         {

@@ -57,7 +57,7 @@ const incomingTable = (list, groups, change) =>
   tableOf('Incoming webhooks', list, (hook) => hook.id, {
     Name: (hook) => bdi(hook.name),
     Group: ({ conversation_id: id }) => toConversation(id, bdi(groups.get(id))),
-    Created: (hook) => [time(hook.created_at), ', ', toUser(hook.creator_id, 'by this user')],
+    Created: (hook) => [time(hook.created_at), ', ', toUser(hook.creator_id, 'see by whom')],
     '': (hook) =>
       button({ type: 'button', class: 'grave', onclick: () => change(revokeIncomingHook(hook)) }, 'Revoke…'),
   })

@@ -91,7 +91,7 @@ const accounts = (list, change) =>
     Name: ({ name }) => bdi(name || '–'),
     Role: ({ role, bot }) => (bot ? `${role}, bot` : role),
     Account: ({ deleted, disabled }) => (deleted ? 'deleted' : disabled ? missing('disabled') : 'active'),
-    Created: (account) => time(account.created_at),
+    Created: (account) => (Date.parse(account.created_at) ? time(account.created_at) : 'by an import'),
     '': (account) => div({ class: 'choices' }, menu(`Change ${account.username}`, accountButtons(account, change))),
   })
 
