@@ -9,7 +9,7 @@ package struct ServerFeature: Sendable {
     package static let all: [ServerFeature] = [
         .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
         .access, .qrCodes, .webhooks, .files, .push, .threads, .polls, .previews, .voiceCalls, .links, .incomingHooks,
-        .agents,
+        .agents, .emoji,
     ]
 
     var parts: [any FeaturePart.Type]

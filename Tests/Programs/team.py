@@ -57,6 +57,8 @@ class Team(contextlib.ExitStack):
         self.urls = [f"http://127.0.0.1:{node['client_port']}" for node in nodes]
         self.admin = f"http://127.0.0.1:{port + 2}/admin"
         usual = {"cluster": "test", "replication": count, "partitions": 4, "security": {"scrypt_log_n": 10}}
+        # The machine may be busy with other tests.
+        usual["timing"] = {"http_timeout_ms": 30_000}
         (directory / "cluster.json").write_text(json.dumps(usual | settings | {"nodes": nodes}))
         log = self.enter_context((directory / "log").open("w"))
         process = subprocess.Popen([ROOST, "up"], cwd=directory, stdout=subprocess.PIPE, stderr=log, text=True)

@@ -59,6 +59,7 @@ def test_nobody_approves_what_is_not_theirs_or_what_they_have_not_seen(ann, bob,
             await asker.react(edited, "👍")
             assert (await approver.press(edited, "yes")).buttons.pressed == {"button": "yes", "user_id": bob.id}
             assert (await asker.edit(edited, "Done")).buttons.pressed
+            assert (await asker.set_buttons(edited, seen.buttons)).buttons.pressed
             assert (await asker.forward(edited, group)).buttons is None
             renewed = await asker.set_buttons(edited, Buttons([Button("Undo", "undo")], once=True))
             assert renewed.buttons.pressed is None

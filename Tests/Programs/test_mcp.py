@@ -63,7 +63,8 @@ def test_it_marks_nothing_as_read(ann, bob, group):
     bob.send(group, "one")
     agent = Agent(ann, scope="write")
     assert [each["text"] for each in agent.use("read_messages", conversation=group)["messages"]] == ["one"]
-    agent.use("send_message", conversation=group, text="two")
+    agent.use("send_message", conversation=group, text=f"@{bob.username}, two", to_user="", id="", thread=0)
+    assert bob.messages(group)[1]["mentions"] == [bob.id]
     assert [user.call("GET", f"/conversations/{group}")["unread"] for user in (ann, bob)] == [1, 1]
 
 

@@ -45,7 +45,8 @@ import Testing
             let connection = try await server.connection()
             #expect(
                 connection.head.uri
-                    == "/api/ws/\(UserID(.zero))?device_id=phone&start=all&features=changes,signals,streams,polls")
+                    == "/api/ws/\(UserID(.zero))?device_id=phone&start=all&features=changes,signals,streams,polls,buttons"
+            )
             #expect(connection.head.headers.first(name: "sec-websocket-protocol") == "roost.v1, t.o.k")
             connection.welcome()
             async let accepted = session.send("hello \"you\"", to: target)

@@ -94,6 +94,8 @@ describe('a working day, with real nodes', { skip, timeout: 600_000 }, () => {
     await assert.rejects(theirs.removePerson(cem.me.id), { code: 'not_allowed' })
     const [kept, own] = [await chat.invites.create(), await theirs.invites.create()]
     assert.deepEqual((await theirs.invites.list()).map(({ id }) => id), [own.id])
+    await chat.silence(bob.me.id)
+    await assert.rejects(theirs.invites.create(), { code: 'not_allowed' })
     await chat.setRules({ membersAdd: false })
     assert.deepEqual((await chat.invites.list()).map(({ id }) => id), [kept.id])
   })

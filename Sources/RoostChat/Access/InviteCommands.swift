@@ -29,7 +29,9 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let conversation, let refusal = state.refusal(ofManaging: conversation, by: actor) {
-            guard state.mayInvite(actor, to: conversation) else { return .rejected(refusal) }
+            guard state.mayInvite(actor, to: conversation), !state.isSilenced(actor, in: conversation, at: stamp) else {
+                return .rejected(refusal)
+            }
             if case .revoke(let id) = step, state.invite(id, to: conversation)?.creator != actor {
                 return .rejected(.unknownInvite)
             }

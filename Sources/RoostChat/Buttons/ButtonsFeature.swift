@@ -23,7 +23,14 @@ enum ButtonsFeature: Feature, MessageExtension {
 
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
         guard change.editScope?.tags.contains(Buttons.tag) == true else { return }
-        details.buttons?.replacedAfter = message.revision
+        // A bot that repeats its buttons with each edit does not mean to ask again.
+        if let former = message.details?.buttons,
+            details.buttons == Buttons(former.items, isOnce: former.isOnce, for: former.users)
+        {
+            details.buttons = former.asSent
+        } else {
+            details.buttons?.replacedAfter = message.revision
+        }
     }
 
     static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {

@@ -59,6 +59,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         if users.isEmpty { return .rejected(.invalid) }
         let refusal: Rejection? =
             switch action {
+            case .add where role == .member && conversation.access[actor].isSilenced(at: now): .notAllowed
             case .add: state.refusal(ofAdding: users, by: role, to: conversation)
             case .remove: leaving ? nil : refusalOfRemoving(users, by: role, from: conversation)
             case .promote, .demote: refusalOfRole(users, by: role, in: conversation, at: now)

@@ -24,6 +24,8 @@ package struct JSONBody: Sendable, JSONReadable {
 
     package var names: [String] { fields.keys.sorted() }
 
+    package mutating func remove(_ name: String) { fields[name] = nil }
+
     /// Even if it is null.
     package func has(_ name: String) -> Bool { fields[name] != nil }
 

@@ -94,7 +94,7 @@ struct Agent: Sendable {
         guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
             throw Problem.invalid("text must not be blank, and may have \(limit) bytes")
         }
-        var details = MessageDetails()
+        var details = MessageDetails(mentions: try await node.people(Self.named(in: text)).keys.sorted())
         (details.thread, details.agent) = (try seq("thread", in: arguments).map { ThreadReply(root: $0) }, token.name)
         var send = ClientSend(
             id: nil, conversation: try arguments.optional("conversation"), type: MarkdownWords.type, content: content,
@@ -135,6 +135,14 @@ struct Agent: Sendable {
 
     // MARK: Arguments
 
+    private static func named(in text: String) -> [UserID] {
+        text.split(whereSeparator: \.isWhitespace).filter { $0.first == "@" }.prefix(ClientSend.maxMentions).compactMap
+        {
+            UsernameRules.userID(
+                of: String($0.dropFirst().dropLast($0.reversed().prefix(while: \.isPunctuation).count)))
+        }
+    }
+
     private func conversation(in arguments: JSONBody) throws -> ConversationID {
         let id: ConversationID = try arguments.required("conversation")
         guard token.opens(id) else { throw Self.closed }
@@ -150,7 +158,7 @@ struct Agent: Sendable {
     }
 
     private func cursor<Place>(in arguments: JSONBody, _ parse: (String) -> Place?) throws -> Place? {
-        guard let text: String = try arguments.optional("cursor"), !text.isEmpty else { return nil }
+        guard let text: String = try arguments.optional("cursor") else { return nil }
         guard let place = parse(text) else {
             throw Problem.invalid("cursor must be the next_cursor of an earlier page")
         }

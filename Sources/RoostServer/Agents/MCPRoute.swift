@@ -102,7 +102,7 @@ struct MCPRoute: FeaturePart {
             guard !tool.writes || agent.token.mayWrite else { throw Problem.forbidden("this token may only read") }
             let arguments: JSONBody = try message.parameters.optional("arguments") ?? JSONBody()
             try arguments.refuseFields(except: tool.parameters.map(\.name))
-            result = try await tool.run(agent, arguments)
+            result = try await tool.run(agent, tool.withoutBlanks(arguments))
         } catch let problem as Problem {
             text = problem.detail
         } catch let error as FrameError {

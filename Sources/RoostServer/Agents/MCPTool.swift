@@ -48,7 +48,7 @@ struct MCPTool: Sendable, JSONRecord {
         MCPTool(
             name: "send_message", summary: "Sends a message in the user's name. Give either conversation or to_user.",
             writes: true,
-            required: [Parameter(name: "text", meaning: "The text, in Markdown.")],
+            required: [Parameter(name: "text", meaning: "The text, in Markdown. @username mentions somebody.")],
             optional: [
                 conversation, Parameter(name: "to_user", meaning: "A user's id or username."), thread,
                 Parameter(name: "id", meaning: "Any unique text. A call that repeats it sends nothing twice."),
@@ -62,6 +62,16 @@ struct MCPTool: Sendable, JSONRecord {
             ]
         ) { try await $0.react($1) },
     ]
+
+    /// Some models fill every optional argument, with an empty text or 0. Only a lone `after` means its 0.
+    func withoutBlanks(_ given: JSONBody) -> JSONBody {
+        var arguments: JSONBody = given
+        for name in optional.map(\.name) {
+            let isZero: Bool = given[name] as UInt64? == 0 && (name != "after" || given["before"] as UInt64? != nil)
+            if isZero || given[name] as String? == "" { arguments.remove(name) }
+        }
+        return arguments
+    }
 
     func writeFields(to json: inout JSONText) {
         json.field("name", name)

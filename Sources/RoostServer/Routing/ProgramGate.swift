@@ -5,8 +5,8 @@ internal import RoostNode
 
 /// Admits the calls of programs whose route checks their credential itself. Each credential has the limits of one user.
 struct ProgramGate: Sendable {
-    /// This many bytes of a body or an answer count as one more call.
-    private static let bytesOfACall: Int = 4_096
+    /// This many bytes of a body, or of an answer, count as one more call. Reading a body costs far more.
+    private static let bytesOfACall: (body: Int, answer: Int) = (512, 4_096)
 
     let services: Services
     private let turns = CallGate(atOnce: 2, share: 64)
@@ -24,9 +24,9 @@ struct ProgramGate: Sendable {
             let holder: Holder = try await node.withinHTTPTimeout(verify)
             request.credential.set(true)
             let body: ByteBuffer = try await request.stream.read(atMost: node.configuration.limits.maxHTTPBody)
-            services.limits.charge(payer, calls: body.readableBytes / Self.bytesOfACall)
+            services.limits.charge(payer, calls: body.readableBytes / Self.bytesOfACall.body)
             let response: Response = try await node.withinHTTPTimeout { try await handle(holder, body) }
-            services.limits.charge(payer, calls: response.body.readableBytes / Self.bytesOfACall)
+            services.limits.charge(payer, calls: response.body.readableBytes / Self.bytesOfACall.answer)
             return response
         }
     }

@@ -74,7 +74,7 @@ struct SearchRoutes: FeaturePart {
     private func filter(of request: Request, for user: UserID) throws(Problem) -> SearchFilter? {
         let (from, has): (String, String) = (request.query("from") ?? "", request.query("has") ?? "")
         let filter = try SearchFilter(
-            sender: UsernameRules.userID(named: from), part: SearchFilter.Part(name: has),
+            sender: UsernameRules.userID(named: String(from.trimmingPrefix("@"))), part: SearchFilter.Part(name: has),
             mentioned: request.flag("mentions") ? user : nil, after: time("after", in: request) ?? 0)
         guard from.isEmpty || filter.sender != nil else { throw .invalid("from must be a user's id or username") }
         guard has.isEmpty || filter.part != nil else { throw .invalid("has must be file, link or poll") }

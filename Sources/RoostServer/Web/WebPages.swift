@@ -42,23 +42,29 @@ struct WebPages: Sendable {
     /// Nil if the request is not for a static file.
     func answer(_ call: HTTPCall) -> Response? {
         guard call.head.method == .GET || call.head.method == .HEAD, let file = file(at: call.path) else { return nil }
-        var reply = Response(status: .ok, headers: headers)
-        reply.headers.add(name: "etag", value: file.tag)
-        if call.head.hasCopy(tagged: file.tag) {
-            reply.status = .notModified
-            return reply
-        }
-        reply.headers.add(name: "content-type", value: file.type)
-        reply.body = file.bytes
-        if let gzipped = file.gzipped, call.head.headers[canonicalForm: "accept-encoding"].contains("gzip") {
-            reply.headers.add(name: "content-encoding", value: "gzip")
-            reply.body = gzipped
-        }
-        return reply
+        return file.reply(to: call.head, with: headers)
     }
 
     func file(at path: Substring) -> WebFile? {
         guard let place = folders.first(where: { path.hasPrefix($0.path) }) else { return nil }
         return source.file("\(place.folder)\(path)\(path.last == "/" ? "index.html" : "")")
+    }
+}
+
+extension WebFile {
+    func reply(to head: HTTPRequestHead, with headers: HTTPHeaders) -> Response {
+        var reply = Response(status: .ok, headers: headers)
+        reply.headers.add(name: "etag", value: tag)
+        if head.hasCopy(tagged: tag) {
+            reply.status = .notModified
+            return reply
+        }
+        reply.headers.add(name: "content-type", value: type)
+        reply.body = bytes
+        if let gzipped, head.headers[canonicalForm: "accept-encoding"].contains("gzip") {
+            reply.headers.add(name: "content-encoding", value: "gzip")
+            reply.body = gzipped
+        }
+        return reply
     }
 }

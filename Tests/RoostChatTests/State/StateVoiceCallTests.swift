@@ -34,20 +34,27 @@ import Testing
 
     @Test func anyDeviceOfTheCalleeDecidesWhileItRings() {
         let callees: [String] = ["phone", "desk"].flatMap {
-            ["\($0) answer: taken", "\($0) decline: declined", "\($0) declineAsBusy: busy", "\($0) hangUp: declined"]
+            [
+                "\($0) answer: taken", "\($0) decline: declined", "\($0) declineAsBusy: busy", "\($0) hangUp: declined",
+                "\($0) fail: declined",
+            ]
         }
-        #expect(changes(of: ringing) == ["caller hangUp: missed"] + callees)
+        #expect(changes(of: ringing) == ["caller hangUp: missed", "caller fail: missed"] + callees)
     }
 
     @Test func onlyItsTwoDevicesEndAnActiveCall() throws {
-        #expect(changes(of: try active()) == ["caller hangUp: answered", "phone hangUp: answered"])
+        #expect(
+            changes(of: try active()) == [
+                "caller hangUp: answered", "caller fail: missed", "phone hangUp: answered", "phone fail: missed",
+            ])
         #expect(changes(of: try active().ended(.answered, at: 1)).isEmpty)
     }
 
     @Test func theCalleeOfAHiddenCallCanDoNothing() {
         var hidden: VoiceCall = ringing
         hidden.isHidden = true
-        #expect(changes(of: hidden) == ["caller hangUp: missed"] && hidden.audience == [user(1)])
+        #expect(
+            changes(of: hidden) == ["caller hangUp: missed", "caller fail: missed"] && hidden.audience == [user(1)])
     }
 
     @Test func aTimeOutThatAnAnswerOvertakesEndsNothing() {

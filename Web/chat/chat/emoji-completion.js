@@ -12,24 +12,27 @@ const SHORTCODES = Object.entries({
   fire: '🔥', rocket: '🚀', white_check_mark: '✅',
 })
 
-/** @type {Map<string, string> | undefined} All codes that Slack and GitHub have. They count only when they are whole. */
-let codes
+/** All codes that Slack and GitHub have. They count only when they are whole. */
+let codes = new Map(SHORTCODES)
+/** @type {Promise<unknown> | undefined} */
+let loading
 
-async function loadCodes() {
-  return codes ??= new Map(Object.entries(await (await fetch(`${HERE}emoji/codes.json`)).json()))
-}
+const loadCodes = () => loading ??= fetch(`${HERE}api/emoji`).then(async answer => {
+  if (!answer.ok) throw new Error(`status ${answer.status}`)
+  codes = new Map(Object.entries(await answer.json()))
+}).catch(() => { loading = undefined })
 
 /** @param {string} emoji @param {string} word */
-const hasCode = (emoji, word) => sameEmoji(emoji, codes?.get(word.toLowerCase()) ?? '')
+const hasCode = (emoji, word) => sameEmoji(emoji, codes.get(word.toLowerCase()) ?? '')
 
 /**
  * Replaces the codes that stand alone, outside of code.
  * @param {string} text
  */
 export async function withEmoji(text) {
-  const known = await loadCodes()
+  await loadCodes()
   return text.replace(/(`+)[^]*?\1|(?<=^|\s)(?::[\w+-]{2,40}:)+(?!\w)/g, (found, ticks) =>
-    ticks ? found : found.replace(/:(.+?):/g, (whole, code) => known.get(code) ?? whole))
+    ticks ? found : found.replace(/:(.+?):/g, (whole, code) => codes.get(code) ?? whole))
 }
 
 /**
@@ -57,8 +60,9 @@ export const isNamed = ([emoji, name], word) => name.toLowerCase() === word.toLo
  * @param {string} word @param {number} count
  */
 export async function emojiChoices(word, count) {
-  const [groups] = await Promise.all([loadEmoji(), loadCodes().catch(() => {})])
-  return completions(groups, word).slice(0, count)
+  // The list does not wait for them: a code that it misses is replaced when the message is sent.
+  loadCodes()
+  return completions(await loadEmoji(), word).slice(0, count)
     .map(entry => ({ label: toned(entry), detail: entry[1], isExact: isNamed(entry, word), take: () => take(entry) }))
 }
 

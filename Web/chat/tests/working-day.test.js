@@ -38,6 +38,8 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
   })
 
   test('keys format, a code block takes Enter, and codes become emoji', async () => {
+    // A message waits only briefly for a node that makes this table for the first time.
+    await page.until(() => fetch('api/emoji').then(({ ok }) => ok))
     const bold = `${Key.Control}b${Key.Release}`
     await page.send(`${bold}now${bold} [plan](https://a.example/b) :100: :raised_hands:`)
     await arrives('*now* [plan](https://a.example/b) 💯 🙌')
