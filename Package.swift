@@ -16,7 +16,7 @@ func flags(_ flags: [String], _ condition: BuildSettingCondition) -> [SwiftSetti
     isDependency ? [] : [.unsafeFlags(flags, condition)]
 }
 
-// `./start` and `./test` share one release build: see docs/decisions/0019-what-a-build-compiles.md.
+// `./start` and `./test` share one release build: see docs/internals/decisions/0019-what-a-build-compiles.md.
 let development: BuildSettingCondition = .when(configuration: .release, traits: ["Development"])
 let noOptimisation: [String] = ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"]
 
@@ -48,7 +48,7 @@ let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-/// Apple's platforms have no OpenSSL: see docs/decisions/0035-openssl.md.
+/// Apple's platforms have no OpenSSL: see docs/internals/decisions/0035-openssl.md.
 let linuxTLS: Target.Dependency = .targetItem(name: "RoostTLS", condition: .when(platforms: [.linux]))
 let linuxSHA1: Target.Dependency = .targetItem(name: "COpenSSL", condition: .when(platforms: [.linux]))
 #if arch(x86_64)

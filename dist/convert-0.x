@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Turns the data of a stopped Roost 0.x cluster into a file for `roost import`: see docs/upgrading.md.
+"""Turns the data of a stopped Roost 0.x cluster into a file for `roost import`: see docs/operating/upgrading.md.
 
     convert-0.x data/node-1 data/node-2 data/node-3 > all.jsonl
 

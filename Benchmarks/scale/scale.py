@@ -5,7 +5,7 @@
     scale.py ROOST channel --members 100000 --online 3000 --readers 80000
     scale.py ROOST age --messages 1000000
 
-All figures are sums over the three nodes. docs/performance.md has results.
+All figures are sums over the three nodes. docs/reference/performance.md has results.
 """
 import argparse, asyncio, contextlib, glob, json, os, resource, shutil, subprocess, tempfile, time, urllib.request, uuid
 from collections.abc import Awaitable

@@ -1247,9 +1247,9 @@ export interface CallSummary {
 
 export class RoostError extends Error {
   /**
-   * The server's code (docs/client-protocol.md), such as `not_member`, or one of the client's own: `unreachable`,
-   * `unauthorized`, `closed`, `full` (too much waits to be sent), `discarded`, `unreadable` (a file to send is gone),
-   * `replaced`, `storage`, `storage_denied`, `unsupported` (the node is too old for it).
+   * The server's code (docs/reference/client-protocol.md), such as `not_member`, or one of the client's own:
+   * `unreachable`, `unauthorized`, `closed`, `full` (too much waits to be sent), `discarded`, `unreadable` (a file to
+   * send is gone), `replaced`, `storage`, `storage_denied`, `unsupported` (the node is too old for it).
    */
   readonly code: string
   /** Of an answer by HTTP. */

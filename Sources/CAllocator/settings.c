@@ -1,5 +1,5 @@
-// How `roost` allocates memory: see docs/decisions/0049-the-cost-of-a-message.md. Both libraries read their settings before
-// any Swift code could give them, so they are here.
+// How `roost` allocates memory: see docs/internals/decisions/0049-the-cost-of-a-message.md. Both libraries read their
+// settings before any Swift code could give them, so they are here.
 #include <sqlite3.h>
 
 // jemalloc looks for this name.

@@ -1,6 +1,6 @@
 /// What went wrong, with a code that programs can compare.
 public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// The server's codes (`docs/client-protocol.md`) and some of the client's own.
+    /// The server's codes (`docs/reference/client-protocol.md`) and some of the client's own.
     public struct Code: RawRepresentable, Sendable, Hashable, CustomStringConvertible {
         public let rawValue: String
         public init(rawValue: String) { self.rawValue = rawValue }

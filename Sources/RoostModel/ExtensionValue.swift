@@ -1,4 +1,4 @@
-/// What a feature adds to a message or to a change of one. See docs/decisions/0050-message-extensions.md.
+/// What a feature adds to a message or to a change of one. See docs/internals/decisions/0050-message-extensions.md.
 package protocol ExtensionValue: Sendable, Equatable {
     /// Its number among a message's tagged fields. It is stored on disk, so never reuse one.
     static var tag: UInt8 { get }

@@ -1,5 +1,5 @@
 /// Decides how soon one commit may follow another, so that the messages of a busy node share syncs
-/// ([0059](../../docs/decisions/0059-messages-share-their-work.md)). Times are monotonic, in nanoseconds.
+/// ([0059](../../docs/internals/decisions/0059-messages-share-their-work.md)). Times are monotonic, in nanoseconds.
 ///
 /// A quiet node does not wait. Neither does one with a single sender, who would only be slowed down by it.
 struct CommitPacer: Sendable {

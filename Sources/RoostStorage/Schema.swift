@@ -22,7 +22,7 @@ enum Schema {
             // Not `.corrupt`, which would set a healthy database aside.
             throw StoreError.failed(
                 "the database has format \(unknown), which this version of Roost cannot read. Its data is untouched: "
-                    + "\(remedy) in docs/upgrading.md")
+                    + "\(remedy) in docs/operating/upgrading.md")
         }
         try migrator.migrate(writer)
     }

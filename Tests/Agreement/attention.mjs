@@ -1,4 +1,5 @@
-// Works out from a conversation's history what the node has to count, by the rules of docs/client-protocol.md.
+// Works out from a conversation's history what the node has to count, by the rules of
+// docs/reference/client-protocol.md.
 
 const isInMain = ({ thread, alsoInMain }) => !thread || alsoInMain
 const countOf = some => ({ unread: some.length, mentions: some.filter(({ mentionsMe }) => mentionsMe).length })

@@ -221,11 +221,12 @@ import Testing
 }
 
 @Suite struct ConfigurationDocumentTests {
-    /// docs/configuration.md tells each knob's default and range as they are.
+    /// docs/reference/configuration.md tells each knob's default and range as they are.
     @Test func describesEveryKnob() throws {
         let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
             .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-        let text = try String(contentsOf: root.appendingPathComponent("docs/configuration.md"), encoding: .utf8)
+        let text = try String(
+            contentsOf: root.appendingPathComponent("docs/reference/configuration.md"), encoding: .utf8)
         func check<Section>(_ section: Section, _ knobs: [ConfigKnob<Section>]) {
             for knob in knobs {
                 let row = text.split(separator: "\n").first { $0.hasPrefix("| `\(knob.key)` | ") }

@@ -47,12 +47,12 @@ import Testing
     }
 
     @Test func theLargeExampleIsWhatThePlanSays() throws {
-        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/sizing.md").standardized
+        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/operating/sizing.md").standardized
         let page = try String(contentsOf: path, encoding: .utf8)
         let load = ["--users=10000000", "--messages-a-day=200000000", "--visits-a-day=50000000", "--sessions=1000000"]
         let report = try PlanCommand.parse(load).report()
         let lines = report.split(separator: "\n").dropLast()
-        if !lines.allSatisfy(page.contains) { Issue.record("docs/sizing.md lacks:\n\(report)") }
+        if !lines.allSatisfy(page.contains) { Issue.record("docs/operating/sizing.md lacks:\n\(report)") }
     }
 
     @Test(arguments: ["--visits-a-day=0", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12"])
@@ -62,10 +62,12 @@ import Testing
     }
 
     @Test func thePageHasTheSameFigures() throws {
-        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/sizing.md").standardized
+        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/operating/sizing.md").standardized
         let page = try String(contentsOf: path, encoding: .utf8)
         let rows = UnitCost.allCases.map { "| \($0.rawValue) | \(String(format: "%g", $0.value)) |" }
         let example = try PlanCommand.parse(["--users=100000", "--messages-a-day=2000000"]).report()
-        for text in rows + [example] where !page.contains(text) { Issue.record("docs/sizing.md lacks:\n\(text)") }
+        for text in rows + [example] where !page.contains(text) {
+            Issue.record("docs/operating/sizing.md lacks:\n\(text)")
+        }
     }
 }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RoostSimulation
 
-/// What docs/membership.md promises, with fewer nodes and samples than its figures are made of.
+/// What docs/internals/membership.md promises, with fewer nodes and samples than its figures are made of.
 @Suite(.simulated) struct GossipFigureTests {
     private func effort(samples: Int, seconds: UInt64) -> GossipScenario.Effort {
         var effort = GossipScenario.Effort()

@@ -5,16 +5,16 @@ import Testing
 @Suite struct DocumentTests {
     @Test func dependenciesHaveTheirReason() throws {
         let manifest = try SourceTree.text("Package.swift")
-        let document = try SourceTree.text("docs/dependencies.md")
+        let document = try SourceTree.text("docs/internals/dependencies.md")
         let names = manifest.matches(of: /\.package\(url: "https:\/\/github.com\/[\w.-]+\/([\w.-]+)"/).map {
             String($0.1)
         }
         #expect(names.count > 5)
         for name in names {
-            #expect(document.contains("| `\(name)` |"), "docs/dependencies.md: no line for \(name)")
+            #expect(document.contains("| `\(name)` |"), "docs/internals/dependencies.md: no line for \(name)")
         }
         for row in document.matches(of: /\| `([\w.-]+)` \|/) where !names.contains(String(row.1)) {
-            Issue.record("docs/dependencies.md: \(row.1) is no dependency")
+            Issue.record("docs/internals/dependencies.md: \(row.1) is no dependency")
         }
     }
 
@@ -25,7 +25,7 @@ import Testing
         let config = try ["ClusterConfig", "Files/FileConfig", "VoiceCalls/VoiceCallConfig"].map {
             try SourceTree.text("Sources/RoostNode/\($0).swift")
         }.joined()
-        let document = try SourceTree.text("docs/configuration.md")
+        let document = try SourceTree.text("docs/reference/configuration.md")
         let rows = document.split(separator: "\n")
         let found = knobs.matches(of: /\.init\("(\w+)", \\\.(\w+), ([\d_]+)\.\.\.([\d_]+)\)/)
         #expect(found.count > 20)
@@ -34,7 +34,7 @@ import Testing
             let low = knob.3.filter { $0 != "_" }
             let high = knob.4.filter { $0 != "_" }
             guard let row = rows.first(where: { $0.hasPrefix("| `\(key)` |") }) else {
-                Issue.record("docs/configuration.md: no row for \(key)")
+                Issue.record("docs/reference/configuration.md: no row for \(key)")
                 continue
             }
             let columns = row.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
@@ -45,7 +45,7 @@ import Testing
             #expect(columns.last?.isEmpty == false, "\(key): the reason")
         }
         for key in ["admin_host", "admin_token", "cluster", "replication", "partitions", "nodes"] {
-            #expect(document.contains("| `\(key)` |"), "docs/configuration.md: no row for \(key)")
+            #expect(document.contains("| `\(key)` |"), "docs/reference/configuration.md: no row for \(key)")
         }
     }
 
@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test func contributingNamesRealFiles() throws {
-        let pages = try SourceTree.text("CONTRIBUTING.md") + SourceTree.text("docs/recipes.md")
+        let pages = try SourceTree.text("CONTRIBUTING.md") + SourceTree.text("docs/internals/recipes.md")
         let paths = pages.matches(of: /`(Roost\w+\/[\w+\/]+\.swift)`/)
         #expect(paths.count > 20)
         for path in paths {

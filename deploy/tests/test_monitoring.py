@@ -48,8 +48,8 @@ TROUBLE = {
 
 class MonitoringTests(DeployTest):
     def test_each_alert_names_a_section_that_exists(self):
-        headings = re.findall(r"^#+ (.*)", (DEPLOY.parent / "docs/operating.md").read_text(), re.MULTILINE)
-        sections = re.findall(r"runbook: docs/operating.md#(.*)", RULES)
+        headings = re.findall(r"^#+ (.*)", (DEPLOY.parent / "docs/operating/running.md").read_text(), re.MULTILINE)
+        sections = re.findall(r"runbook: docs/operating/running.md#(.*)", RULES)
         self.assertEqual(len(sections), len(ALERTS))
         self.assertEqual(set(sections) - {heading.lower().replace(" ", "-") for heading in headings}, set())
 

@@ -1,7 +1,7 @@
 import { erased, newer, without } from './copies.js'
 
 /**
- * Copies of conversations, as nodes give them. See section 6 of docs/sdk-behaviour.md.
+ * Copies of conversations, as nodes give them. See section 6 of docs/internals/sdk-behaviour.md.
  *
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
  * @typedef {import('./wire').MessageRecord} MessageRecord

@@ -1,5 +1,5 @@
 /**
- * Copies of messages, as nodes give them. See section 5 of docs/sdk-behaviour.md.
+ * Copies of messages, as nodes give them. See section 5 of docs/internals/sdk-behaviour.md.
  *
  * @typedef {import('./wire').MessageRecord} MessageRecord
  */

@@ -15,7 +15,8 @@ import { Standing } from './standing.js'
 
 /**
  * What a client decides about its connection: where to connect and when again, what to write, what to acknowledge. It
- * has no socket and no clock: events go in with the time, actions come out. docs/sdk-behaviour.md tells the rules.
+ * has no socket and no clock: events go in with the time, actions come out. docs/internals/sdk-behaviour.md tells the
+ * rules.
  *
  * Whoever drives it performs the actions in order, feeds in nothing of a socket after `hangUp` or a later `dial`, and
  * sends `wake` when `wakeAt` is reached.

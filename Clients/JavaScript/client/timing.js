@@ -1,5 +1,5 @@
 /**
- * The times and bounds of a session, in milliseconds. docs/sdk-behaviour.md says what each is for.
+ * The times and bounds of a session, in milliseconds. docs/internals/sdk-behaviour.md says what each is for.
  * @typedef {typeof timing} Timing
  */
 export const timing = {

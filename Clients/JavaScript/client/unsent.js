@@ -3,7 +3,7 @@ import { sendable } from './sendable.js'
 
 /**
  * Decides what becomes of an operation that changes or answers a message without a `seq`. Such an operation names the
- * message by its `target_id`, and waits on this device. docs/sdk-behaviour.md has the rules.
+ * message by its `target_id`, and waits on this device. docs/internals/sdk-behaviour.md has the rules.
  *
  * @typedef {import('./wire').Operation} Operation
  * @typedef {import('./wire').Frame} Frame

@@ -1,5 +1,5 @@
-// What travels between a client and a node (docs/client-protocol.md), and what is kept of it on this device: the same
-// objects, with a few fields of our own. Times are UNIX seconds, as the nodes give them.
+// What travels between a client and a node (docs/reference/client-protocol.md), and what is kept of it on this device:
+// the same objects, with a few fields of our own. Times are UNIX seconds, as the nodes give them.
 
 import type { Json } from '../client'
 

@@ -2,7 +2,7 @@
 
 
 class RoostError(Exception):
-    """What went wrong, with a `code` that programs can compare: the server's codes are in docs/client-protocol.md."""
+    """What went wrong, with a `code` to compare: the server's codes are in docs/reference/client-protocol.md."""
 
     def __init__(
         self,

@@ -1,6 +1,6 @@
 """What the cluster tells, as immutable values.
 
-Fields have the names of docs/client-protocol.md. Times are UNIX seconds, as of `time.time()`.
+Fields have the names of docs/reference/client-protocol.md. Times are UNIX seconds, as of `time.time()`.
 """
 
 from collections.abc import AsyncIterable, Awaitable, Callable

@@ -26,9 +26,9 @@ MAX_REFUSED_TOKENS = 3
 class Session:
     """Decides where to connect and when again, what to write and what to acknowledge.
 
-    docs/sdk-behaviour.md has the rules. A session has no socket and no clock. Call a method for each thing that
-    happens, then perform what `act` returns, in order. Call `wake` when `wake_at` is reached. After a `HangUp`, report
-    nothing more of that socket. Times are seconds of a clock that does not jump.
+    docs/internals/sdk-behaviour.md has the rules. A session has no socket and no clock. Call a method for each thing
+    that happens, then perform what `act` returns, in order. Call `wake` when `wake_at` is reached. After a `HangUp`,
+    report nothing more of that socket. Times are seconds of a clock that does not jump.
     """
 
     def __init__(self, nodes: Nodes, random: Callable[[], float]) -> None:

@@ -1,7 +1,7 @@
 package import ArgumentParser
 internal import Foundation
 
-/// The commands of `roost-lab`, the program beside `roost` (docs/decisions/0027-roost-lab.md).
+/// The commands of `roost-lab`, the program beside `roost` (docs/internals/decisions/0027-roost-lab.md).
 package enum LabCommand: String {
     case bench
     case simulate

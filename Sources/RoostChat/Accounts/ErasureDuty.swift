@@ -1,9 +1,9 @@
 internal import RoostCore
 package import RoostModel
 
-/// Erases deleted accounts once they are cleaned up ([0032](../../../docs/decisions/0032-erasing.md)). The account's
-/// leader goes through all partitions, and ends with its own, where the username goes. Until then the tables list the
-/// account, also if version 1.0 deleted it. Every step can be repeated, so a new leader simply starts over.
+/// Erases deleted accounts once they are cleaned up ([0032](../../../docs/internals/decisions/0032-erasing.md)). The
+/// account's leader goes through all partitions, and ends with its own, where the username goes. Until then the tables
+/// list the account, also if version 1.0 deleted it. Every step can be repeated, so a new leader simply starts over.
 package struct ErasureDuty: Duty {
     package enum Answer: Sendable {
         /// Nil if the lookup failed.

@@ -1,7 +1,8 @@
 package import RoostModel
 
 /// How much a message asks of one member. Counts, badges, pushes and the list all decide by `init(to:of:)`. Muting and
-/// archiving play no part in it: they change only whether something is pushed. See docs/decisions/0058-the-node-tells.md.
+/// archiving play no part in it: they change only whether something is pushed. See
+/// docs/internals/decisions/0058-the-node-tells.md.
 package enum Attention: Sendable, Comparable {
     case nothing
     case unread

@@ -2,7 +2,7 @@ import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// What makes a change safe to repeat, and to arrive late. See docs/decisions/0057-late-changes.md.
+/// What makes a change safe to repeat, and to arrive late. See docs/internals/decisions/0057-late-changes.md.
 package struct ChangeTerms: Sendable, Equatable, WireRecord {
     package static let since: UInt16 = 4
 

@@ -6,7 +6,7 @@ package import RoostProtocol
 /// A feature of a message, such as its attachments. Its `Feature` lists it, and the code that sends and changes
 /// messages calls all extensions alike. None is called for a plain message, which has no details.
 ///
-/// An extension implements only what it needs. See docs/decisions/0050-message-extensions.md.
+/// An extension implements only what it needs. See docs/internals/decisions/0050-message-extensions.md.
 package protocol MessageExtension: SendableMetatype {
     /// The types of its values and changes.
     static var values: [any (ExtensionValue & WireValue).Type] { get }

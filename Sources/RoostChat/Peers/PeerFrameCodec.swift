@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 
 /// The binary form of the frames between nodes: UInt32 length of what follows (big endian), UInt8 type, body.
-/// `docs/peer-protocol.md` has every frame by its bytes.
+/// `docs/internals/peer-protocol.md` has every frame by its bytes.
 package enum PeerFrameCodec {
     /// The versions of the protocol that this build speaks. A link uses the highest that both ends speak.
     package static let versions: ClosedRange<UInt16> = 1...4

@@ -3,7 +3,7 @@ public import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// The link preview in a message. See docs/decisions/0052-link-previews.md.
+/// The link preview in a message. See docs/internals/decisions/0052-link-previews.md.
 enum PreviewsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [LinkPreview.self] }

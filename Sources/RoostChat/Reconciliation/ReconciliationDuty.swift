@@ -2,7 +2,7 @@ package import RoostCore
 
 /// After a restore or a recovery, partitions are of different ages. Each leader then takes every feature's
 /// `reconciliation` to its end, and records that under the cluster's new id, after which the duty is idle. See
-/// [0041](../../../docs/decisions/0041-partitions-are-reconciled.md).
+/// [0041](../../../docs/internals/decisions/0041-partitions-are-reconciled.md).
 ///
 /// Every step can be repeated, so a new leader simply starts over.
 package struct ReconciliationDuty: Duty {

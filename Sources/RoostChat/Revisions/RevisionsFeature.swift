@@ -4,7 +4,7 @@ internal import RoostModel
 package import RoostProtocol
 
 /// Conversations, messages and people have revisions, and sessions with `features=state` are sent the new copy of
-/// whatever changes. See docs/decisions/0058-the-node-tells.md.
+/// whatever changes. See docs/internals/decisions/0058-the-node-tells.md.
 package enum Revisions {
     /// The version of the peer protocol that introduced them.
     package static let since: UInt16 = 4

@@ -3,7 +3,7 @@ package import RoostModel
 internal import RoostProtocol
 
 /// Replies are messages of their conversation's log. The tables say which thread each is in, and who follows it. See
-/// docs/decisions/0051-threads.md.
+/// docs/internals/decisions/0051-threads.md.
 enum ThreadsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         MarkThreadsCommand.self, FollowThreadCommand.self, ImportFollowsCommand.self,

@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 /// A call is a row in the partition of its direct conversation while it lasts, and a message afterwards. See
-/// docs/decisions/0055-calls.md.
+/// docs/internals/decisions/0055-calls.md.
 enum VoiceCallsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         StartCallCommand.self, ActOnCallCommand.self, TimeOutCallCommand.self, ForgetCallCommand.self,

@@ -1,7 +1,7 @@
 internal import RoostModel
 
 /// Decides what becomes of operations that change or answer a message without a seq. Such an operation names the message
-/// as its `target`, and waits on the device. docs/sdk-behaviour.md has the rules.
+/// as its `target`, and waits on the device. docs/internals/sdk-behaviour.md has the rules.
 extension ChatState {
     static let notSent: RoostError = RoostError(.unknownMessage, "the message that this refers to was not sent")
 

@@ -10,7 +10,7 @@
 /// between probes. Who hears of a suspicion that wants confirmation may probe the suspect at once. **Nobody takes a death
 /// on trust**: of a member that is alive here it is one more accusation, and the member has the lowest suspicion timeout
 /// to deny it. Dead members are still pinged and can come back within their epoch by a higher incarnation; `left` is
-/// final for its epoch. docs/membership.md has the derivations and the figures.
+/// final for its epoch. docs/internals/membership.md has the derivations and the figures.
 ///
 /// Members of `cluster.json` that were never heard of have epoch 0 and are `suspect`; no rumour tells of them, no
 /// suspicion runs, and only after `seedGrace` they count as `dead`, for this node alone.

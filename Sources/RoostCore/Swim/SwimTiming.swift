@@ -1,4 +1,4 @@
-/// The settings of `Swim`, in nanoseconds. `docs/membership.md` has the resulting figures.
+/// The settings of `Swim`, in nanoseconds. `docs/internals/membership.md` has the resulting figures.
 ///
 /// A killed node is `dead` everywhere after: the wait for a probe (none if its link breaks, otherwise one period on
 /// average), one probe period, about 100 ms of gossip, and the lowest suspicion timeout. With a broken link that is 0.3

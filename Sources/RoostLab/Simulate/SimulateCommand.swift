@@ -12,7 +12,7 @@ struct SimulateCommand: AsyncParsableCommand {
             Seeds run in child processes, because a run has one thread.
 
             The scenarios convergence, detection and storm are different. They run only membership and presence, with \
-            up to \(Ring.maxMembers) nodes, and print figures (docs/membership.md).
+            up to \(Ring.maxMembers) nodes, and print figures (docs/internals/membership.md).
             """)
 
     @Option(help: "Seeds, such as 7 or 1-100.")

@@ -41,7 +41,7 @@ final class OldCopyGuard: NodePart {
         verdict.evidence.map {
             "\(me) was started on an old copy of its data (\($0)), and does not lead \(verdict.abstaining.count) of its "
                 + "partitions. It is not set aside, because partitions may still need it. Start the nodes that are "
-                + "down, and see \"An old copy of a directory\" in docs/membership.md"
+                + "down, and see \"An old copy of a directory\" in docs/internals/membership.md"
         }
     }
 

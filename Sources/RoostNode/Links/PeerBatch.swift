@@ -12,7 +12,7 @@ struct PeerBatch {
     var control: [PeerFrame] = []
     var checks: [LinkCheck] = []
     private var raftUrgent: [RaftEnvelope] = []
-    /// They leave with any other append ([0025](../../../docs/decisions/0025-spare-followers.md)).
+    /// They leave with any other append ([0025](../../../docs/internals/decisions/0025-spare-followers.md)).
     var appends = Held<RaftEnvelope>()
     /// It leaves with any other frame, on that frame's lane.
     var gossip = Held<PresenceMessage>()

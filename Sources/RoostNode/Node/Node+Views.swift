@@ -76,7 +76,7 @@ extension Node {
         }
         let damage = """
             \(context.id) has damaged tables in \(alone.count) of its partitions, and there is no other replica to fill \
-            them from. Restore a backup: see docs/backup.md
+            them from. Restore a backup: see docs/operating/backup.md
             """
         let others: [String?] = [alone.isEmpty ? nil : damage, clock.problem, oldCopyGuard.problem, startup.problem]
         return keeper.quarantine.problems + others.compactMap(\.self)

@@ -5,7 +5,7 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// One line of an export. docs/backup.md describes the fields. Times are UNIX seconds.
+/// One line of an export. docs/operating/backup.md describes the fields. Times are UNIX seconds.
 protocol ExportLine: LineFields, Encodable, Sendable {
     /// The value of the field `record`.
     static var record: String { get }
@@ -61,7 +61,7 @@ struct UserLine: ExportLine, Equatable {
         let erased = deleted == true && username.isEmpty ? userId.flatMap { UserID($0) } : nil
         guard let user = erased ?? UsernameRules.userID(of: username) else {
             throw Problem.invalid(
-                "username \(ImportReport.quoted(username)) is not allowed: see \"Usernames\" in docs/client-protocol.md"
+                "username \(ImportReport.quoted(username)) is not allowed: see \"Usernames\" in docs/reference/client-protocol.md"
             )
         }
         try require(userId.map { UserID($0) == user } ?? true, "user_id is not that of the username: leave it out")

@@ -10,7 +10,7 @@ let lineExtensions: [any LineExtension] = [
 ]
 
 /// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only
-/// what it needs. See docs/decisions/0050-message-extensions.md.
+/// what it needs. See docs/internals/decisions/0050-message-extensions.md.
 protocol LineExtension: Sendable {
     /// Its fields in a message's line. It is asked to read only lines that have one of them.
     var messageFields: [String] { get }

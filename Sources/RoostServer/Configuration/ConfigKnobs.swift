@@ -1,6 +1,6 @@
 package import RoostNode
 
-/// An optional integer setting in `cluster.json`. `docs/configuration.md` explains the defaults.
+/// An optional integer setting in `cluster.json`. `docs/reference/configuration.md` explains the defaults.
 package struct ConfigKnob<Section> {
     package let key: String
     package let property: WritableKeyPath<Section, Int>

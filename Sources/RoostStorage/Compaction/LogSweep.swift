@@ -3,7 +3,8 @@ import NIOCore
 internal import RoostChat
 internal import RoostCore
 
-/// Drops the dead rows at or below a log's base ([0030](../../../docs/decisions/0030-rows-below-the-base.md)).
+/// Drops the dead rows at or below a log's base
+/// ([0030](../../../docs/internals/decisions/0030-rows-below-the-base.md)).
 ///
 /// It looks only at the ranges in `unswept`, so a message that stays costs it nothing. They may say too much and may
 /// overlap, because `EntryFates` decides.

@@ -3,8 +3,8 @@ package import RoostChat
 package import RoostCore
 
 /// The repair of a partition that has no other copy
-/// ([0042](../../../docs/decisions/0042-the-only-copy-is-salvaged.md)). A reader plans it while the replica is stopped,
-/// and the writer carries it out in one transaction.
+/// ([0042](../../../docs/internals/decisions/0042-the-only-copy-is-salvaged.md)). A reader plans it while the replica
+/// is stopped, and the writer carries it out in one transaction.
 struct Salvage: SalvagePlan {
     /// The most rows of tables, and the most entries, that one salvage deals with.
     private static let limit: Int = 10_000

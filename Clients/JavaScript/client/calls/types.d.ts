@@ -20,7 +20,7 @@ export interface CallRecord {
   error?: Refusal
 }
 
-/** The `call` frame of docs/client-protocol.md. */
+/** The `call` frame of docs/reference/client-protocol.md. */
 export interface CallFrame {
   id: string
   conversation_id: string

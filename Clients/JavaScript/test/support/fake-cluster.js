@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import { environment } from '../../client/environment.js'
 
 /**
- * A cluster in memory, as small as can be, that speaks the protocol of docs/client-protocol.md: for what real nodes
- * can't be made to do at a given moment. Time goes faster here.
+ * A cluster in memory, as small as can be, that speaks the protocol of docs/reference/client-protocol.md: for what real
+ * nodes can't be made to do at a given moment. Time goes faster here.
  */
 export class FakeCluster {
   /** What is read and written in order. Entries of a log are `message` and `changed` frames. */
