@@ -26,3 +26,6 @@ for date in stride(from: 0.0, to: 4e9, by: 1e7).map(Date.init(timeIntervalSince1
     print(date, date.formatted(.iso8601), String(format: "%.2f", date.timeIntervalSince1970))
 }
 do { _ = try Data(contentsOf: URL(filePath: "/no/such/file")) } catch { print(error.localizedDescription) }
+for zone in ["Europe/Berlin", "Asia/Kolkata", "America/Sao_Paulo"] {
+    print(TimeZone(identifier: zone)?.secondsFromGMT(for: Date(timeIntervalSince1970: 1.75e9)) ?? -1)
+}

@@ -206,7 +206,8 @@ function subtitleOf({ type, typing, peer, role, memberCount, description }) {
   if (typing.length) return typists({ type, typing })
   if (type === 'self') return t('Notes to yourself')
   const parts = peer ? [presenceOf(peer), peer.status?.text] : role ? [howMany(memberCount), description] : []
-  return parts.filter(Boolean).join(' · ')
+  // People's own words keep their direction.
+  return [parts[0], parts[1] && `\u2068${parts[1]}\u2069`].filter(Boolean).join(' · ')
 }
 
 customElements.define('roost-view', ChatView)

@@ -23,8 +23,10 @@ export function formatByKey(event, field) {
   else if (!sign) return
   else if (value.endsWith(sign, start) && value.startsWith(sign, end)) {
     replace(start - sign.length, end + sign.length, '', words, '')
-  } else if (!words && value.startsWith(sign, end)) field.setSelectionRange(end + 1, end + 1)
-  else if (sign === '```') replace(start, end, '```\n', words, '\n```')
+  } else if (!words && value.startsWith(sign, end)) {
+    const last = value.slice(0, end).trimEnd().length
+    replace(last, end + 1, sign + value.slice(last, end), '', '')
+  } else if (sign === '```') replace(start, end, '```\n', words, '\n```')
   else replace(start, end, sign, words.replace(/\s*\n\s*/g, `${sign}$&${sign}`), sign)
   event.preventDefault()
 

@@ -17,9 +17,10 @@ export function show() {
   ].map(([what, key]) => row(what, '', key))
   const others = [row(t('Code block'), '```'), row(t('Notify everybody'), '@all'), row('🎉', ':tada:')]
   openDialog(t('Formatting and keys'),
+    element('small', {}, t('Type the signs, or select words and press the keys.')),
     element('ul', { className: 'help' }, ...formats, ...others), element('ul', { className: 'help' }, ...keys))
 }
 
 /** @param {Node | string} result @param {string} typed @param {string} [key] */
 const row = (result, typed, key = '') => element('li', {},
-  element('div', {}, result), element('code', { dir: 'auto' }, typed), element('kbd', { dir: 'ltr' }, key))
+  element('div', {}, result), element('code', { dir: typed.includes('://') ? 'ltr' : 'auto' }, typed), element('kbd', { dir: 'ltr' }, key))

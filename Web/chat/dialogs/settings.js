@@ -29,11 +29,13 @@ function profile() {
   const about = field(t('About'), { name: 'about', value: roost.me.about ?? '', maxLength: 256, autocomplete: 'off' })
   let saved = about.lastChild.value
   const fields = [element('div', { className: 'line' }, photo, input), about]
-  return form({ className: 'own' }, fields, t('Save'), async values => {
+  return form({ className: 'own' }, fields, t('Save'), async (values, made) => {
     // The field drops the line breaks that another app may have written, so only a change is saved.
     const change = { name: values.name.trim() || null, about: values.about === saved ? undefined : values.about }
     if (!await attempt(roost.updateProfile(change))) return
     saved = values.about
+    // A status that is being written is part of what people mean to save.
+    made.parentNode.querySelector('details[open] form[data-changed]')?.requestSubmit()
     note(t('Saved'))
   })
 }

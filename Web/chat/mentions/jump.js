@@ -135,6 +135,9 @@ export class MentionJump extends Follower {
   async #jump() {
     const [seq] = this.#unseen.all
     await attempt(this.#list.jumpTo(seq).then(() => this.#unseen.see(seq)))
+    // At the end of the chat there is nothing left to scroll to, so nothing else would move the read mark.
+    const { scrollHeight, scrollTop, clientHeight } = this.#list
+    if (!this.#chat.hasNewer && scrollHeight - scrollTop - clientHeight < 1) this.#readMark.maySkip = true
     this.update()
   }
 }

@@ -14,7 +14,7 @@ const USUAL = { from: '18:00', to: '08:00', wholeDays: ['sat', 'sun'] }
 export async function quietTime() {
   const settings = await attempt(roost.settings())
   return settings && element('div', { className: 'close-set' },
-    element('small', {}, t('Nothing notifies you and no call rings, on any of your devices.')),
+    element('small', {}, t('During quiet time, nothing notifies you and no call rings on any device.')),
     ...pause(settings.quietUntil), hours(settings.quietHours))
 }
 

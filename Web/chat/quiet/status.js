@@ -28,6 +28,7 @@ export function statusForm() {
   })
   made.append(clear)
   made.className = 'close-set'
+  made.oninput = () => made.toggleAttribute('data-changed', true)
   return made
 
   /** @param {import('/client.js').ProfileChange['status']} status */

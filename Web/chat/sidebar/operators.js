@@ -60,7 +60,8 @@ export async function findChats(name) {
 
 /**
  * Works out what a text asks for. With a `problem`, a search would find other things than were meant.
- * @param {string} text @returns {Promise<{ options: Options, suggestions: Suggestion[], problem?: string }>}
+ * @param {string} text
+ * @returns {Promise<{ words?: string, options: Options, suggestions: Suggestion[], problem?: string }>}
  */
 export async function interpret(text) {
   const options = {}
@@ -71,6 +72,13 @@ export async function interpret(text) {
       searchable(spell(name, meaning.value.replace(/^[@#]/, ''))) === searchable(spell(name, value))
     const earlier = picked.get(name)
     const all = earlier && fits(earlier) ? [earlier] : await MEANINGS[name](value)
+    // A name of several words needs no quotes.
+    const whole = all.find(meaning => meaning.value.length > value.length && meaning.value.includes(' ') &&
+      `${text.slice(end - value.length)} `.toLowerCase().startsWith(`${meaning.value.toLowerCase()} `))
+    if (whole) {
+      const rest = text.slice(end - value.length + whole.value.length)
+      return interpret(text.slice(0, start) + spell(name, whole.value) + rest)
+    }
     const meant = all.some(fits) ? all.filter(fits) : all
     const isClear = value && meant.length === 1
     if (!isClear || (end === text.length && !all.every(fits))) {
@@ -82,7 +90,7 @@ export async function interpret(text) {
     if (!isClear) return { options, suggestions: suggestions ?? [], problem: all.length ? '' : problemWith(name) }
     Object.assign(options, meant[0].options)
   }
-  return { options, suggestions: suggestions ?? unusedOperators(text) }
+  return { words: parseQuery(text).words, options, suggestions: suggestions ?? unusedOperators(text) }
 }
 
 /** @param {string} name */

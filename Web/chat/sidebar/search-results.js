@@ -93,7 +93,7 @@ export class SearchResults extends Follower {
     const { words, operators } = parseQuery(text)
     const meaning = interpret(text)
     const hits = new Hits(async page => {
-      const { options, problem } = await meaning
+      const { words, options, problem } = await meaning
       if (problem !== undefined) throw new Error(problem)
       return roost.searchPage(words, { ...page, conversationId: this.#within?.id, ...options, partial: true })
     }, () => this.#draw())

@@ -41,7 +41,7 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     // A message waits only briefly for a node that makes this table for the first time.
     await page.until(() => fetch('api/emoji').then(({ ok }) => ok))
     const bold = `${Key.Control}b${Key.Release}`
-    await page.send(`${bold}now${bold} [plan](https://a.example/b) :100: :raised_hands:`)
+    await page.send(`${bold}now ${bold}[plan](https://a.example/b) :100: :raised_hands:`)
     await arrives('*now* [plan](https://a.example/b) 💯 🙌')
     await page.see('a[href="https://a.example/b"]', 'plan')
     await page.send(['```', 'a :100:', '```'].join(Key.Enter))
@@ -149,5 +149,7 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await page.see('roost-results .result', 'Monday?')
     assert.equal(await page.run(() => $$('roost-results .result').length), 1)
     await hasNoBarriers()
+    await scene.search(`${Key.Control}a${Key.Release}from:Anna Karlsson budget`)
+    await page.see('roost-results .result', 'the budget is yours')
   })
 })

@@ -36,10 +36,13 @@ function pieceOf(match) {
   return address ? [{ kind: 'link', text: address }, address.length] : []
 }
 
+/** The common endings of files do not count. */
+const LIKE_ADDRESS = /[\p{L}\d]\.(?!(?:[jt]s|md|pdf|txt|json|ya?ml|docx|xlsx|pptx|csv|png|jpg)\b)\p{L}{2}/u
+
 /** Finds the `[words](` with which a text ends. Words that look like an address could lie about where a link leads. */
 function labelIn(text) {
   const found = /\[([^[\]\n]+)\]\($/.exec(text.slice(-300))
-  return found?.[1].trim() && !/[\p{L}\d]\.\p{L}{2}/u.test(found[1]) && found
+  return found?.[1].trim() && !LIKE_ADDRESS.test(found[1]) && found
 }
 
 const codeIn = block => block.replace(LANGUAGE, '').replace(/\r?\n$/, '')

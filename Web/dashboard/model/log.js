@@ -12,10 +12,12 @@ import { audited, usersOf } from './audit.js'
 export async function logged(lines, opened, people) {
   const shown = lines.filter(({ at, message }) => at <= opened || message === 'audit').reverse()
   const names = await people.names(shown.flatMap(({ message, fields }) => (message === 'audit' ? usersOf(fields) : [])))
-  return shown.map(({ at, level, message, fields }, index) => ({
+  const changes = shown.map(({ at, level, message, fields }, index) => ({
     at,
     key: `log-${shown.length - index}`,
     isGood: level === 'notice',
     ...(message === 'audit' ? audited(fields, names) : { text: message }),
   }))
+  // An import makes the same call many times.
+  return changes.filter(({ text }, index) => !text.includes('imported') || text !== changes[index + 1]?.text)
 }

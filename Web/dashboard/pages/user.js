@@ -89,7 +89,10 @@ const waiting = (/** @type {number} */ messages) => (messages ? missing(count(me
 /** @param {Device[]} devices @param {import('../parts/pushes.js').Pushes[]} [pushes] */
 const devicesTable = (devices, pushes) =>
   tableOf('Devices', devices, (device) => device.device_id, {
-    Device: ({ device_id: id, name }) => bdi({ title: id }, name ?? (isID(id) ? `A browser (${id.slice(-4)})` : id)),
+    Device: ({ device_id: id, name }) => {
+      const isClear = name && devices.filter((other) => other.name === name).length === 1
+      return bdi({ title: id }, isClear ? name : name || isID(id) ? `${name ?? 'A browser'} (${id.slice(-4)})` : id)
+    },
     'Connected to': (device) => (device.node_id ? toNode(device.node_id) : 'not connected'),
     'Waiting messages': ({ pending }) =>
       pending === null ? 'not known while a partition has no leader' : waiting(pending),
