@@ -20,12 +20,30 @@ describe('a call through the relay', { skip: skip || noCoturn || skipWithout('fi
   after(() => Promise.all([scene?.stop(), stopCoturn?.()]))
 
   test('carries sound and picture between Chromium and Firefox, and shows no address but its own', async () => {
+    await bob.page.run(() => {
+      const create = RTCPeerConnection.prototype.createDataChannel
+      RTCPeerConnection.prototype.createDataChannel = function (...values) {
+        globalThis.connection = this
+        return globalThis.channel = create.apply(this, values)
+      }
+    })
     await ann.press('Video call')
     await bob.press('Answer')
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await all([ann, bob], phone => phone.seesVideo())
     const ports = await ann.ports()
     assert.deepEqual(ports.map(port => port > RELAY_PORT && port < RELAY_PORT + 40), [true, true], `${ports}`)
+  })
+
+  test('goes on with a new connection when Firefox gives up its transport, as after a long outage', async () => {
+    await bob.page.run(() => {
+      Object.defineProperty(globalThis.connection.sctp.transport, 'state', { value: 'failed' })
+      globalThis.failed = globalThis.connection
+      globalThis.channel.dispatchEvent(new Event('close'))
+    })
+    await bob.page.until(() => globalThis.failed.signalingState === 'closed')
+    await all([ann, bob], phone => phone.receives('audio', 'video'))
+    await all([ann, bob], phone => phone.seesVideo())
   })
 
   test('goes on when the node is killed, and hanging up still works', async () => {

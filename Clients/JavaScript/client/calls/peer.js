@@ -4,6 +4,7 @@
  * @typedef {{ audio: MediaStreamTrack | null, video: MediaStreamTrack | null }} Tracks
  */
 
+const MAX_REPLACED = 2
 const KINDS = /** @type {const} */ (['audio', 'video'])
 
 /**
@@ -16,13 +17,18 @@ export class Peer {
   streams = { audio: null, video: null }
   /** @type {MediaStatus} Of the other side. */
   status = { muted: false, video: false }
+  /** @type {RTCPeerConnection} */
   #connection
+  /** @type {RTCDataChannel} */
   #channel
   #isCaller
   #tell
   #changed
-  /** Firefox closes the channel for good when ICE fails. The status then travels through the nodes. */
-  #hasLostChannel = false
+  #configuration
+  /** How often the connection was replaced. Signals carry it, so that both sides replace theirs. */
+  #round = 0
+  /** @type {RTCPeerConnection[]} They stay open until the new one works, since closing looks like a hang-up. */
+  #replaced = []
   /** @type {Tracks} */
   #tracks = { audio: null, video: null }
   #isMuted = false
@@ -36,32 +42,39 @@ export class Peer {
    * @param {(event: import('./types').CallEvent) => void} tell @param {() => void} changed `streams` or `status`
    */
   constructor(configuration, isCaller, tell, changed) {
-    const connection = this.#connection = new RTCPeerConnection(configuration)
+    this.#configuration = configuration
     this.#isCaller = isCaller
     this.#changed = changed
     this.#tell = (/** @type {import('./types').CallEvent} */ event) => {
-      if (connection.signalingState !== 'closed') tell(event)
+      if (this.#connection.signalingState !== 'closed') tell(event)
     }
+    this.#open()
+  }
+
+  #open() {
+    const connection = this.#connection = new RTCPeerConnection(this.#configuration)
     connection.onnegotiationneeded = () => this.#inTurn(() => this.#offer())
     connection.onicecandidate = ({ candidate }) => candidate && this.#signal({ candidate: candidate.toJSON() })
     connection.onconnectionstatechange = () => {
       const state = connection.connectionState
+      if (state === 'connected') this.#closeReplaced()
       if (state === 'connected') this.#tell({ type: 'connected' })
       if (state === 'disconnected' || state === 'failed') this.#tell({ type: 'interrupted' })
     }
     connection.ontrack = ({ track }) => {
       this.streams = { ...this.streams, [track.kind]: new MediaStream([track]) }
-      changed()
+      this.#changed()
     }
-    if (isCaller) for (const kind of KINDS) connection.addTransceiver(kind)
+    if (this.#isCaller) for (const kind of KINDS) connection.addTransceiver(kind)
 
     // It closes when the other side hangs up, also while no node can be reached.
     this.#channel = connection.createDataChannel('status', { negotiated: true, id: 0 })
     this.#channel.onopen = () => this.#sendStatus()
     this.#channel.onclose = () => {
-      if (['connected', 'completed'].includes(connection.iceConnectionState) && !this.#hasLostChannel) {
-        this.#tell({ type: 'peerLeft' })
-      } else this.#loseChannel()
+      // Firefox may still call ICE "connected" when an outage has made the transport fail.
+      const isReachable = ['connected', 'completed'].includes(connection.iceConnectionState)
+      if (isReachable && connection.sctp?.transport.state !== 'failed') this.#tell({ type: 'peerLeft' })
+      else this.#inTurn(() => connection === this.#connection && this.#replace(this.#round + 1))
     }
     this.#channel.onmessage = ({ data }) => this.#takeStatus(data)
   }
@@ -76,21 +89,20 @@ export class Peer {
 
   /** @param {Signal} signal of the other side */
   apply(signal) {
-    if (signal.status) {
-      this.#takeStatus(signal.status)
-      return this.#loseChannel()
-    }
     this.#inTurn(async () => {
+      const { round = 0 } = signal
+      if (round < this.#round) return
+      if (round > this.#round) await this.#replace(round)
       if (signal.description) return await this.#accept(signal.description)
       // An offer that is under way restarts both sides already.
       if (signal.restart) return this.#connection.signalingState === 'stable' && this.#connection.restartIce()
       // It may belong to an offer that was ignored, or to the time before a restart.
-      await this.#connection.addIceCandidate(signal.candidate).catch(() => {})
+      if (signal.candidate) await this.#connection.addIceCandidate(signal.candidate).catch(() => {})
     })
   }
 
   /** @param {RTCConfiguration} configuration takes effect with the next restart of ICE, whichever side begins it */
-  reconfigure(configuration) { this.#nextConfiguration = configuration }
+  reconfigure(configuration) { this.#configuration = this.#nextConfiguration = configuration }
 
   /** Restarts ICE. Both sides usually want that at once, so the callee asks the caller, and no offers cross. */
   restart() {
@@ -102,7 +114,10 @@ export class Peer {
 
   stats() { return this.#connection.getStats() }
 
-  close() { this.#connection.close() }
+  close() {
+    this.#closeReplaced()
+    this.#connection.close()
+  }
 
   async #offer() {
     const connection = this.#connection
@@ -144,8 +159,7 @@ export class Peer {
 
   #sendStatus() {
     const status = JSON.stringify({ muted: this.#isMuted, video: this.#tracks.video !== null })
-    if (this.#hasLostChannel) this.#signal({ status })
-    else if (this.#channel.readyState === 'open') this.#channel.send(status)
+    if (this.#channel.readyState === 'open') this.#channel.send(status)
   }
 
   /** @param {string} text */
@@ -154,14 +168,26 @@ export class Peer {
     this.#changed()
   }
 
-  #loseChannel() {
-    if (this.#hasLostChannel) return
-    this.#hasLostChannel = true
-    this.#sendStatus()
+  /**
+   * In an outage, Firefox may give up the encrypted transport. No restart of ICE brings that back.
+   * @param {number} round
+   */
+  async #replace(round) {
+    const old = this.#connection
+    if (old.signalingState === 'closed') return
+    old.onnegotiationneeded = old.onicecandidate = old.onconnectionstatechange = this.#channel.onclose = null
+    if (this.#replaced.push(old) > MAX_REPLACED) this.#replaced.shift()?.close()
+    this.#round = round
+    this.#open()
+    this.#signal({})
+    this.#tell({ type: 'interrupted' })
+    await this.#attachTracks()
   }
 
+  #closeReplaced() { for (const old of this.#replaced.splice(0)) old.close() }
+
   /** @param {Signal} signal */
-  #signal(signal) { this.#tell({ type: 'signal', signal }) }
+  #signal(signal) { this.#tell({ type: 'signal', signal: this.#round ? { ...signal, round: this.#round } : signal }) }
 
   /** @param {() => unknown} step */
   #inTurn(step) {

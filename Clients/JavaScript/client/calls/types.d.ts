@@ -48,8 +48,8 @@ export interface Signal {
   candidate?: RTCIceCandidateInit
   /** The callee asks for a restart of ICE. */
   restart?: true
-  /** The JSON of a `MediaStatus`, once an outage has closed the data channel. */
-  status?: string
+  /** How often the connection has been replaced. */
+  round?: number
 }
 
 /** The `data` of a `call.signal`. Each side numbers its signals from 0. */
