@@ -1,3 +1,4 @@
+import { letterOf } from './chat/formatting.js'
 import { show } from './dialogs/show.js'
 import { routeOf } from './route.js'
 
@@ -55,8 +56,9 @@ export function useShortcut(event, frame) {
   run(frame)
 }
 
-function meaningOf({ key, altKey, ctrlKey, metaKey, target, defaultPrevented }, frame) {
-  if (key === 'k' && (ctrlKey || metaKey)) return !defaultPrevented && search
+function meaningOf(event, frame) {
+  const { key, altKey, ctrlKey, metaKey, target, defaultPrevented } = event
+  if ((ctrlKey || metaKey) && !altKey && letterOf(event) === 'k') return !defaultPrevented && search
   if (key === '/' && (ctrlKey || metaKey) && !isCovered(frame)) return () => show('help')
   if (altKey && key === 'ArrowDown') return () => goTo(frame, 1)
   if (altKey && key === 'ArrowUp') return () => goTo(frame, -1)

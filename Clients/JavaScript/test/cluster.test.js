@@ -102,7 +102,8 @@ suite('with a real cluster', { skip }, () => {
     assert.ok((await bob.findPeople('ann the')).some(({ id }) => id === ann.me.id))
     assert.deepEqual((await ann.devices()).map(({ current, online }) => [current, online]), [[true, true]])
     await ann.updateSettings({ hideLastSeen: true })
-    assert.deepEqual(await ann.settings(), { hideLastSeen: true, hideReceipts: false, reachableBy: 'everyone' })
+    assert.deepEqual(await ann.settings(),
+      { hideLastSeen: true, hideReceipts: false, reachableBy: 'everyone', quietHours: null, quietUntil: null })
     for (const hideReceipts of [true, false]) assert.equal((await ann.updateSettings({ hideReceipts })).hideReceipts, hideReceipts)
     await bob.block(ann.me.id)
     assert.deepEqual((await bob.blocked()).map(({ id }) => id), [ann.me.id])

@@ -1,6 +1,15 @@
 /** @type {Record<string, string | undefined>} By the letter that is pressed with Ctrl. A capital needs Shift too. */
 const SIGNS = { b: '*', i: '_', X: '~', e: '`' }
 
+/**
+ * The letter of a shortcut. On a keyboard for another script, the place of the key counts.
+ * @param {KeyboardEvent} event
+ */
+export function letterOf({ key, code, shiftKey }) {
+  const letter = /^[ -~]$/.test(key) ? key : code.replace('Key', '')
+  return shiftKey ? letter.toUpperCase() : letter.toLowerCase()
+}
+
 /** @param {HTMLTextAreaElement} field */
 export const isInCodeBlock = ({ value, selectionStart }) => value.slice(0, selectionStart).split('```').length % 2 === 0
 
@@ -10,9 +19,7 @@ export const isInCodeBlock = ({ value, selectionStart }) => value.slice(0, selec
  */
 export function formatByKey(event, field) {
   if (!(event.ctrlKey || event.metaKey) || event.altKey) return
-  // On a keyboard for another script, the place of the key counts.
-  const letter = /^[ -~]$/.test(event.key) ? event.key : event.code.replace('Key', '')
-  const key = event.shiftKey ? letter.toUpperCase() : letter.toLowerCase()
+  const key = letterOf(event)
   const { value, selectionStart, selectionEnd } = field
   // A double click takes the space behind a word along, where a sign would not count.
   const words = value.slice(selectionStart, selectionEnd).trim()

@@ -6,6 +6,7 @@ import { ALSO_EVERYBODY, EVERYBODY, spelling } from '../text/mentions.js'
 import { beginsNameOf, fold, lastSign } from '../text/names.js'
 import { lastShortcode } from '../text/parse.js'
 import { handleOf } from '../text/summary.js'
+import { isInCodeBlock } from './formatting.js'
 
 const SHOWN = 6
 
@@ -36,7 +37,7 @@ export class MentionList {
     const shortcode = lastShortcode(before)
     if (shortcode) return void this.#offerEmoji(before, shortcode)
     const sign = lastSign(before)
-    const found = sign < 0 ? [] : this.#find(before.slice(sign + 1))
+    const found = sign < 0 || isInCodeBlock(this.#input) ? [] : this.#find(before.slice(sign + 1))
     this.#offer(t('People to mention'), before, sign, found.map(person => ({
       label: person.name, detail: detailOf(person), bot: person.bot,
       take: () => `@${spelling(person, this.#people())} `,

@@ -24,6 +24,8 @@ export class MessageComposer extends Follower {
   #mentions
   #about = new WritingAbout(this.#parts)
   #chat
+  /** The edit that the user has last left unfinished for another chat. */
+  #leftEdit
 
   connectedCallback() {
     const { input, cancel, emoji, attach, record, tray, also } = this.#parts
@@ -50,10 +52,15 @@ export class MessageComposer extends Follower {
   /** A chat, or null for none. */
   show(chat, mayFocus) {
     this.querySelector('roost-recorder')?.remove()
+    const left = this.#leftEdit?.chatId === chat?.id && this.#leftEdit
+    const [message, text] = [this.#about.editing, this.#parts.input.value]
+    if (left) this.#leftEdit = undefined
+    if (message && text !== message.text) this.#leftEdit = { chatId: this.#chat.id, message, text }
     this.#chat = chat
     this.#about.editing = null
     this.#mentions?.close()
     this.restore()
+    if (left) this.edit(left.message, left.text)
     if (chat && mayFocus && !typesOnGlass.matches) this.focus()
   }
 
@@ -182,7 +189,7 @@ export class MessageComposer extends Follower {
       // Or a dialog of the page around would close too.
       event.preventDefault()
       this.#cancel()
-    } else if (event.key === 'ArrowUp' && !this.#parts.input.value) {
+    } else if (event.key === 'ArrowUp' && !event.altKey && !this.#parts.input.value) {
       event.preventDefault()
       const last = this.#chat.messages.findLast(({ mine, text }) => mine && text)
       if (last && !isFixedPoll(last)) this.edit(last)
@@ -190,7 +197,8 @@ export class MessageComposer extends Follower {
   }
 
   #send() {
-    const text = this.#parts.input.value.trim()
+    // A tab at the start is the empty first cell of a pasted table.
+    const text = this.#parts.input.value.trimEnd().replace(/^[^\S\t]+/, '')
     if (!text && !this.#files.length) return
     const { editing } = this.#about
     if (!editing && this.#hint()) return

@@ -72,7 +72,7 @@ export function send(chat, draft) {
 
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
 async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, preview, link, alsoInMain }) {
-  const text = /(^|\s):[\w+-]+:/.test(typed) ? await withEmoji(typed) : typed
+  const text = await withEmoji(typed)
   const prepared = asFiles ? files : await Promise.all(files.map(forSending))
   const outgoing = files.map((file, index) => prepared[index] ?? file)
   if (outgoing.some(refusesSize)) return false
@@ -103,7 +103,7 @@ export const mayHaveLink = text => /:\/\/|www\./i.test(text)
  * Replaces the codes that were pasted, or typed faster than the emoji could load.
  * @param {string} text @returns {Promise<string>}
  */
-const withEmoji = text => Promise.race([
+const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? text : Promise.race([
   load('../chat/emoji-completion').then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])
@@ -114,7 +114,7 @@ const withEmoji = text => Promise.race([
  */
 export async function edit(chat, message, text) {
   await learnPeople(chat, text)
-  await chat.edit(message, { text, mentions: mentionsAfterEdit(message, text, peopleIn(chat)) })
+  await chat.edit(message, { text: await withEmoji(text), mentions: mentionsAfterEdit(message, text, peopleIn(chat)) })
   // Another refusal stands at the message itself.
   if (current(chat, message).state === 'failed') chat.retry(message).catch(() => {})
 }

@@ -5,7 +5,10 @@
 export const OPERATORS = ['from', 'in', 'has', 'before', 'after']
 export const PARTS = /** @type {const} */ (['file', 'link', 'poll'])
 
-const OPERATOR = new RegExp(String.raw`(?<!\S)(${OPERATORS.join('|')})[:：] ?(?:["“„]([^"“”]*)["“”]?|(\S*))`, 'gi')
+/** Within an open quote, an operator is a word like any other. */
+const START = String.raw`(?<!\S)(?<!(?<!\S)["“„][^"“”]*)`
+const OPERATOR = new RegExp(
+  String.raw`${START}(${OPERATORS.join('|')})[:：] ?(?:["“„«]([^"“”»]*)["“”»]?|(\S*))`, 'gi')
 
 /** @param {string} text @returns {{ words: string, operators: Operator[] }} */
 export function parseQuery(text) {
@@ -18,7 +21,7 @@ export function parseQuery(text) {
 
 /** @param {string} name @param {string} value */
 export function spell(name, value) {
-  const bare = value.replace(/["“”„]/g, '')
+  const bare = value.replace(/["“”„«»]/g, '')
   return `${name}:${/\s/.test(bare) ? `"${bare}"` : bare} `
 }
 

@@ -168,3 +168,9 @@ test('an address keeps the brackets that it opens, a last underscore, and degree
 test('code between two backticks may hold one', () => {
   assert.deepEqual(kinds('``a ` @all`` b', ['all']), [['code', 'a ` @all'], ['text', ' b']])
 })
+
+test('the bracket ends the address of a link with words', () => {
+  const links = [['Node.js docs', 'https://a.example/Inc.'], ['[BUG] t', 'https://a.example/2024資料_(b)']]
+  for (const [label, text] of links) assert.deepEqual(parse(`[${label}](${text})`), [{ kind: 'link', text, label }])
+  assert.ok(parse('[bank.example](https://a.example)').every(({ label }) => !label))
+})

@@ -10,6 +10,7 @@ const read = text => {
 test('operators are taken out of the words, however a keyboard quotes them', () => {
   assert.deepEqual(read('From:@ann budget in:“Team Lisboa”'), ['budget', 'from=ann', 'in=Team Lisboa'])
   assert.deepEqual(read(`${spell('in', '「運用」 "A"')}has：link`), ['', 'in=「運用」 A', 'has=link'])
+  assert.deepEqual(read('"logged in: yes" in:«Sala A»'), ['"logged in: yes"', 'in=Sala A'])
   assert.deepEqual(read('login: https://a.example 10:30'), ['login: https://a.example 10:30'])
 })
 

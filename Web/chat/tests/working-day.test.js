@@ -49,6 +49,17 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await page.see('.code button')
   })
 
+  test('an unfinished edit waits while another chat is open', async () => {
+    await page.send('half')
+    await arrives('half')
+    await page.type('textarea', `${Key.ArrowUp} more`)
+    await scene.openGroup('Elsewhere')
+    await page.click('roost-conversation a', 'Office')
+    await page.until(() => $('textarea').value === 'half more')
+    await page.type('textarea', Key.Enter)
+    await arrives('half more')
+  })
+
   test('a paste keeps its text, and twelve files all arrive', async () => {
     assert.ok(await page.run(() => {
       const clipboardData = new DataTransfer()

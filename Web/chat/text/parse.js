@@ -18,10 +18,11 @@ export function parse(text, names = []) {
     const [piece, length] = pieceOf(match)
     if (!piece) continue
     const before = text.slice(end, match.index)
-    const [opening = '', label] = (piece.kind === 'link' && text[match.index + length] === ')' && labelIn(before)) || []
+    const enclosed = piece.kind === 'link' && ENCLOSED.exec(match[0])?.[0]
+    const [opening = '', label] = (enclosed && labelIn(before)) || []
     pieces.push(...withMentions(before.slice(0, before.length - opening.length), names))
-    pieces.push(label ? { ...piece, label } : piece)
-    end = match.index + length + (label ? 1 : 0)
+    pieces.push(label ? { ...piece, text: enclosed, label } : piece)
+    end = match.index + (label ? enclosed.length + 1 : length)
     // The rest of a candidate may hold another address. The bound keeps hostile texts from being read over and over.
     if (pieces.length < 200) markup.lastIndex = end
   }
@@ -36,12 +37,14 @@ function pieceOf(match) {
   return address ? [{ kind: 'link', text: address }, address.length] : []
 }
 
+/** In `[words](address)`, the bracket says where the address ends. */
+const ENCLOSED = /^(?:[^()]|\([^()]*\))+(?=\))/
 /** The common endings of files do not count. */
 const LIKE_ADDRESS = /[\p{L}\d]\.(?!(?:[jt]s|md|pdf|txt|json|ya?ml|docx|xlsx|pptx|csv|png|jpg)\b)\p{L}{2}/u
 
 /** Finds the `[words](` with which a text ends. Words that look like an address could lie about where a link leads. */
 function labelIn(text) {
-  const found = /\[([^[\]\n]+)\]\($/.exec(text.slice(-300))
+  const found = /\[((?:[^[\]\n]|\[[^[\]\n]*\])+)\]\($/.exec(text.slice(-300))
   return found?.[1].trim() && !LIKE_ADDRESS.test(found[1]) && found
 }
 
