@@ -86,7 +86,7 @@ import Testing
             let bytes = SearchWords.tokens(of: SearchWords.of(text)).flatMap(\.utf8)
             #expect(bytes.allSatisfy { $0 >= 0x80 || (0x30...0x39).contains($0) || (0x61...0x7a).contains($0) }, note)
             let excerpt = pattern.excerpt(of: text)
-            #expect((excerpt == nil) == pattern.terms.isEmpty, note)
+            #expect((excerpt == nil) == text.isEmpty && ((excerpt ?? []).count > 1) == !pattern.terms.isEmpty, note)
             #expect(text.hasSuffix(String((excerpt ?? []).joined().trimmingPrefix("…"))) || text.hasPrefix("…"), note)
         }
     }

@@ -76,7 +76,7 @@ describe('getting in, and back in', { skip, timeout: 600_000 }, () => {
   test('theme and language are kept, and the theme needs none of the modules', async () => {
     const schemes = () => page.run(() => $$('html, #frame').map(each => getComputedStyle(each).colorScheme))
     await openSettings('Language and theme')
-    await page.type('details[open] label:last-child select', 'Dark')
+    await page.type('details[open] label:nth-child(2) select', 'Dark')
     assert.deepEqual(await schemes(), ['dark', 'dark'])
     await page.run(() => {
       const select = Object.assign($('details[open] select'), { value: 'ar' })

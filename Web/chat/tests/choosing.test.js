@@ -105,7 +105,7 @@ describe('choosing files and people', { skip, timeout: 600_000 }, () => {
     assert.deepEqual(await names('roost-people'), ['Dana'])
     await page.click('roost-people button', 'Add')
     await seeMembers('Zoe', 'Dana', 'Ömer', 'paul')
-    await page.seeNote('Zoe added Dana')
+    await page.seeNote('You added Dana')
     await page.see('roost-people:not(:has(.person))')
     await page.type('roost-people input', 'paul')
     await page.see('roost-people', 'Nobody was found who is not a member yet.')

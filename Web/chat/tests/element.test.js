@@ -106,7 +106,7 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     await page.click('[data-show=settings]')
     await page.click('summary', 'Language and theme')
     await page.type('details[open] select', 'Dark')
-    assert.deepEqual([await scheme(), await page.run(() => $$('details[open] select').length)], ['dark', 1])
+    assert.deepEqual([await scheme(), await page.run(() => $$('details[open] select').length)], ['dark', 2])
     await page.run(() => $('roost-chat').setAttribute('theme', 'light'))
     assert.equal(await scheme(), 'light')
     await page.run(() => localStorage.removeItem('roost.theme'))

@@ -64,6 +64,7 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     const chat = await bob.join(listed.id)
     assert.deepEqual([listed.description, listed.type, chat.conversation.history], ['<i>Daily</i>', 'channel', 'all'])
     await page.click('[data-part=about]')
+    await page.click('dialog summary', 'Group settings')
     await page.type('dialog [name=description]', ' news')
     await page.click('dialog button', 'Save')
     await until(chat, () => chat.conversation.description === '<i>Daily</i> news')
@@ -213,6 +214,7 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     for (const opener of ['[data-part=about]', '[data-show=settings]']) {
       if (opener.includes('settings')) await page.showList()
       await page.click(opener)
+      if (opener.includes('about')) await page.click('dialog summary', 'Group settings')
       await choose(false)
       await page.seeNote('cannot read photo.png')
       await choose(true)

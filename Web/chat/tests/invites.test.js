@@ -38,7 +38,7 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await page.type('dialog [type=search]', 'чай')
     await page.click('dialog .person:only-child button', 'Join')
     await page.see('roost-view header', 'Шахматы и чай')
-    await page.see('roost-event', `${ann.me.name} joined`)
+    await page.see('roost-event', 'You joined')
   })
 
   test('an empty group offers a link, with its QR code, limits and revocation', async () => {

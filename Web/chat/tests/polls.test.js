@@ -78,7 +78,8 @@ describe('polls', { skip, timeout: 600_000 }, () => {
     await counted(chat, 2, 0)
     await shows('2✓', 0)
     await isAccessible()
-    await page.type('.poll input:focus', ' ')
+    // After a click, a space is text until the user has moved by keyboard again.
+    await page.type('.poll input:focus', `${Key.ArrowDown}${Key.ArrowUp} `)
     await counted(chat, 1, 0)
     await page.click('.poll button', 'Show 1 vote')
     await page.see('.votes section:first-of-type', scene.bob.me.name)

@@ -34,6 +34,6 @@ test('an excerpt loses the signs of its formatting, and keeps its matches', () =
 
 test('an excerpt begins shortly before its match', () => {
   assert.deepEqual(nearMatch(['…and then we all went to buy an ', 'appl', 'e\ntoo']), ['…and then we all went to buy an ', 'appl', 'e too'])
-  assert.deepEqual(nearMatch(['😀'.repeat(30), '上海', '']), [`…${'😀'.repeat(14)}`, '上海', ''])
+  assert.deepEqual(nearMatch(['😀'.repeat(30), '上海', '']), [`…${'😀'.repeat(22)}`, '上海', ''])
   assert.deepEqual(nearMatch(['an ', 'appl', 'e']), ['an ', 'appl', 'e'])
 })

@@ -29,8 +29,8 @@ export const withoutSigns = excerpt =>
 export function nearMatch(excerpt) {
   const [before, ...rest] = excerpt.map(text => text.replace(/\s+/g, ' '))
   const all = Array.from(letters.segment(before), ({ segment }) => segment)
-  // Chinese, Japanese and Korean are twice as wide.
-  const room = /[\u2e80-\ud7ff]/.test(before) ? 24 : 48
+  // Chinese, Japanese, Korean and emoji are twice as wide.
+  const room = /[\u2e80-\udbff]/.test(before) ? 24 : 48
   if (!rest.length || all.length <= room) return [before, ...rest]
   return [`…${all.slice(2 - room).join('').replace(/^\S* (?=\S)/, '')}`, ...rest]
 }
