@@ -49,6 +49,8 @@ extension Message {
     var asSent: Message {
         guard var details else { return self }
         details.extensions = details.extensions.asSent
+        // A copy from after a press shows its winner, which `ButtonWatch` judges.
+        details.buttons?.pressed = nil
         details.replyTo = details.replyTo ?? details.thread?.root
         var message: Message = self
         message.details = details.isEmpty ? nil : details
