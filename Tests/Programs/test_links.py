@@ -37,7 +37,7 @@ def test_an_import_creates_a_user_only_for_a_known_issuer(team, tmp_path):
     chat.write_text("25/03/2024, 10:00 - Eve: hello\n25/03/2024, 10:01 - Tom: hi\n")
     command = ["import", "--from", "whatsapp", chat, "--timezone", "UTC", "--user"]
     typo = subprocess.run([ROOST, *command, "Eve=acmee:eve"], cwd=team.directory, capture_output=True, check=False)
-    assert typo.returncode == 1
+    assert typo.returncode == 65
     assert b"correct its issuer" in typo.stderr
     team.run(*command, "Eve=acme:eve")
     assert account_of(team, "acme:eve") == "acme:eve"

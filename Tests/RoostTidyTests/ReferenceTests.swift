@@ -27,8 +27,10 @@ import Testing
     @Test func everyFrameIsDescribed() throws {
         let lists = try lines(with: "static var ops", in: "RoostProtocol")
         let parsed = lists.matches(of: /"([\w.]+)"/).map { String($0.1) }
-        let writers =
-            try lines(with: "var op:", in: "RoostProtocol") + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
+        // Only clients write the op of a change. The server names the change by its kind.
+        let frames = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostProtocol") }
+            .map { try SourceTree.text($0.path) }.filter { !$0.contains("static var kind") }
+        let writers = try frames.joined() + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
         let written = writers.matches(of: /(?:"op\\?":\\?|var op: String \{ )"([\w.]+)/).map { String($0.1) }
         let described = try object("asyncapi.json", "channels", "session", "messages").keys
         compare(Set(parsed.map { "client.\($0)" } + written.map { "server.\($0)" }), Set(described))
