@@ -103,7 +103,7 @@ export const mayHaveLink = text => /:\/\/|www\./i.test(text)
  * Replaces the codes that were pasted, or typed faster than the emoji could load.
  * @param {string} text @returns {Promise<string>}
  */
-const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? text : Promise.race([
+const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve(text) : Promise.race([
   load('../chat/emoji-completion').then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])

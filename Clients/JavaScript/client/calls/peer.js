@@ -17,9 +17,7 @@ export class Peer {
   streams = { audio: null, video: null }
   /** @type {MediaStatus} Of the other side. */
   status = { muted: false, video: false }
-  /** @type {RTCPeerConnection} */
   #connection
-  /** @type {RTCDataChannel} */
   #channel
   #isCaller
   #tell
@@ -48,11 +46,12 @@ export class Peer {
     this.#tell = (/** @type {import('./types').CallEvent} */ event) => {
       if (this.#connection.signalingState !== 'closed') tell(event)
     }
-    this.#open()
+    this.#connection = new RTCPeerConnection(configuration)
+    this.#channel = this.#prepare(this.#connection)
   }
 
-  #open() {
-    const connection = this.#connection = new RTCPeerConnection(this.#configuration)
+  /** @param {RTCPeerConnection} connection @returns {RTCDataChannel} */
+  #prepare(connection) {
     connection.onnegotiationneeded = () => this.#inTurn(() => this.#offer())
     connection.onicecandidate = ({ candidate }) => candidate && this.#signal({ candidate: candidate.toJSON() })
     connection.onconnectionstatechange = () => {
@@ -68,15 +67,16 @@ export class Peer {
     if (this.#isCaller) for (const kind of KINDS) connection.addTransceiver(kind)
 
     // It closes when the other side hangs up, also while no node can be reached.
-    this.#channel = connection.createDataChannel('status', { negotiated: true, id: 0 })
-    this.#channel.onopen = () => this.#sendStatus()
-    this.#channel.onclose = () => {
+    const channel = connection.createDataChannel('status', { negotiated: true, id: 0 })
+    channel.onopen = () => this.#sendStatus()
+    channel.onclose = () => {
       // Firefox may still call ICE "connected" when an outage has made the transport fail.
       const isReachable = ['connected', 'completed'].includes(connection.iceConnectionState)
       if (isReachable && connection.sctp?.transport.state !== 'failed') this.#tell({ type: 'peerLeft' })
       else this.#inTurn(() => connection === this.#connection && this.#replace(this.#round + 1))
     }
-    this.#channel.onmessage = ({ data }) => this.#takeStatus(data)
+    channel.onmessage = ({ data }) => this.#takeStatus(data)
+    return channel
   }
 
   /** @param {Tracks} tracks what to send from now on @param {boolean} isMuted */
@@ -178,7 +178,8 @@ export class Peer {
     old.onnegotiationneeded = old.onicecandidate = old.onconnectionstatechange = this.#channel.onclose = null
     if (this.#replaced.push(old) > MAX_REPLACED) this.#replaced.shift()?.close()
     this.#round = round
-    this.#open()
+    this.#connection = new RTCPeerConnection(this.#configuration)
+    this.#channel = this.#prepare(this.#connection)
     this.#signal({})
     this.#tell({ type: 'interrupted' })
     await this.#attachTracks()
