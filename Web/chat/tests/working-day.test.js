@@ -149,6 +149,8 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await chat.send({ text: 'the budget is yours', mentions: [scene.cem.me.id] })
     await scene.cem.conversations().archive(chat.id)
     for (let number = 0; number < 55; number++) await scene.cem.createGroup({ name: `Room ${number}`, people: [] })
+    // The address of the open group would offer the next user to join it.
+    await scene.open('Office')
     await page.run(() => { import('/roost.js').then(({ roost }) => roost.logout()) })
     while (!await page.run(() => $('sign-in')?.hidden === false).catch(() => false));
     await scene.signIn(scene.cem)
