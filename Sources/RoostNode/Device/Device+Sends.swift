@@ -184,7 +184,7 @@ extension Device {
         case .rejected(let rejection):
             let (code, detail) = rejection.toldToDevice
             if code == .unavailable { context.counters.unavailable.increment() }
-            let retryAfter: UInt32? = code == .unavailable ? 500 : code == .rateLimited ? 1_000 : nil
+            let retryAfter: UInt32? = code == .unavailable ? 250 : code == .rateLimited ? 1_000 : nil
             refuse(code, detail, id: given, retryAfter: retryAfter)
         case .tooSoon(let wait): refuse(.rateLimited, CommandResult.slowMode(wait), id: given, retryAfter: wait)
         case .created, .conversation, .done: refuse(for: .unavailable, id: given)
@@ -192,7 +192,7 @@ extension Device {
     }
 
     /// Asks the client to send it again.
-    func refuse(for reason: SendHalt.Reason, id: MessageID?, retryAfter: UInt32 = 500) {
+    func refuse(for reason: SendHalt.Reason, id: MessageID?, retryAfter: UInt32 = 250) {
         switch reason {
         case .unavailable:
             refuse(.unavailable, Rejection.unavailable.toldToDevice.detail, id: id, retryAfter: retryAfter)

@@ -392,7 +392,7 @@ package final class SimulationDevice: @unchecked Sendable {
             if refusedWatch(error) { return }
             guard let id = error.id else { return }
             if let change = changes.refused(error) {
-                guard !error.retryable else { return sendAgainLater() }
+                guard !error.retryable else { return sendAgain(after: error) }
                 onChangeRefused?(self, change)
                 return tellRefusal(of: id, error.code)
             }
@@ -401,7 +401,7 @@ package final class SimulationDevice: @unchecked Sendable {
             cluster.note("\(user) \(device): \(id) is refused: \(error.codeText)")
             if error.retryable {
                 unknownAt[id] = cluster.executor.now
-                sendAgainLater()
+                sendAgain(after: error)
             } else if let times = reused[id] {
                 reused[id] = times > 1 ? times - 1 : nil
                 if error.code != .idReused { broke("another content under \(id) is refused as \(error.codeText)") }
@@ -448,10 +448,12 @@ package final class SimulationDevice: @unchecked Sendable {
 
     private func broke(_ text: String) { broken.append(Breach(.idempotentSend, text)) }
 
-    private func sendAgainLater() {
+    private func sendAgain(after error: ServerError) {
         guard !flushing else { return }
         flushing = true
-        cluster.executor.schedule(after: cluster.executor.random(300_000_000...700_000_000)) { [weak self] in
+        let wait = UInt64(min(error.retryAfterMilliseconds ?? 500, 500))
+        cluster.executor.schedule(after: cluster.executor.random(300_000_000...700_000_000) * wait / 500) {
+            [weak self] in
             guard let self, self.flushing else { return }
             self.flushing = false
             self.flush()
