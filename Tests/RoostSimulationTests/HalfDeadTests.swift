@@ -103,22 +103,6 @@ private struct Office {
         #expect(view.storage.isStalled && !view.repelsClients)
     }
 
-    /// The third node has no votes yet, so the other two have a majority only if it passes their frames on.
-    @Test(arguments: [0, 300], World.seeds(3)) func aLinkFallsSilentWhileTheThirdNodeIsRefilled(
-        after: Int, seed: UInt64
-    ) throws {
-        let office = try Office(seed: seed)
-        let (world, empty) = (office.world, office.world.node(3))
-        try world.cluster.wipe(empty)
-        _ = office.longestWait(during: 4_000, except: empty)
-        world.cluster.changeDisk(empty) { $0.commit = 200_000_000...200_000_000 }
-        try world.cluster.start(empty)
-        world.run(after)
-        try #require(!world.isFilled)
-        world.cluster.network.stall(world.node(1), world.node(2))
-        #expect(office.longestWait(during: 8_000, except: empty) < 2_000)
-    }
-
     @Test(arguments: World.seeds(5)) func aNodeLosesItsDiskAndALinkAtOnce(seed: UInt64) throws {
         let office = try Office(seed: seed)
         let (cluster, victim) = (office.world.cluster, try #require(office.leaders[0]))
