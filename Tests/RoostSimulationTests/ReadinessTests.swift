@@ -51,6 +51,10 @@ import Testing
 
     @Test func electionsAreReportedForThreeMinutes() throws {
         let world = try World(seed: 1, nodes: 1)
+        // A partition's first election does not count.
+        world.run(1_000)
+        world.cluster.kill(world.node(1))
+        try world.cluster.start(world.node(1))
         let node = try #require(world.cluster.running[world.node(1)]).node
         world.run(170_000)
         let before = world.cluster.await { await node.view().recent.elections }
