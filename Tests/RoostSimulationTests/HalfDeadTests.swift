@@ -198,6 +198,28 @@ private struct Office {
         #expect(office.longestWait(during: 3_000, except: victim) < 2_000)
     }
 
+    /// A last heartbeat would make its followers wait for another election timeout.
+    @Test(arguments: UInt64(1)...4) func aLeaderThatStoodStillStepsDownInSilence(seed: UInt64) throws {
+        let world = try World(seed: seed, nodes: 3, partitions: 1)
+        let group = try world.conversation(.group, "ada", "bob")
+        let leader = try #require(world.cluster.leader(of: 0))
+        let other = try #require(world.cluster.nodeIDs.first { $0 != leader })
+        try world.device("ada", "phone", at: other).send(to: group, "м")
+        world.run(100)
+        world.cluster.pause(leader)
+        _ = try world.device("bob", "phone", at: other, waits: false)
+        world.run(610)
+        var heartbeats = 0
+        world.cluster.network.onSend = { from, _, frames in
+            for case .raft(let envelopes) in frames where from == leader {
+                for case .heartbeat in envelopes.map(\.message) { heartbeats += 1 }
+            }
+        }
+        world.cluster.resume(leader)
+        world.run(5)
+        #expect(heartbeats == 0)
+    }
+
     @Test(arguments: [400, 900, 1_500] as [UInt64], World.seeds(5))
     func aNodeRunsOnlyForMoments(pause: UInt64, seed: UInt64) throws {
         let office = try Office(seed: seed)

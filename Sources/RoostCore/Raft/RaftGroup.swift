@@ -237,6 +237,11 @@ package struct RaftGroup: Sendable {
         return earliest
     }
 
+    /// Whether this is a leader whose `tick` is late by a whole heartbeat interval.
+    package func hasMissedHeartbeat(at now: UInt64) -> Bool {
+        heartbeatDeadline.map { now >= $0 + options.heartbeatInterval } ?? false
+    }
+
     /// Entries up to here are applied, and need not be sent to any peer while the roles stay as they are.
     private var settledIndex: UInt64 {
         role == .leader ? peers.indices.reduce(appliedIndex) { min($0, peers[$1].stored) } : appliedIndex

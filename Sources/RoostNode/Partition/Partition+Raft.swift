@@ -8,8 +8,20 @@ import RoostStorageAPI
 extension Partition {
     func receive(_ event: RaftGroup.Event) {
         guard !isRetired else { return }
-        raft.receive(event, now: context.clock.now(), into: &actions)
+        let now: UInt64 = context.clock.now()
+        switch event {
+        // An answer that has waited meanwhile still counts towards the quorum.
+        case .received, .tick: break
+        default: tickIfStalled(now)
+        }
+        raft.receive(event, now: now, into: &actions)
         perform()
+    }
+
+    /// A leader that has stood still checks its quorum before it does any work. If it sent a heartbeat or an append and
+    /// only then stepped down, its followers would wait for another election timeout.
+    private func tickIfStalled(_ now: UInt64) {
+        if inPlace(&raft, { $0.hasMissedHeartbeat(at: now) }) { raft.receive(.tick, now: now, into: &actions) }
     }
 
     /// Performs what the machine asked for, in order (see `RaftGroup`'s obligations).
@@ -28,7 +40,9 @@ extension Partition {
     }
 
     func withRaft<T: Sendable>(_ body: (inout RaftGroup, UInt64, inout [RaftGroup.Action]) -> T) -> T {
-        let result = body(&raft, context.clock.now(), &actions)
+        let now: UInt64 = context.clock.now()
+        tickIfStalled(now)
+        let result = body(&raft, now, &actions)
         perform()
         return result
     }
