@@ -22,14 +22,15 @@ final class HungDisk: Sendable {
 
     /// The numbers of the `ptrace` requests, which Swift does not import.
     private enum Request: Int {
+        case resume = 7
         case untilSystemCall = 24
         case seize = 0x4206
         case interrupt = 0x4207
         case systemCallInfo = 0x420e
     }
 
-    /// `PTRACE_O_TRACESYSGOOD`, which marks the stops at system calls.
-    private static let markedStops: Int = 1
+    /// `PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE`, which mark the stops at system calls, and trace new threads too.
+    private static let options: Int = 1 | 8
     /// `__WALL | __WNOTHREAD`, which waits for the threads that the calling thread traces.
     private static let ownTracees: Int32 = 0x6000_0000
 
@@ -40,17 +41,19 @@ final class HungDisk: Sendable {
     init(of process: pid_t, on operation: Operation = .sync) async throws {
         heldCalls = operation.systemCalls
         let tasks = "/proc/\(process)/task"
-        // Tracing would take the main thread's exit status from its parent. It slows the event loop, which never syncs.
-        let threads: [pid_t] = try FileManager.default.contentsOfDirectory(atPath: tasks).compactMap { thread in
+        // Tracing would take the main thread's exit status from its parent.
+        let threads: [pid_t] = try FileManager.default.contentsOfDirectory(atPath: tasks).compactMap { pid_t($0) }
+            .filter { $0 != process }
+        // An event loop never syncs, and stopping it at each call would slow it. But it starts threads that do sync.
+        let loops: [pid_t] = threads.filter { thread in
             let name: String? = try? String(contentsOfFile: "\(tasks)/\(thread)/comm", encoding: .utf8)
-            let isTraced: Bool = operation == .read || name?.hasPrefix("NIO-") == false
-            return isTraced && pid_t(thread) != process ? pid_t(thread) : nil
+            return operation == .sync && name?.hasPrefix("NIO-") == true
         }
         try await withCheckedThrowingContinuation { (seized: CheckedContinuation<Void, any Error>) in
             // Only the thread that has seized another can trace it. When that thread ends, the kernel lets go.
             Thread.detachNewThread { [self] in
                 let traced: [pid_t] = threads.filter {
-                    Self.trace(.seize, $0, data: UnsafeMutableRawPointer(bitPattern: Self.markedStops))
+                    Self.trace(.seize, $0, data: UnsafeMutableRawPointer(bitPattern: Self.options))
                         && Self.trace(.interrupt, $0)
                 }
                 guard !traced.isEmpty else {
@@ -58,7 +61,7 @@ final class HungDisk: Sendable {
                     return seized.resume(throwing: Failure("--faults hang needs ptrace, which fails here: \(reason)"))
                 }
                 seized.resume()
-                holdCalls()
+                holdCalls(except: loops)
             }
         }
     }
@@ -66,7 +69,7 @@ final class HungDisk: Sendable {
     /// The calls that were held go on.
     func end() { hasEnded.store(true, ordering: .relaxed) }
 
-    private func holdCalls() {
+    private func holdCalls(except loops: [pid_t]) {
         var status: Int32 = 0
         while !hasEnded.load(ordering: .relaxed) {
             let thread: pid_t = waitpid(-1, &status, Self.ownTracees | WNOHANG)
@@ -79,7 +82,8 @@ final class HungDisk: Sendable {
             guard status & 0xff == 0x7f, !entersHeldCall(thread) else { continue }
             // A signal that has stopped the thread on its way must still reach the process.
             let signal: Int = status >> 16 == 0 && status & 0x8000 == 0 ? Int(status >> 8) : 0
-            Self.trace(.untilSystemCall, thread, data: UnsafeMutableRawPointer(bitPattern: signal))
+            let request: Request = loops.contains(thread) ? .resume : .untilSystemCall
+            Self.trace(request, thread, data: UnsafeMutableRawPointer(bitPattern: signal))
         }
     }
 

@@ -117,6 +117,8 @@ struct TortureRun {
         var upgrade = options.upgrade
         while let round = nextRound(&plan, &upgrade) {
             totals.rounds += 1
+            // A node that was cut off can be ready before it learns that it needs snapshots.
+            try await nodes.local.waitUntilReady(within: Self.recoverySeconds)
             try await load.startSending(now: BenchLoop.now)
             do {
                 if backups == nil {
