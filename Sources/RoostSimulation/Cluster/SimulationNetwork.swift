@@ -35,6 +35,8 @@ package final class SimulationNetwork: @unchecked Sendable {
 
     fileprivate let executor: SimulationExecutor
     private var ends: [NodeID: any LinkEvents] = [:]
+    /// The newest protocol version of each node that has been linked.
+    private var versions: [NodeID: UInt16] = [:]
     /// Each link's generation. Frames sent on an older one never arrive.
     private var lives: [Pair: UInt64] = [:]
     private var up: Set<Pair> = []
@@ -211,6 +213,7 @@ package final class SimulationNetwork: @unchecked Sendable {
             // A transport tells the end of a link before the next begins.
             for side in pair.sides { tellEnd(side, reason: "replaced") }
             up.insert(pair)
+            (versions[one.node], versions[two.node]) = (one.speaks, two.speaks)
             lives[pair, default: 0] += 1
             for lane in PeerLane.allCases { for side in pair.sides { arrival[Lane(side: side, lane: lane)] = nil } }
             trace?("link \(pair.a) \(pair.b)")
@@ -371,7 +374,7 @@ package final class SimulationNetwork: @unchecked Sendable {
             undecodable += 1
             return
         }
-        if let newest = decoded.map({ FrameTraits($0).since }).max(), newest > 1, newest > end.identity().speaks {
+        if let newest = decoded.map({ FrameTraits($0).since }).max(), newest > versions[batch.side.other] ?? 1 {
             undecodable += 1
             return self.end(pair, reason: "a frame of a later version")
         }
