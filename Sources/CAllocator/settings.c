@@ -11,5 +11,9 @@ const char *malloc_conf =
     // A huge page stays in memory as long as any part of it is used.
     "thp:never";
 
-// SQLite would otherwise count each allocation under a lock that all connections share. Nothing reads those counts.
-__attribute__((constructor)) static void configure_sqlite(void) { sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); }
+__attribute__((constructor)) static void configure_sqlite(void) {
+    // SQLite would otherwise count each allocation under a lock that all connections share. Nothing reads those counts.
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+    // The pages that one statement of `BulkInsert` changes fit into this, so undoing it needs no temporary file.
+    sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, 512 << 10);
+}

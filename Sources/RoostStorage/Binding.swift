@@ -33,6 +33,13 @@ struct BoundStatement {
         checksum = RowChecksum(table)
     }
 
+    /// Binds a whole row of a table with checksums, after any rows that are bound already.
+    mutating func bindRow<each Value: SQLValue>(_ table: CheckedTable, _ values: repeat each Value) throws {
+        checksum = RowChecksum(table)
+        repeat try (each values).bind(in: &self)
+        try bindChecksum()
+    }
+
     mutating func bindChecksum() throws {
         guard let value = checksum?.value else { throw StoreError.internalError("a row without a checksum") }
         checksum = nil

@@ -5,20 +5,27 @@ import GRDB
 ///
 /// After an error some of the rows may be there, so the transaction must be rolled back.
 struct BulkInsert {
+    struct Statements {
+        let one: String
+        let many: String
+
+        /// - Parameter replacing: whether a row replaces the one with its key. SQLite then copies every page that a
+        ///   statement changes, to be able to undo it alone.
+        init(into table: String, columns: Int, replacing: Bool = false) {
+            let row: String = "(\(repeatElement("?", count: columns).joined(separator: ", ")))"
+            one = "INSERT OR \(replacing ? "REPLACE" : "FAIL") INTO \(table) VALUES \(row)"
+            many = one + String(repeating: ", \(row)", count: rowsPerStatement - 1)
+        }
+    }
+
     static let rowsPerStatement: Int = 16
 
     private var one: BoundStatement
     private var many: BoundStatement
 
-    init(_ db: Database, into table: String, columns: Int) throws {
-        func list(_ item: String, count: Int) -> String { repeatElement(item, count: count).joined(separator: ", ") }
-        func statement(rows: Int) throws -> BoundStatement {
-            // Without OR FAIL, SQLite would copy every page that a statement changes, to be able to undo it alone.
-            let values: String = list("(\(list("?", count: columns)))", count: rows)
-            return try BoundStatement(db, "INSERT OR FAIL INTO \(table) VALUES \(values)")
-        }
-        one = try statement(rows: 1)
-        many = try statement(rows: Self.rowsPerStatement)
+    init(_ db: Database, _ sql: Statements) throws {
+        one = try BoundStatement(db, sql.one)
+        many = try BoundStatement(db, sql.many)
     }
 
     /// Calls `bind` with the number of each row, in order. It binds all columns of that row.

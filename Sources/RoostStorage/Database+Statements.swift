@@ -46,9 +46,8 @@ extension Database {
 extension BoundStatement {
     /// Runs the table's `insert`, which this statement must be.
     mutating func insert<each Value: SQLValue>(_ table: CheckedTable, _ values: repeat each Value) throws {
-        reset(table)
-        repeat try (each values).bind(in: &self)
-        try bindChecksum()
+        reset()
+        try bindRow(table, repeat each values)
         try run()
     }
 }

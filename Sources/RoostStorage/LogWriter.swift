@@ -48,8 +48,8 @@ final class LogWriter: @unchecked Sendable {
     /// - Parameter marked: the slot in `roost.mark`, used if the row of `commits` is damaged.
     init(_ db: Database, marked: UInt64?) throws {
         transaction = try Transaction(db, writing: true)
-        logRows = try BulkInsert(db, into: "log", columns: 7)
-        indexRows = try BulkInsert(db, into: "log_index", columns: 2)
+        logRows = try BulkInsert(db, .init(into: "log", columns: 7))
+        indexRows = try BulkInsert(db, .init(into: "log_index", columns: 2))
         let start = try LogRow.tailStart(db)
         let newest = try db.firstInteger("SELECT max(slot) FROM log") ?? 0
         tailStart = start ?? 0

@@ -30,7 +30,9 @@ struct StateRowWriter {
     private var newIDs: [Int64: [MessageIDIndex.Item]] = [:]
     private var insertMessage: BoundStatement
     private var insertSendOrder: BoundStatement
-    private var insertCursor: BoundStatement
+    /// A message moves several cursors, which share statements.
+    private var newCursors: [(key: Int64, cursor: CursorAdvance)] = []
+    private static let insertCursors = BulkInsert.Statements(into: "cursors", columns: 5, replacing: true)
 
     init(_ db: Database, keys: ConversationKeys, log: LogWriter) throws {
         self.db = db
@@ -38,13 +40,23 @@ struct StateRowWriter {
         self.keys = keys
         insertMessage = try BoundStatement(db, CheckedTable.messages.insert)
         insertSendOrder = try BoundStatement(db, CheckedTable.sendOrders.insert)
-        insertCursor = try BoundStatement(db, CheckedTable.cursors.insert)
     }
 
     mutating func write(_ changes: [StateChange], partition: PartitionID) throws {
         for change in StateChange.coalesced(changes) { try write(change, partition) }
         for key in newIDs.keys.sorted() { try writeIDs(of: key, partition) }
+        try writeCursors()
         try writeTotals(partition)
+    }
+
+    private mutating func writeCursors() throws {
+        guard !newCursors.isEmpty else { return }
+        var rows = try BulkInsert(db, Self.insertCursors)
+        try rows.insert(count: newCursors.count) { place, statement in
+            let (key, cursor) = newCursors[place]
+            try statement.bindRow(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
+        }
+        newCursors.removeAll(keepingCapacity: true)
     }
 
     private mutating func writeTotals(_ partition: PartitionID) throws {
@@ -88,7 +100,7 @@ struct StateRowWriter {
             try db.run(CheckedTable.sendOrders.delete, partition, conversation, session.value)
         case .cursor(let cursor):
             let key = try known(cursor.conversation, partition).key
-            try insertCursor.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
+            newCursors.append((key, cursor))
         case .member(let conversation, let row): try write(row, of: conversation, partition)
         case .account(let record): try write(record, partition)
         case .cursorsDropped(let devices): try dropCursors(of: devices, partition)
@@ -188,7 +200,8 @@ struct StateRowWriter {
         try SearchKey.write(record, partition, db)
     }
 
-    private func dropCursors(of devices: DroppedDevices, _ partition: PartitionID) throws {
+    private mutating func dropCursors(of devices: DroppedDevices, _ partition: PartitionID) throws {
+        try writeCursors()
         for table in [.cursors] + StateReader.deviceRows.map({ $0.kind.table }) {
             let sql = """
                 DELETE FROM \(table.name) WHERE user = ?2 AND conversation IN (
