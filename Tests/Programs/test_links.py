@@ -32,6 +32,21 @@ def test_a_replaced_account_takes_no_new_chat_until_the_link_is_taken_back(team)
     assert request("DELETE", link)[0] == 409
 
 
+def test_an_old_chat_with_a_replaced_account_is_closed_until_the_link_is_taken_back(team):
+    ann, bob = team.user("Ann"), team.user("Bob")
+    succeed("PUT", team.urls[0] + "/api/server/users/acme:ida", {}, team.key)
+    chat = bob.call("POST", "/conversations", {"type": "direct", "user_ids": ["acme:ida"]})["id"]
+    bob.send(chat, "до")
+    link = f"{team.admin}/users/{ann.id}/link"
+    succeed("PUT", link, {"to": "acme:ida"})
+    for target in {"conversation_id": chat}, {"to_user": "acme:ida"}:
+        message = {"as": bob.id, "content": "unseen", **target}
+        assert request("POST", team.urls[0] + "/api/server/messages", message, team.key)[0] == 404
+    succeed("DELETE", link)
+    bob.send(chat, "после")
+    assert [message["content"] for message in bob.messages(chat)] == ["до", "после"]
+
+
 def test_an_import_creates_a_user_only_for_a_known_issuer(team, tmp_path):
     chat = tmp_path / "WhatsApp Chat with Eve.txt"
     chat.write_text("25/03/2024, 10:00 - Eve: hello\n25/03/2024, 10:01 - Tom: hi\n")

@@ -252,7 +252,7 @@ export class Views {
         role,
         blocked,
         silencedUntil,
-        canSend: mayPost && !blocked && !peer?.deleted && !silencedUntil,
+        canSend: mayPost && !blocked && !peer?.deleted && !peer?.disabled && !silencedUntil,
       }
     })
   }

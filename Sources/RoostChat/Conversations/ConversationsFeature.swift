@@ -6,8 +6,7 @@ enum ConversationsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
         ConversationCountRead.self, MembersRead.self, ConversationPageRead.self, UnfitHeirsRead.self,
-        DirectSidesRead.self,
-        BlockersConversationsRead.self, GroupsRead.self,
+        DirectSidesRead.self, DirectChatsRead.self, BlockersConversationsRead.self, GroupsRead.self,
     ]
     static let rows: [any TableRow.Type] = [DescriptionRow.self]
     static let tables: [CheckedTable] = [.conversations, .members, .memberships, .quotas]

@@ -9,7 +9,7 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
     package var other: UserID
     /// Whether `user` has blocked `other`.
     package var isBlocking: Bool
-    /// Whether the account is deleted, which closes the conversation.
+    /// Whether the account is deleted or replaced by a link, which closes the conversation.
     package var isGone: Bool
 
     package init(user: UserID, other: UserID, isBlocking: Bool, isGone: Bool) {
@@ -24,7 +24,7 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
     func following(_ account: AccountRecord) -> Self {
         // A deleted account has forgotten its blocks, but what they hid stays hidden.
         let blocks: Bool = account.isDeleted ? isBlocking : account.blocked.contains(other)
-        return Self(user: user, other: other, isBlocking: blocks, isGone: account.isDeleted)
+        return Self(user: user, other: other, isBlocking: blocks, isGone: account.isDeleted || account.signOn.isReplaced)
     }
 
     /// The commands that turn this side into the wanted one.
@@ -64,7 +64,8 @@ package struct DirectSidesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Opens a direct conversation that was closed for a deletion which the account's own partition has lost.
+/// Opens a direct conversation that was closed for a link that has ended, or for a deletion which the account's own
+/// partition has lost.
 package struct ReopenDirectCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID

@@ -60,7 +60,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     package var toldToDevice: (code: ErrorCode, detail: String) {
         switch self {
         case .unknownConversation: (.unknownConversation, "conversation_id: there is no such conversation")
-        case .unknownUser: (.unknownUser, "there is no such user, or their account is deleted")
+        case .unknownUser: (.unknownUser, "there is no such user, or their account is deleted or replaced")
         case .notMember: (.notMember, "you are not a member of this conversation")
         case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
         case .idReused: (.idReused, "id: this id was already used for another message")

@@ -9,7 +9,7 @@ package struct SignOn: Sendable, Equatable, WireRecord {
     package var subject: String?
     /// The display name that the provider gave last. The profile follows only when that changes.
     package var name: String?
-    /// Whether the account was disabled because its user signs in to another one. Nobody can start a chat with it.
+    /// Whether the account was disabled because its user signs in to another one. Nobody can write to it directly.
     package var isReplaced: Bool
 
     package init(linkedTo: String? = nil, subject: String? = nil, name: String? = nil, isReplaced: Bool = false) {

@@ -48,7 +48,8 @@ extension ChatState {
         let last = unsent(in: id).last { $0.delivery == .sending || $0.sentAt > told?.sentAt ?? .distantPast } ?? told
         let names = others.isEmpty ? person(me).name : others.prefix(5).map(\.name).joined(separator: ", ")
         let role = record.hasLeft ? nil : members.first { $0.id == me }?.role ?? .member
-        let mayPost = role != nil && (type != .channel || role != .member) && peer?.isDeleted != true
+        let isPeerGone: Bool = peer.map { $0.isDeleted || $0.isDisabled } ?? false
+        let mayPost = role != nil && (type != .channel || role != .member) && !isPeerGone
         let created = record.createdAt.flatMap { try? Date($0.prefix(19) + "Z", strategy: .iso8601) }
         let activeAt: Date? = [last?.sentAt, record.activeAt.map(Date.init(timeIntervalSince1970:))]
             .compactMap { $0 }.max()

@@ -34,6 +34,7 @@ struct UserLine: ExportLine, Equatable {
     var quietHours: QuietHours?
     var linkedTo: String?
     var providerSubject: String?
+    var replaced: Bool?
     var reachableBy: String?
     var blocked: [String]?
 
@@ -52,6 +53,7 @@ struct UserLine: ExportLine, Equatable {
         (reachableBy, blocked) = ("\(account.reachability)", account.blocked.map(\.description))
         if account.mayStream { mayStream = true }
         (linkedTo, providerSubject) = (account.signOn.linkedTo, account.signOn.subject)
+        replaced = account.signOn.isReplaced ? true : nil
         (status, quietUntil, quietHours) = (account.profile.status, account.quiet.until, account.quiet.hours)
         if withPassword { passwordHash = account.passwordHash }
     }
@@ -94,7 +96,7 @@ struct UserLine: ExportLine, Equatable {
         try require(providerSubject?.unicodeScalars.count ?? 0 <= 255, "provider_subject is too long")
         account.profile.status = try status.flatMap(QuietSettings.checked)
         account.quiet = QuietRule(until: quietUntil, hours: try quietHours.map(QuietSettings.checked))
-        account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject)
+        account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject, isReplaced: replaced == true)
         return account
     }
 }

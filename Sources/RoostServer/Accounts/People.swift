@@ -13,6 +13,10 @@ extension NodeService {
 
     /// Changes an account, and tells the user's conversations if lists show the change.
     func changeAccount(of user: UserID, _ change: AccountChange) async throws(Problem) {
+        // This comes first, so that a call that fails here can be repeated.
+        if change == .disabled(false), try await ask(AccountRead(user))?.signOn.isReplaced == true {
+            try await setDirectChats(of: user, closed: false)
+        }
         guard let cause = TouchConversationsCommand.Cause(change) else {
             try await apply(ChangeAccountCommand(user, change))
             return

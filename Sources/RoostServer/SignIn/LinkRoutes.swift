@@ -62,6 +62,9 @@ struct LinkRoutes: FeaturePart {
         if let other {
             if !other.disabled { try await node.apply(ChangeAccountCommand(other.user, .replaced)) }
             try await node.changeAccount(of: other.user, .disabled(true))
+            if !other.disabled || other.signOn.isReplaced {
+                try await node.setDirectChats(of: other.user, closed: true)
+            }
         }
         for changed in [user, identity.id] { services.gate.forget(changed) }
         return .object {
@@ -72,7 +75,7 @@ struct LinkRoutes: FeaturePart {
         }
     }
 
-    /// Whoever came in by the link is signed out, and gets back the account that the link has replaced.
+    /// Signs the account out everywhere, and enables the account that the link had replaced.
     private func unlink(_ account: AccountRecord) async throws {
         guard let identity = account.signOn.linkedTo.flatMap(UsernameRules.userID(of:)) else {
             throw Problem(.conflict, "conflict", "\(account.username) is not linked")
@@ -103,5 +106,23 @@ struct LinkRoutes: FeaturePart {
             return try await link(user, to: identity)
         }
         throw Problem.limitExceeded("no further name can be made for \(identity.name): create an account, and link it")
+    }
+}
+
+extension NodeService {
+    /// Closes or reopens the direct conversations of a replaced account, whose person would never see a message there.
+    func setDirectChats(of user: UserID, closed: Bool) async throws(Problem) {
+        for partition in await footprint(of: user) {
+            var found: [ConversationID]
+            repeat {
+                found = try await ask(DirectChatsRead(of: user, closed: !closed), of: partition)
+                for id in found {
+                    try await apply(
+                        closed
+                            ? Command(SetMemberSettingsCommand(id, of: user, isGone: true))
+                            : Command(ReopenDirectCommand(id, for: user)))
+                }
+            } while found.count == DirectChatsRead.limit
+        }
     }
 }

@@ -183,7 +183,7 @@ export class ChatView extends Follower {
     writeName(this.#parts.title, titleOf(conversation), conversation.peer)
     write(this.#parts.status, subtitleOf(conversation))
     const { peer, canSend } = conversation
-    this.#parts.voice.hidden = !peer || peer.bot || peer.disabled || !canSend
+    this.#parts.voice.hidden = !peer || peer.bot || !canSend
     this.#parts.video.hidden = isGroup(conversation) ? !canSend || !roost.me?.groupCallUrl : this.#parts.voice.hidden
     this.#intro.hidden = this.#chat.messages.length > 0 || this.#chat.hasOlder
     if (!this.#intro.hidden) withModule('../chat/intro', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))

@@ -24,7 +24,7 @@ export function draw(place, chat) {
 
 /** @param {import('/client.js').Conversation} conversation */
 function nextStep({ type, peer, canSend }) {
-  if (!canSend || peer?.disabled) return t('No messages yet')
+  if (!canSend) return t('No messages yet')
   if (type === 'self') return t('Keep notes, links and files here. Only you see them.')
   return peer ? t('Say hello to {name}.', { name: peer.name }) : t('Write a message to get things going.')
 }

@@ -279,6 +279,7 @@ function takeOverDraft({ id, type, peer }) {
 
 function whyClosed({ blocked, peer, role, type, silencedUntil }) {
   if (peer?.deleted) return t('This account has been deleted.')
+  if (peer?.disabled) return t('This account is disabled.')
   if (blocked) return t('You have blocked {name}.', { name: peer.name })
   if (!role) return t('You are not a member of this chat any more.')
   if (silencedUntil === Infinity) return t('An admin has silenced you. You can still read.')

@@ -66,7 +66,7 @@ export class UnstartedChat {
     this.person = person
     this.conversation = {
       id: this.id, type: isSelf ? 'self' : 'direct', title: person.name, avatar: person.avatar,
-      peer: isSelf ? null : person, typing: [], canSend: true,
+      peer: isSelf ? null : person, typing: [], canSend: !person.disabled,
     }
     const look = () => {
       const found = conversationWith(person)

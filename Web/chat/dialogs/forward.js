@@ -55,7 +55,7 @@ export function show(chat, message) {
   }
 
   function draw() {
-    chats.items.filter(({ canSend, peer }) => canSend && !peer?.disabled).forEach(learn)
+    chats.items.filter(({ canSend }) => canSend).forEach(learn)
     const wanted = searchable(field.value.trim())
     const found = known.filter(({ title, peer }) => searchable(title).includes(wanted) || matches.has(peer?.id ?? ''))
     arrange(list, found, row, (/** @type {HTMLElement} */ item, /** @type {Target} */ { id }) => {

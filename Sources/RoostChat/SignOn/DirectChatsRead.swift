@@ -1,0 +1,27 @@
+package import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+/// Finds some of the user's direct conversations in a partition whose side is closed, or some whose side is open.
+package struct DirectChatsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var user: UserID
+    package var areClosed: Bool
+
+    package init(of user: UserID, closed: Bool) { (self.user, areClosed) = (user, closed) }
+
+    /// A full answer means that there may be more.
+    package static let limit: Int = 128
+    static var tag: UInt8 { 251 }
+    static var since: UInt16 { 4 }
+    var needs: StateNeeds { .lists([user]) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.areClosed) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationID]> {
+        var found: [ConversationID] = []
+        replica.state.forEachConversation(of: user) { conversation in
+            guard conversation.isDirect, conversation.members.settings(of: user).isGone == areClosed else { return }
+            if found.count < Self.limit { found.append(conversation.id) }
+        }
+        return .answer(found)
+    }
+}
