@@ -20,6 +20,8 @@ enum MarkdownFormula {
         let signs: Text = text.prefix(2).prefix { $0 == "$" }
         let body: Text = text[signs.endIndex...].prefix { $0 != "$" && $0 != "`" }
         guard !body.isEmpty, text[body.endIndex...].starts(with: signs) else { return nil }
+        // In "**5$** or **6$**", the first sign opens nothing.
+        guard signs.count == 2 || body.first != "*" else { return nil }
         // In "$5 or $6" and "$HOME/$USER", the second sign closes nothing.
         let next: Unicode.Scalar = text[body.endIndex...].dropFirst().first ?? " "
         guard signs.count == 2 || body.trimmed == body && !(next.isASCII && next.isLetterOrDigit) else { return nil }

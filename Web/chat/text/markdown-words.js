@@ -13,7 +13,7 @@ const TABLE_RULE = /^(?=.*-)(?=.*\|)[-|:\s]+$/
 export const DEFINITION = /^ *(\[[^\]]+\]): *<?(?:https?|mailto):\S+(?: +["'(].*)?\s*$/i
 /** In "$5 or $6", the second sign closes nothing. Square brackets are more often escaped so that they make no link. */
 export const FORMULA = new RegExp([
-  /\$\$[^$`]+\$\$/, /\$[^$`\s](?:[^$`\n]*[^$`\s])?\$(?![a-zA-Z\d])/, /\\\((?:[^\\]|\\(?![()[\]]))*\\\)/,
+  /\$\$[^$`]+\$\$/, /\$[^$`*\s](?:[^$`\n]*[^$`\s])?\$(?![a-zA-Z\d])/, /\\\((?:[^\\]|\\(?![()[\]]))*\\\)/,
   /\\\[(?=[^=+*^_\\]*(?:[=+*^_]|\\(?!\])))(?:[^\\]|\\(?![()[\]]))*\\\]/,
 ].map(({ source }) => source).join('|'))
 /** Chinese, Japanese and Korean go on after a bracket or a quotation mark without a space. */
