@@ -25,8 +25,7 @@ struct WhatsAppChat {
     private let namesWithColon: [String]
     /// Names that look like the beginning of a notice, although the rest of the file shows that they are senders.
     private var oddSenders: Set<String> = []
-    /// iPhones write notices under the group's name. These are the names that have written nothing else.
-    private var noticeNames: Set<String> = []
+    private var notices = PhoneNotices()
     private var shape = ""
     private var chat = Chat()
     private var senders: [String: Int] = [:]
@@ -136,10 +135,7 @@ struct WhatsAppChat {
 
     private func entry(_ text: String, _ stamp: Stamp, line: Int) -> Entry {
         let (sender, body) = split(stamp.rest)
-        let isMarked = ["\u{200e}", "\u{200f}"].contains(text.unicodeScalars.first)
-        let isOfGroup: Bool = nameBeforeMark(in: text, stamp).map(noticeNames.contains) ?? false
-        let isMessage =
-            sender.map { !isOfGroup && !isNotice(body, of: $0, isMarked: isMarked, isFirst: line == 1) } ?? false
+        let isMessage = sender.map { !notices.contains(text, stamp, body: body, of: $0, isFirst: line == 1) } ?? false
         return Entry(line: line, sender: sender, text: sender == nil ? text : body, isMessage: isMessage)
     }
 
@@ -201,7 +197,6 @@ struct WhatsAppChat {
         var (source, spelling) = (try history.archive.read(path), DateSpelling(file: path, options: history.options))
         var (own, others) = (0, [String: (line: Int, count: Int)]())
         var firstTexts: [String: String] = [:]
-        var writers: Set<String> = []
         while let (line, text) = try source.nextLine() {
             guard let stamp = Stamp(text) else {
                 if !shape.isEmpty || text.visible.isEmpty { continue }
@@ -213,11 +208,7 @@ struct WhatsAppChat {
             if stamp.shape == shape {
                 spelling.look(at: stamp, line: line)
                 lookForOddSender(in: stamp.rest, firstTexts: &firstTexts)
-                if let name = nameBeforeMark(in: text, stamp) {
-                    noticeNames.insert(name)
-                } else if let name = splitAtColon(stamp.rest)?.name {
-                    writers.insert(name)
-                }
+                notices.look(at: text, stamp, sender: splitAtColon(stamp.rest)?.name, isFirst: own == 0)
                 (own, others) = (own + 1, [:])
             } else if others.count < 100 {
                 others[stamp.shape, default: (line, 0)].count += 1
@@ -228,24 +219,9 @@ struct WhatsAppChat {
             throw InputFlaw(
                 "\(path), line \(tail): from here on dates are spelled in another way: split the file there")
         }
-        // A person's own text may have a colon before a mark too, as when it was edited.
-        let title: String = (path + history.archive.name).filter(\.isLetter)
-        noticeNames = noticeNames.subtracting(writers).filter {
-            !writers.contains(String($0.prefix { $0 != ":" })) || title.contains($0.filter(\.isLetter))
-        }
+        notices.decide(title: path + history.archive.name)
         try spelling.decide()
         return spelling
-    }
-
-    /// The name before words of an iPhone's own, which begin with a mark. Nil for media, places, polls and other text.
-    private func nameBeforeMark(in line: String, _ stamp: Stamp) -> String? {
-        let rest = stamp.rest.unicodeScalars
-        guard shape.hasPrefix("]"), line.unicodeScalars.first == "[",
-            let mark = rest.prefix(120).firstRange(of: ": \u{200e}".unicodeScalars)
-        else { return nil }
-        let text: String = String(rest[mark.upperBound...]).visible
-        return text.hasPrefix("<") || text.hasSuffix(":") || text.contains("://")
-            ? nil : String(rest[..<mark.lowerBound]).visible
     }
 
     /// A notice has no sender. One that quotes a name may have a colon all the same.
@@ -325,19 +301,6 @@ struct WhatsAppChat {
         digest = .version5(namespace: digest, name: (key + text).utf8)
         let draft = Draft(key: key, sender: sender, time: lastTime, text: text, attachments: attachments)
         try history.add(draft, to: &chat, at: "\(path), line \(entry.line)")
-    }
-
-    /// iOS writes notices under a name, and marks all words of its own. Those for media, places and polls are messages.
-    /// - Parameter isMarked: the line begins with a mark, as those of media do.
-    private func isNotice(_ body: String, of sender: String, isMarked: Bool, isFirst: Bool) -> Bool {
-        guard shape.hasPrefix("]"), !isMarked, let mark = body.unicodeScalars.first, mark.isInvisibleMark else {
-            return false
-        }
-        let text = body.visible
-        if text.hasPrefix("<") || text.contains("://") { return false }
-        // People's own texts from right to left may begin with the mark too.
-        guard mark == "\u{200e}" else { return mark == "\u{200f}" && (isFirst || text.contains(sender)) }
-        return text.contains(sender) || text.count > 24 || text.split(separator: " ").count > 2 || text.hasSuffix(".")
     }
 
     /// `<attached: NAME>` and `NAME (file attached)` are translated, so this goes by the brackets and by the files.

@@ -227,6 +227,18 @@ struct WhatsAppTests {
         #expect(found.history.notes.contains { $0.hasPrefix("notices, left out: 2") })
     }
 
+    @Test(arguments: [" \u{200f}", "\u{a0}\u{200e}", "\u{202f}\u{200f}"], ["نادي", "نادي: 2024"])
+    func aGroupIsNoPersonWithOtherMarksAndSpaces(mark: String, group: String) throws {
+        let found = try chat(
+            """
+            [14.08.2024, 21:01:00] \(group):\(mark)مشفرة
+            [14.08.2024, 21:02:00] Ann: \u{200f}مرحبا
+            [14.08.2024, 21:03:00] Bo: hi
+            [14.08.2024, 21:04:00] \(group):\(mark)غادرت
+            """)
+        #expect(found.history.people.map(\.name) == ["Ann", "Bo"] && found.texts == ["مرحبا", "hi"])
+    }
+
     @Test func noticesAreReported() throws {
         let found = try chat(
             """

@@ -1,0 +1,74 @@
+internal import Foundation
+
+/// Tells an iPhone's notices from messages. It writes them under the name of the group or of a person, and begins all
+/// words of its own with an invisible mark. Those for media, places and polls count as messages.
+struct PhoneNotices {
+    private static let leftToRight: Unicode.Scalar = "\u{200e}"
+    /// People's own texts may begin with this mark too.
+    private static let rightToLeft: Unicode.Scalar = "\u{200f}"
+
+    /// The names with marked words, and the last mark of each.
+    private var marks: [String: Unicode.Scalar] = [:]
+    /// The names with any other line.
+    private var writers: Set<String> = []
+    /// The name on the first line, which is usually the notice about encryption.
+    private var firstName: String?
+    private var groupNames: Set<String> = []
+
+    /// Call it for every dated line, and then `decide`.
+    mutating func look(at line: String, _ stamp: Stamp, sender: String?, isFirst: Bool) {
+        if let (name, mark) = Self.markedName(in: line, stamp) {
+            marks[name] = mark
+            if isFirst { firstName = name }
+        } else if let sender {
+            writers.insert(sender)
+        }
+    }
+
+    /// - Parameter title: the name of the export, which may contain that of the chat.
+    mutating func decide(title: String) {
+        // A chat of two is named after a person.
+        let isGroup: Bool = writers.union(marks.keys).count > 2
+        for (name, mark) in marks where !writers.contains(name) {
+            let isInTitle: Bool = title.filter(\.isLetter).contains(name.filter(\.isLetter))
+            // A person's own text may have a colon before a mark too, as when it was edited.
+            guard isInTitle || !writers.contains(String(name.prefix { $0 != ":" })) else { continue }
+            if mark == Self.leftToRight || isGroup && name == firstName { groupNames.insert(name) }
+        }
+    }
+
+    /// Whether the line is a notice. `body` is what follows its sender.
+    func contains(_ line: String, _ stamp: Stamp, body: String, of sender: String, isFirst: Bool) -> Bool {
+        if let (name, _) = Self.markedName(in: line, stamp), groupNames.contains(name) { return true }
+        guard Self.mayBeNotice(line, stamp), let mark = body.unicodeScalars.first, Self.isMark(mark) else {
+            return false
+        }
+        let text: String = body.visible
+        if text.hasPrefix("<") || text.contains("://") { return false }
+        guard mark == Self.leftToRight else { return isFirst || text.contains(sender) }
+        return text.contains(sender) || text.count > 24 || text.split(separator: " ").count > 2 || text.hasSuffix(".")
+    }
+
+    private static func isMark(_ scalar: Unicode.Scalar?) -> Bool { scalar == leftToRight || scalar == rightToLeft }
+
+    /// Only iPhones put stamps in brackets. Their lines for media begin with a mark.
+    private static func mayBeNotice(_ line: String, _ stamp: Stamp) -> Bool {
+        stamp.shape.hasPrefix("]") && !isMark(line.unicodeScalars.first)
+    }
+
+    /// The name before the first colon that a space and a mark follow. Nil for media, places, polls and other text.
+    private static func markedName(in line: String, _ stamp: Stamp) -> (name: String, mark: Unicode.Scalar)? {
+        guard mayBeNotice(line, stamp) else { return nil }
+        let rest = stamp.rest.unicodeScalars
+        for colon in rest.indices.prefix(120) where rest[colon] == ":" {
+            var after = rest[colon...].dropFirst()
+            guard after.popFirst()?.properties.isWhitespace == true, let mark = after.popFirst(), isMark(mark) else {
+                continue
+            }
+            let text: String = String(after).visible
+            let isMessage: Bool = text.hasPrefix("<") || text.hasSuffix(":") || text.contains("://")
+            return isMessage ? nil : (String(rest[..<colon]).visible, mark)
+        }
+        return nil
+    }
+}
