@@ -62,7 +62,7 @@ package struct PresenceWatch: Sendable {
     struct Subscriber: Sendable {
         /// What was told last.
         var told: [UserID: Told] = [:]
-        /// Those who were last reported as quiet.
+        /// These users were in their quiet time when they were last reported.
         var quiet: Set<UserID> = []
         var waiting = UniqueQueue<UserID>()
         /// Users last reported as online whom the session may no longer watch.

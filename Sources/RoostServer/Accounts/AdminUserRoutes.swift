@@ -48,7 +48,7 @@ struct AdminUserRoutes: FeaturePart {
         return response
     }
 
-    /// Whoever has exactly this username or id comes first, however many others match.
+    /// An exact match of the username or id comes first in the results.
     private func find(_ text: String, _ request: Request) async throws -> Response {
         let limit = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
         let text = text.split(separator: " ").joined(separator: " ")

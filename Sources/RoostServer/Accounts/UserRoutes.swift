@@ -68,7 +68,7 @@ extension NodeService {
             )
         }
         let read = FindPeopleRead(named: beginning, for: viewer, limit: limit)
-        // Whoever has exactly this username comes first, however many others match.
+        // An exact match of the username comes first in the results.
         let exact = UsernameRules.userID(of: String(beginning.trimmingPrefix("@")))
         func rank(_ person: Person) -> (Int, String, UserID) {
             (person.user == exact ? 0 : 1, person.name ?? person.username, person.user)

@@ -8,7 +8,7 @@ import { roost } from '../roost.js'
  * @param {import('/client.js').Chat} chat
  */
 export function show(chat) {
-  // Whoever knows a room's name can enter it.
+  // A room has no password, so its name must be impossible to guess.
   const room = Array.from(crypto.getRandomValues(new Uint8Array(24)), byte => (byte % 32).toString(32)).join('')
   const url = String(roost.me?.groupCallUrl).replaceAll('{room}', room)
   const what = element('p', {}, t('Everybody here gets a link to a new room at {site}.', { site: new URL(url).host }))

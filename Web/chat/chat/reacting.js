@@ -12,7 +12,7 @@ export const recentReactions = () => onDevice.getItem(RECENT)?.split(' ') ?? FAV
  * @param {boolean} [on]
  */
 export function react(chat, message, emoji, on) {
-  // Those that are offered already keep their places, so that the hand finds them again.
+  // An emoji that is already offered keeps its position, so that the buttons do not move around.
   if (!recentReactions().includes(emoji)) keep(RECENT, [emoji, ...recentReactions()].slice(0, MAX_RECENT).join(' '))
   return attempt(chat.react(message, emoji, on))
 }
