@@ -24,7 +24,8 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
     func following(_ account: AccountRecord) -> Self {
         // A deleted account has forgotten its blocks, but what they hid stays hidden.
         let blocks: Bool = account.isDeleted ? isBlocking : account.blocked.contains(other)
-        return Self(user: user, other: other, isBlocking: blocks, isGone: account.isDeleted || account.signOn.isReplaced)
+        return Self(
+            user: user, other: other, isBlocking: blocks, isGone: account.isDeleted || account.signOn.isReplaced)
     }
 
     /// The commands that turn this side into the wanted one.
