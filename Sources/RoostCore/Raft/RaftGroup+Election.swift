@@ -95,7 +95,8 @@ extension RaftGroup {
             return outbox.send(reply, to: peer, after: outbox.hardStateTicket, into: &actions)
         }
         wake(now, &actions)
-        guard transfer || asked == term || !isLed(now), !isStorageFull else { return }
+        // A voter's new term ends the leader's anyway. Ignoring it for a late heartbeat would only waste the election.
+        guard transfer || asked == term || !isLed(now) || mayCount(peer), !isStorageFull else { return }
         if asked > term { becomeFollower(term: asked, leader: nil, now, &actions) }
         let granted =
             (hardState.vote == peer || hardState.vote == nil && leader == nil
@@ -108,6 +109,9 @@ extension RaftGroup {
                 hardState.vote = peer
                 outbox.stage(hardState)
             }
+        } else if hardState.vote == nil, leader == nil, !isDraining {
+            // The candidate's log is behind this one, so it may well lose. Campaign soon in its place.
+            electionDeadline = electionDeadline.map { min($0, now + electionTimeout / 4) }
         }
         let reply = RaftMessage.voteReply(term: term, granted: granted)
         let ticket = options.planted.contains(.voteNotSynced) ? 0 : outbox.hardStateTicket

@@ -104,19 +104,38 @@ import Testing
         #expect(lab[3].group.leader == RaftPeer(1))
     }
 
-    @Test func votesAreIgnoredWhileALeaderIsHeard() {
+    @Test func preVotesAndStrangersAreIgnoredWhileALeaderIsHeard() {
         var lab = RaftLab(voters: 3)
         lab.elect(1)
         lab.run(milliseconds: 300)
         for target in [1, 2] {
             let ask = RaftMessage.vote(term: 9, lastIndex: 99, lastTerm: 9, transfer: false)
-            lab.receive(target, .received(ask, from: RaftPeer(3)))
+            lab.receive(target, .received(ask, from: RaftPeer(4)))
             lab.receive(
                 target, .received(.preVote(term: 9, lastIndex: 99, lastTerm: 9), from: RaftPeer(3)))
         }
         lab.settle()
         #expect(lab[1].group.role == .leader)
         #expect(lab[2].group.term == 1)
+    }
+
+    /// A leader that barely runs reaches a voter once more, between that voter's pre-vote and its vote.
+    @Test(arguments: [false, true]) func aLateAppendDoesNotWasteAnElection(hasEntry: Bool) {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.isolate(1)
+        lab.now += 2_000 * RaftLab.millisecond
+        lab.receive(3, .tick)
+        lab.deliver(from: 3, to: 2)
+        lab.deliver(from: 2, to: 3)
+        #expect(lab[3].group.role == .candidate)
+        let entries = hasEntry ? [RaftEntry(index: 2, term: 1, kind: .noop, payload: ByteBuffer())] : []
+        let late = RaftMessage.append(term: 1, prevIndex: 1, prevTerm: 1, commit: 1, entries: entries)
+        lab.receive(2, .received(late, from: RaftPeer(1)))
+        lab.settle()
+        lab.run(milliseconds: 310)
+        #expect(lab[hasEntry ? 2 : 3].group.role == .leader)
+        #expect(lab.checkInvariants() == [])
     }
 
     @Test func aLeaderWithoutAQuorumStepsDown() {
