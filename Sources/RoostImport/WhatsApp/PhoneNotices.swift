@@ -11,15 +11,15 @@ struct PhoneNotices {
     private var marks: [String: Unicode.Scalar] = [:]
     /// The names with any other line.
     private var writers: Set<String> = []
-    /// The name on the first line, which is usually the notice about encryption.
-    private var firstName: String?
+    /// The name and the mark on the first line, which is usually the notice about encryption.
+    private var first: (name: String, mark: Unicode.Scalar)?
     private var groupNames: Set<String> = []
 
     /// Call it for every dated line, and then `decide`.
     mutating func look(at line: String, _ stamp: Stamp, sender: String?, isFirst: Bool) {
         if let (name, mark) = Self.markedName(in: line, stamp) {
             marks[name] = mark
-            if isFirst { firstName = name }
+            if isFirst { first = (name, mark) }
         } else if let sender {
             writers.insert(sender)
         }
@@ -33,7 +33,7 @@ struct PhoneNotices {
             let isInTitle: Bool = title.filter(\.isLetter).contains(name.filter(\.isLetter))
             // A person's own text may have a colon before a mark too, as when it was edited.
             guard isInTitle || !writers.contains(String(name.prefix { $0 != ":" })) else { continue }
-            if mark == Self.leftToRight || isGroup && name == firstName { groupNames.insert(name) }
+            if mark == Self.leftToRight || isGroup && name == first?.name { groupNames.insert(name) }
         }
     }
 
@@ -45,7 +45,10 @@ struct PhoneNotices {
         }
         let text: String = body.visible
         if text.hasPrefix("<") || text.contains("://") { return false }
-        guard mark == Self.leftToRight else { return isFirst || text.contains(sender) }
+        guard mark == Self.leftToRight else {
+            // Short names are often part of other words.
+            return isFirst || first?.mark == mark && " \(text) ".replacing(".", with: " ").contains(" \(sender) ")
+        }
         return text.contains(sender) || text.count > 24 || text.split(separator: " ").count > 2 || text.hasSuffix(".")
     }
 

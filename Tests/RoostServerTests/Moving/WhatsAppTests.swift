@@ -239,6 +239,12 @@ struct WhatsAppTests {
         #expect(found.history.people.map(\.name) == ["Ann", "Bo"] && found.texts == ["مرحبا", "hi"])
     }
 
+    @Test(arguments: [("\u{200f}", "علي", "السلام عليكم"), ("\u{200e}", "אמא", "אמא אוהבת אותך")])
+    func aMessageMayContainItsSendersName(mark: String, name: String, text: String) throws {
+        let found = try chat("[14.08.2024, 21:01:00] G: \(mark)x\n[14.08.2024, 21:02:00] \(name): \u{200f}\(text)")
+        #expect(found.texts == [text])
+    }
+
     @Test func noticesAreReported() throws {
         let found = try chat(
             """
