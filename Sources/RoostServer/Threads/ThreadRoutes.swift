@@ -105,7 +105,7 @@ struct ThreadRoutes: FeaturePart {
 }
 
 extension MemberThread {
-    fileprivate func writeFields(to json: inout JSONText) {
+    func writeFields(to json: inout JSONText) {
         json.field("conversation_id", conversation)
         json.object("root") {
             if let root {
@@ -114,8 +114,9 @@ extension MemberThread {
                 $0.field("conversation_id", conversation)
                 $0.field("seq", seq)
                 $0.field("unavailable", true)
-                $0.field("replies", ifPresent: replies)
             }
+            // A root carries its own summary only once all nodes are upgraded.
+            if root?.details?.replies == nil { $0.field("replies", ifPresent: replies) }
         }
         json.field("following", isFollowing ?? false)
         json.field("read_seq", readSeq)
