@@ -47,6 +47,19 @@ def test_an_old_chat_with_a_replaced_account_is_closed_until_the_link_is_taken_b
     assert [message["content"] for message in bob.messages(chat)] == ["до", "после"]
 
 
+def test_commands_say_which_of_two_linked_accounts_they_have_changed(team):
+    ann = team.user("Ann").username
+    succeed("PUT", team.urls[0] + "/api/server/users/acme:oda", {}, team.key)
+
+    def run(*words):
+        return subprocess.check_output([ROOST, *words], cwd=team.directory, stderr=subprocess.STDOUT, text=True)
+
+    assert "groups do not move" in run("users", "link", "--username", ann, "--to", "acme:oda")
+    assert run("users", "disable", "--username", "acme:oda").startswith(f"disabled {ann}, ")
+    assert f"repeat it with --user {ann}" in run("export", "--user", "acme:oda")
+    assert run("users", "delete", "--username", "acme:oda").startswith(f"deleted acme:oda, but not {ann}, ")
+
+
 def test_an_import_creates_a_user_only_for_a_known_issuer(team, tmp_path):
     chat = tmp_path / "WhatsApp Chat with Eve.txt"
     chat.write_text("25/03/2024, 10:00 - Eve: hello\n25/03/2024, 10:01 - Tom: hi\n")

@@ -35,6 +35,11 @@ struct ExportCommand: AsyncParsableCommand {
             try await export.write(scope)
             let counts = ["user", "conversation", "message"].map { "\($0)s: \(export.counts[$0] ?? 0)" }
             Console.note("exported " + counts.joined(separator: ", "))
+            // A cluster that is being upgraded cannot answer this, and has no links.
+            if let user, let linked = try? await Import.accountLinked(to: user, in: client) {
+                Console.note(
+                    "\(user) is linked to \(linked), which is not in this export: repeat it with --user \(linked)")
+            }
             if let failure = Failure("the export", lacks: export.unreadable, losses: export.losses) { throw failure }
         }
     }

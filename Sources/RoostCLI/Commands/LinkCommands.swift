@@ -15,6 +15,8 @@ struct LinkUser: AsyncParsableCommand {
             let answer: JSONValue = try await client.put(path + "/link", ["to": to])
             if answer["disabled_user_id"]?.stringValue != nil, !options.json {
                 Console.out("disabled the account that \(to) had until now; its messages stay where they are")
+                Console.out(
+                    "its groups do not move: add the linked account to them, and give those it owns a new admin")
             }
             return answer
         }

@@ -208,7 +208,7 @@ private struct DeleteUser: AsyncParsableCommand {
 
     func run() async throws {
         let query: String = "?messages=" + (removeMessages ? "remove" : "keep")
-        try await account.change("deleted", options) { try await $0.delete($1 + query) }
+        try await account.change("deleted", options, followsLink: false) { try await $0.delete($1 + query) }
     }
 }
 
@@ -218,14 +218,20 @@ struct NamedAccount: ParsableArguments {
     @Option(help: "The account's id, instead of its name.")
     var userID: String?
 
+    /// - Parameter followsLink: whether the call changes the account that a provider's user is linked to.
     /// - Parameter call: gets the account's path.
     func change(
-        _ done: String, _ options: AdminOptions, by call: (AdminClient, String) async throws -> JSONValue
+        _ done: String, _ options: AdminOptions, followsLink: Bool = true,
+        by call: (AdminClient, String) async throws -> JSONValue
     ) async throws {
         try await options.with { client in
             let id = try id()
             let answer = try await call(client, "/admin/users/\(id)")
-            options.show(answer, ["\(done) \(username ?? id.description)"])
+            let name: String = username ?? id.description
+            let changed: String? = answer["linked_username"]?.stringValue.map {
+                (followsLink ? $0 : "\(name), but not \($0)") + ", to which \(name) is linked"
+            }
+            options.show(answer, ["\(done) \(changed ?? name)"])
         }
     }
 

@@ -33,7 +33,8 @@ extension Import {
         return Set(found.compactMap(\.present))
     }
 
-    private static func accountLinked(to name: String, in client: DataClient) async throws -> String? {
+    /// The username of the account that an `issuer:subject` is linked to, if any.
+    package static func accountLinked(to name: String, in client: DataClient) async throws -> String? {
         guard AccountRecord.isExternal(name), let id = UsernameRules.userID(of: name),
             try await client.ask(AccountRead(id))?.disabled != false,
             let user = try await client.ask(IdentityLinkRead(id)), let account = try await client.ask(AccountRead(user))

@@ -19,7 +19,7 @@ struct UnknownFields: Sendable {
         var others: Set<String> = ["record"]
         if let message = given as? MessageLine {
             // Read byte for byte, or worked out again by the cluster.
-            others.formUnion(["content", "meta", "number"] + lineExtensions.flatMap(\.messageFields))
+            others.formUnion(["content", "meta", "number", "revision"] + lineExtensions.flatMap(\.messageFields))
             if message.reactionsByUser != nil { others.formUnion(["reactions", "my_reactions"]) }
             find(in: "attachments", of: body, readAs: message.attachments?.first, line: line)
             find(in: "reactions_by_user", of: body, readAs: message.reactionsByUser?.first, line: line)

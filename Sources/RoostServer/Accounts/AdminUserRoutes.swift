@@ -87,7 +87,15 @@ struct AdminUserRoutes: FeaturePart {
         let user: UserID = account?.user ?? named
         try await node.changeAccount(of: user, .disabled(disabled))
         if disabled { await node.revokeSessions(of: user) }
-        return .object { $0.field("status", disabled ? "disabled" : "enabled") }
+        return Self.answer(disabled ? "disabled" : "enabled", for: named, leadingTo: account)
+    }
+
+    /// Names the account that a provider's user signs in to, if that is not the one that the call has named.
+    private static func answer(_ status: String, for named: UserID, leadingTo account: AccountRecord?) -> Response {
+        .object {
+            $0.field("status", status)
+            if let account, account.user != named, !account.isDeleted { $0.field("linked_username", account.username) }
+        }
     }
 
     /// Does what the user could have done with `DELETE /api/me`.
@@ -95,8 +103,9 @@ struct AdminUserRoutes: FeaturePart {
         let cleanup: AccountCleanup = try request.accountCleanup()
         request.audit.set("messages=\(cleanup == .removeMessages ? "remove" : "keep")")
         defer { services.gate.forget(user) }
+        let account: AccountRecord? = try await node.account(behind: user)
         try await node.changeAccount(of: user, .deleted(cleanup))
-        return .object { $0.field("status", "deleted") }
+        return Self.answer("deleted", for: user, leadingTo: account)
     }
 
     private func setRole(of user: UserID, _ request: Request) async throws -> Response {
@@ -116,8 +125,9 @@ struct AdminUserRoutes: FeaturePart {
 
     /// Ends all sessions and tokens of the user, who may log in again.
     private func logout(_ user: UserID) async throws -> Response {
-        try await node.apply(RevokeTokensCommand(user: node.account(behind: user)?.user ?? user, .all))
-        return .object { $0.field("status", "logged out") }
+        let account: AccountRecord? = try await node.account(behind: user)
+        try await node.apply(RevokeTokensCommand(user: account?.user ?? user, .all))
+        return Self.answer("logged out", for: user, leadingTo: account)
     }
 
     private func show(_ user: UserID) async throws -> Response {
