@@ -13,7 +13,7 @@ import Testing
         thread.replies = ThreadSummary(count: 2, lastSeq: 3, lastAt: 1, users: [])
         thread.root = Message(
             id: MessageID(.zero), conversation: thread.conversation, seq: 1, sender: UserID(.zero),
-            originDevice: try #require(DeviceID("d")), type: .text, content: ByteBuffer(string: "1"), sentAt: 1)
+            originDevice: try #require(DeviceID("d")), type: "text", content: ByteBuffer(string: "1"), sentAt: 1)
         var details = MessageDetails()
         details.replies = thread.replies
         if hasOwnSummary { thread.root?.details = details }
