@@ -53,6 +53,8 @@ extension RaftGroup {
         wake(now, &actions)
         guard !isLed(now), !isStorageFull else { return }
         let granted = asked > term && isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
+        // Both have lost this term's leader, and this log is the longer one. So there is nothing to wait for.
+        if !granted, asked > term, log.lastTerm == term, isVoter, !isDraining { electionDeadline = now }
         // A grant carries the requested term. A refusal carries ours, so that a lagging candidate catches up.
         let reply = RaftMessage.preVoteReply(term: granted ? asked : term, granted: granted)
         outbox.send(reply, to: peer, after: outbox.hardStateTicket, into: &actions)

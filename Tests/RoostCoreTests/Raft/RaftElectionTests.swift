@@ -138,6 +138,24 @@ import Testing
         #expect(lab.checkInvariants() == [])
     }
 
+    @Test func aVoterThatRefusesAShorterLogCampaignsAtOnce() {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.isolate(3)
+        lab.propose(1, "a")
+        lab.settle()
+        lab.heal()
+        lab.isolate(1)
+        lab.now += 2_000 * RaftLab.millisecond
+        // Its own attempt has come to nothing, and the next is a whole timeout away.
+        lab.receive(2, .tick)
+        lab.drop(from: 2)
+        lab.receive(3, .tick)
+        lab.settle()
+        lab.run(milliseconds: 20)
+        #expect(lab[2].group.role == .leader)
+    }
+
     @Test func aLeaderWithoutAQuorumStepsDown() {
         var lab = RaftLab(voters: 3)
         lab.elect(1)
