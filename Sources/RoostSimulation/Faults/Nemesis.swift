@@ -16,6 +16,7 @@ package final class Nemesis: @unchecked Sendable {
     private let plan: FaultPlan
     private var generator: SeededGenerator
     private var active: [Active] = []
+    private var faultsOnLink: [Set<NodeID>: Int] = [:]
     private let administrator: Operator
     private var quorums: QuorumWatch
     /// Commands that wait for their moment in a fault, and faults that wait for theirs in a command.
@@ -271,17 +272,17 @@ package final class Nemesis: @unchecked Sendable {
             network.loseDelivery(from: node, to: other)
         case .cut:
             network.cut(node, other)
-            begin(kind, [node]) { network.heal(node, other) }
+            begin(kind, [node], onLinksTo: [other])
         case .silence:
             network.stall(node, other)
-            begin(kind, [node]) { network.heal(node, other) }
+            begin(kind, [node], onLinksTo: [other])
         case .oneWay:
             network.mute(from: node, to: other)
-            begin(kind, [node]) { network.heal(node, other) }
+            begin(kind, [node], onLinksTo: [other])
         case .lossyLink, .lossyNode:
             let (percent, others) = (random(50...90), kind == .lossyLink ? [other] : Array(nodes.dropFirst()))
             for other in others { network.lose(percent: percent, between: node, other) }
-            begin(kind, [node]) { for other in others { network.heal(node, other) } }
+            begin(kind, [node], onLinksTo: others)
         case .isolation:
             separate([node], from: Array(nodes.dropFirst()), kind)
         case .split:
@@ -305,7 +306,19 @@ package final class Nemesis: @unchecked Sendable {
         for a in some {
             for b in others { if isSilent { network.stall(a, b) } else { network.cut(a, b) } }
         }
-        begin(kind, some) { for a in some { for b in others { network.heal(a, b) } } }
+        begin(kind, some, onLinksTo: others)
+    }
+
+    /// A link heals only when the last fault on it ends. The checkers rely on each fault to last its whole time.
+    private func begin(_ kind: FaultPlan.Kind, _ nodes: [NodeID], onLinksTo others: [NodeID]) {
+        let links: [(NodeID, NodeID)] = nodes.flatMap { node in others.map { (node, $0) } }
+        for (a, b) in links { faultsOnLink[[a, b], default: 0] += 1 }
+        begin(kind, nodes) { [unowned self] in
+            for (a, b) in links {
+                faultsOnLink[[a, b], default: 0] -= 1
+                if faultsOnLink[[a, b]] == 0 { cluster.network.heal(a, b) }
+            }
+        }
     }
 
     private func inflict(machine kind: FaultPlan.Kind, _ node: NodeID) throws {
