@@ -123,7 +123,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         let place: Place = Place(conversation: post.root.conversation, seq: post.seq)
         let roll: Int = random(0...3)
         if roll == 0, workload.mayChange(other) {
-            other.change(place.conversation, place.seq, .react(random(0...2) > 0 ? ["👀"] : []))
+            let emoji: [String] = random(0...2) > 0 ? ["👀"] : []
+            workload.changes.made(other.change(place.conversation, place.seq, .react(emoji)))
         }
         guard roll > 0, workload.mayChange(post.device) else { return }
         workload.changes.begins(at: place, first: post.sent.send.content)
