@@ -14,7 +14,7 @@ extension KeptNode {
     /// Checks what no recorded answer shows, and that the old thread, poll, call and invite can still be used.
     func carryOnWithThreadsAndCalls(_ kept: JSON) async throws {
         let group: String = try #require(kept["group"].string)
-        let lee: Device = try await device(of: logIn("lee"))
+        let lee: KeptDevice = try await device(of: logIn("lee"))
         try await continueThread(#require(kept["root"].int), in: group, lee)
 
         let poll: Int = try #require(kept["poll"].int)
@@ -36,7 +36,7 @@ extension KeptNode {
     }
 
     /// Lee's tablet still shows a notification of the thread. His reply marks the thread as read, which takes that back.
-    private func continueThread(_ root: Int, in group: String, _ lee: Device) async throws {
+    private func continueThread(_ root: Int, in group: String, _ lee: KeptDevice) async throws {
         let path: String = "/api/conversations/\(group)/threads/\(root)"
         let before: JSON = try await call("GET", path, as: "kim").json
         let seq: Int = try await lee.submit(#""content":"years later","thread":\#(root)"#, in: group)
@@ -50,13 +50,13 @@ extension KeptNode {
 
     /// The node ends the old call by itself after 25 seconds, which leaves the same message as hanging up.
     private func endCallAndCallAgain(_ old: JSON) async throws {
-        let oli: Device = try await device(of: logIn("oli"))
+        let oli: KeptDevice = try await device(of: logIn("oli"))
         let direct: String = try #require(old["conversation_id"].string)
         func outcomes() async throws -> [String?] {
             try await call("GET", "/api/conversations/\(direct)/messages", as: "pam").json.array
                 .map { $0["call"]["outcome"].string }
         }
-        try await oli.act("end", on: Call(id: #require(old["id"].string), conversation: direct), until: "ended")
+        try await oli.act("end", on: KeptCall(id: #require(old["id"].string), conversation: direct), until: "ended")
         // The conversation exists only once that message is stored.
         try await eventually("the old call's message") { (try? await outcomes()) == ["answered"] }
         try await oli.act("end", on: oli.ring("pam", video: false), until: "ended")
@@ -67,9 +67,9 @@ extension KeptNode {
 
     /// It takes half a minute. Returns the fields that `carryOnWithThreadsAndCalls` needs, except for `call`.
     func fillThreadsAndCalls() async throws -> (fields: String, questions: [Question]) {
-        let kim: Device = try await device(of: cluster.account("kim"))
-        let lee: Device = try await device(of: cluster.account("lee"))
-        let max: Device = try await device(of: cluster.account("max"))
+        let kim: KeptDevice = try await device(of: cluster.account("kim"))
+        let lee: KeptDevice = try await device(of: cluster.account("lee"))
+        let max: KeptDevice = try await device(of: cluster.account("max"))
         let (group, code): (String, String) = try await fillProfilesAndGroups()
         let picture: String = try await fillMessages(in: group, kim)
         let poll: Int = try await fillPolls(in: group, kim, lee, max)
@@ -103,9 +103,9 @@ extension KeptNode {
 
     /// Leaves a call active, and returns it as JSON. It ends soon after each start, so no kept answer shows it.
     func beginCall() async throws -> String {
-        let oli: Device = try await device(of: cluster.account("oli"))
-        let pam: Device = try await device(of: cluster.account("pam"))
-        let active: Call = try await oli.ring("pam", video: true)
+        let oli: KeptDevice = try await device(of: cluster.account("oli"))
+        let pam: KeptDevice = try await device(of: cluster.account("pam"))
+        let active: KeptCall = try await oli.ring("pam", video: true)
         try await pam.act("answer", on: active, until: "active")
         return #"{"id":"\#(active.id)","conversation_id":"\#(active.conversation)"}"#
     }
@@ -134,7 +134,7 @@ extension KeptNode {
     }
 
     /// Sends Markdown, a link preview, pins, and a message that gets the group's shorter timer. Returns the preview's file.
-    private func fillMessages(in group: String, _ kim: Device) async throws -> String {
+    private func fillMessages(in group: String, _ kim: KeptDevice) async throws -> String {
         let announcement: String = #"{"name":"a.gif","type":"image/gif","size":\#(Self.picture.utf8.count)}"#
         let upload: JSON = try await call("POST", "/api/files", announcement, as: "kim").json
         try await call("PUT", #require(upload["upload"]["url"].string), Self.picture)
@@ -154,11 +154,13 @@ extension KeptNode {
     }
 
     /// Makes a closed poll and an open one, and returns the open one.
-    private func fillPolls(in group: String, _ kim: Device, _ lee: Device, _ max: Device) async throws -> Int {
+    private func fillPolls(in group: String, _ kim: KeptDevice, _ lee: KeptDevice, _ max: KeptDevice) async throws
+        -> Int
+    {
         let closed: Int = try await kim.submit(
             #""content":"Which days?","poll":{"options":["Fri","Sat","Sun"],"multiple":true}"#, in: group)
         let open: Int = try await kim.submit(#""content":"Where?","poll":{"options":["Lake","丘"]}"#, in: group)
-        let votes: [(voter: Device, poll: Int, options: [Int])] = [
+        let votes: [(voter: KeptDevice, poll: Int, options: [Int])] = [
             (kim, closed, [1]), (lee, closed, [0, 2]), (kim, closed, []),
             (kim, open, [0]), (lee, open, [1]), (max, open, [1]),
         ]
@@ -170,7 +172,9 @@ extension KeptNode {
     }
 
     /// Makes a thread whose root is deleted, and one that Lee has read in part. Returns the root of the latter.
-    private func fillThreads(in group: String, _ kim: Device, _ lee: Device, _ max: Device) async throws -> Int {
+    private func fillThreads(in group: String, _ kim: KeptDevice, _ lee: KeptDevice, _ max: KeptDevice) async throws
+        -> Int
+    {
         let gone: Int = try await kim.submit(#""content":"Weeds""#, in: group)
         try await lee.submit(#""content":"Many","thread":\#(gone)"#, in: group)
         try await kim.submit(#""op":"delete","seq":\#(gone)"#, in: group)
@@ -191,14 +195,14 @@ extension KeptNode {
     }
 
     /// Kim calls Lee with each outcome, and deletes one call's message. Returns their conversation.
-    private func fillCalls(_ kim: Device, _ lee: Device) async throws -> String {
-        let answered: Call = try await kim.ring("lee", video: true)
+    private func fillCalls(_ kim: KeptDevice, _ lee: KeptDevice) async throws -> String {
+        let answered: KeptCall = try await kim.ring("lee", video: true)
         try await lee.act("answer", on: answered, until: "active")
         try await pause(for: .seconds(2))
         try await kim.act("end", on: answered, until: "ended")
         try await lee.act("decline", on: kim.ring("lee", video: false), until: "ended")
         try await lee.act("decline", #","busy":true"#, on: kim.ring("lee", video: true), until: "ended")
-        let mistake: Call = try await kim.ring("lee", video: false)
+        let mistake: KeptCall = try await kim.ring("lee", video: false)
         try await kim.act("end", on: mistake, until: "ended")
         var seq: Int?
         try await eventually("the call's message") {
@@ -233,50 +237,7 @@ extension KeptNode {
         return String(try #require(summary.firstMatch(of: /#([0-9a-f-]{36})/)?.1))
     }
 
-    private func device(of account: Account) async throws -> Device {
-        Device(account: account, session: try await cluster.live(account, "desk", at: 0, options: Self.withCalls))
-    }
-}
-
-private struct Call {
-    let id: String
-    let conversation: String
-}
-
-/// A user's session, whose methods wait for the node's answer.
-private struct Device {
-    let account: Account
-    let session: WireSession
-
-    /// Sends a message or a change, and returns its seq.
-    @discardableResult
-    func submit(_ fields: String, in conversation: String) async throws -> Int {
-        let id: String = newID()
-        try session.text(#"{"id":"\#(id)","conversation_id":"\#(conversation)",\#(fields)}"#)
-        let answer: JSON = try await session.answer(to: id)
-        return try answer["seq"].int.orThrow("\(fields): \(answer)")
-    }
-
-    func ring(_ user: String, video: Bool) async throws -> Call {
-        let id: String = newID()
-        try session.text(#"{"op":"call.start","id":"\#(id)","to_user":"\#(user)","video":\#(video)}"#)
-        let ringing: JSON = try await frame(ofCall: id, in: "ringing")
-        return Call(id: id, conversation: try #require(ringing["conversation_id"].string))
-    }
-
-    /// - Parameter fields: further ones, each with a comma before it.
-    func act(_ action: String, _ fields: String = "", on call: Call, until state: String) async throws {
-        let place: String = #""id":"\#(call.id)","conversation_id":"\#(call.conversation)""#
-        try session.text(#"{"op":"call.\#(action)",\#(place)\#(fields)}"#)
-        _ = try await frame(ofCall: call.id, in: state)
-    }
-
-    private func frame(ofCall id: String, in state: String) async throws -> JSON {
-        var found: JSON?
-        try await eventually("the call is \(state), after the errors \(session.frames("error"))") {
-            found = session.frames("call").first { $0["id"].string == id && $0["state"].string == state }
-            return found != nil
-        }
-        return try #require(found)
+    func device(of account: Account) async throws -> KeptDevice {
+        KeptDevice(account: account, session: try await cluster.live(account, "desk", at: 0, options: Self.withCalls))
     }
 }

@@ -14,7 +14,7 @@ extension ProcessSuite {
 
         @Test(
             "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(10)),
-            arguments: ["1.0", "1.1", "1.2"])
+            arguments: ["1.0", "1.1", "1.2", "1.3"])
         func opens(release: String) async throws {
             let folder = releases.appending(path: release)
             if release == newRelease { try await KeptNode.record(into: folder) }
@@ -43,6 +43,7 @@ extension ProcessSuite {
                 try await node.carryOn(group: #require(kept["group"].string), file: #require(kept["file"].string))
                 if release.isAtLeast("1.1") { try await node.joinByInvite(kept["more"]) }
                 if release.isAtLeast("1.2") { try await node.carryOnWithThreadsAndCalls(kept["threads_and_calls"]) }
+                if release.isAtLeast("1.3") { try await node.carryOnWithPrograms(kept["programs"]) }
                 #expect(node.cluster.logs.contains("damaged") == (source == .log), "\(node.cluster.logs)")
             }
             try await backUpAndRestore(nodes[0], kept)
@@ -134,7 +135,8 @@ struct KeptNode {
         let common: String = #""allow_private":true,"secret":"whsec_b25seS1mb3ItdGhpcy10ZXN0LW5ldmVyLXVzZS1pdA==""#
         return """
             ,"partitions":2,"security":{"scrypt_log_n":10},"files":{"min_free_bytes":0},
-            "limits":{"device_expiry_seconds":315360000},"auth":{"list_people":true},
+            "limits":{"device_expiry_seconds":315360000},"auth":{"list_people":true,"issuers":[{"name":"acme",
+            "issuer":"https://id.acme.example/","audience":"roost","secret":"only-for-this-test-never-use-it!"}]},
             "hooks":[{"name":"shop","url":"http://127.0.0.1:9/","events":["message.*"],\(common)},
             {"name":"pushes","url":"\(receiver.url)","events":["push.*"],\(common)}]
             """
@@ -200,6 +202,7 @@ struct KeptNode {
         try await ProcessCluster.run(nodes: 1, settings: recordingSettings(pushingTo: receiver)) { cluster in
             let key = try await cluster.admin(0, "/admin/apikeys", post: #"{"name":"kept"}"#).json["key"].string
             let node = KeptNode(cluster: cluster, key: try #require(key), receiver: receiver)
+            let programs = try await node.fillPrograms()
             // This is slow, so it comes before what must still be under way when the node stops.
             let (fields, questions): (String, [Question]) = try await node.fillThreadsAndCalls()
             let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
@@ -209,9 +212,9 @@ struct KeptNode {
             let (more, calls) = try await node.fillAccessAndAnswers()
             let activeCall: String = try await node.beginCall()
             let answers = """
-                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),
+                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),"programs":\(programs.kept),
                 "threads_and_calls":{\(fields),"call":\(activeCall)},"answers":[
-                \(try await node.answers(group, and: calls + questions).joined(separator: ",\n"))
+                \(try await node.answers(group, and: calls + questions + programs.questions).joined(separator: ",\n"))
                 ]}
 
                 """
