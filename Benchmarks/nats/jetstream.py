@@ -64,7 +64,7 @@ async def measure(pids: list[int]) -> None:
 
 def main() -> None:
     if not shutil.which("nats-server"):
-        sys.exit("baseline.py: nats-server is not installed: install Debian's package of that name")
+        sys.exit("jetstream.py: nats-server is not installed: install Debian's package of that name")
     with tempfile.TemporaryDirectory(prefix="roost-nats-") as directory, ExitStack() as running:
         servers = [running.enter_context(start(port, directory)) for port in PORTS]
         for server in servers:
