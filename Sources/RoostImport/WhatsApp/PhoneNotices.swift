@@ -7,7 +7,7 @@ struct PhoneNotices {
     /// People's own texts may begin with this mark too.
     private static let rightToLeft: Unicode.Scalar = "\u{200f}"
 
-    /// The names with marked words, and the last mark of each.
+    /// The names with marked words, and their mark. A name that has both keeps `rightToLeft`.
     private var marks: [String: Unicode.Scalar] = [:]
     /// The names with any other line.
     private var writers: Set<String> = []
@@ -18,7 +18,7 @@ struct PhoneNotices {
     /// Call it for every dated line, and then `decide`.
     mutating func look(at line: String, _ stamp: Stamp, sender: String?, isFirst: Bool) {
         if let (name, mark) = Self.markedName(in: line, stamp) {
-            marks[name] = mark
+            if marks[name] != Self.rightToLeft { marks[name] = mark }
             if isFirst { first = (name, mark) }
         } else if let sender {
             writers.insert(sender)
