@@ -166,7 +166,7 @@ let package = Package(
             name: "RoostLab",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostOperations",
-                "RoostSimulation", "RoostClient", "RoostCLI", nioCore, nioPosix, arguments, histogram,
+                "RoostSimulation", "RoostClient", "RoostCLI", "CAllocator", nioCore, nioPosix, arguments, histogram,
             ], swiftSettings: unoptimised),
         .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: unoptimised),
         .testTarget(
@@ -187,7 +187,7 @@ let package = Package(
             name: "RoostStorageTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", "RoostStorage", nioCore,
-                .product(name: "GRDB", package: "GRDB.swift"),
+                "CAllocator", .product(name: "GRDB", package: "GRDB.swift"),
             ],
             swiftSettings: unoptimised),
         .testTarget(

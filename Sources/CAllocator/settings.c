@@ -15,5 +15,6 @@ __attribute__((constructor)) static void configure_sqlite(void) {
     // SQLite would otherwise count each allocation under a lock that all connections share. Nothing reads those counts.
     sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
     // The pages that one statement of `BulkInsert` changes fit into this, so undoing it needs no temporary file.
-    sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, 512 << 10);
+    // A larger journal moves to a file in pieces of this size, and SQLite reports a full disk for a write of 128 KiB.
+    sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, 124 << 10);
 }
