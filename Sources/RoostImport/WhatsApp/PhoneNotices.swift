@@ -6,12 +6,14 @@ struct PhoneNotices {
     private static let leftToRight: Unicode.Scalar = "\u{200e}"
     /// People's own texts may begin with this mark too.
     private static let rightToLeft: Unicode.Scalar = "\u{200f}"
+    /// The stems of "encrypted" in Arabic, Hebrew, Persian and Urdu.
+    private static let encrypted: [String] = ["مشفر", "تشفير", "מוצפ", "הצפנ", "رمزگذاری", "رمزنگاری", "کرپٹ", "مرموز"]
 
     /// The names with marked words, and their mark. A name that has both keeps `rightToLeft`.
     private var marks: [String: Unicode.Scalar] = [:]
     /// The names with any other line.
     private var writers: Set<String> = []
-    /// The name and the mark on the first line, which is usually the notice about encryption.
+    /// The name and the mark on the first line, if that is the notice about encryption. A shortened export lacks it.
     private var first: (name: String, mark: Unicode.Scalar)?
     private var groupNames: Set<String> = []
 
@@ -19,7 +21,7 @@ struct PhoneNotices {
     mutating func look(at line: String, _ stamp: Stamp, sender: String?, isFirst: Bool) {
         if let (name, mark) = Self.markedName(in: line, stamp) {
             if marks[name] != Self.rightToLeft { marks[name] = mark }
-            if isFirst { first = (name, mark) }
+            if isFirst, mark == Self.leftToRight || Self.speaksOfEncryption(line) { first = (name, mark) }
         } else if let sender {
             writers.insert(sender)
         }
@@ -33,7 +35,8 @@ struct PhoneNotices {
             let isInTitle: Bool = title.filter(\.isLetter).contains(name.filter(\.isLetter))
             // A person's own text may have a colon before a mark too, as when it was edited.
             guard isInTitle || !writers.contains(String(name.prefix { $0 != ":" })) else { continue }
-            if mark == Self.leftToRight || isGroup && name == first?.name { groupNames.insert(name) }
+            let namesChat: Bool = name == first?.name || (title.visible + ".").contains("Chat - \(name).")
+            if mark == Self.leftToRight || isGroup && namesChat { groupNames.insert(name) }
         }
     }
 
@@ -47,9 +50,14 @@ struct PhoneNotices {
         if text.hasPrefix("<") || text.contains("://") { return false }
         guard mark == Self.leftToRight else {
             // Short names are often part of other words.
-            return isFirst || first?.mark == mark && " \(text) ".replacing(".", with: " ").contains(" \(sender) ")
+            return first?.mark == mark && (isFirst || " \(text) ".replacing(".", with: " ").contains(" \(sender) "))
         }
         return text.contains(sender) || text.count > 24 || text.split(separator: " ").count > 2 || text.hasSuffix(".")
+    }
+
+    private static func speaksOfEncryption(_ line: String) -> Bool {
+        let bare = String(line.unicodeScalars.filter { $0.properties.generalCategory != .nonspacingMark })
+        return encrypted.contains { bare.contains($0) }
     }
 
     private static func isMark(_ scalar: Unicode.Scalar?) -> Bool { scalar == leftToRight || scalar == rightToLeft }

@@ -241,8 +241,32 @@ struct WhatsAppTests {
 
     @Test(arguments: [("\u{200f}", "علي", "السلام عليكم"), ("\u{200e}", "אמא", "אמא אוהבת אותך")])
     func aMessageMayContainItsSendersName(mark: String, name: String, text: String) throws {
-        let found = try chat("[14.08.2024, 21:01:00] G: \(mark)x\n[14.08.2024, 21:02:00] \(name): \u{200f}\(text)")
+        let found = try chat(
+            "[14.08.2024, 21:01:00] G: \(mark)مشفّرة\n[14.08.2024, 21:02:00] \(name): \u{200f}\(text)")
         #expect(found.texts == [text])
+    }
+
+    @Test(
+        arguments: ["", "[14.08.2024, 21:00:00] G: \u{200e}x\n"],
+        ["", "\n[14.08.2024, 21:05:00] Ann: \u{200e}Ann left"])
+    func aWriterFromRightToLeftIsNoGroup(before: String, after: String) throws {
+        let found = try chat(
+            """
+            \(before)[14.08.2024, 21:01:00] Ann: \u{200f}שלום
+            [14.08.2024, 21:02:00] Bo: hi
+            [14.08.2024, 21:03:00] Cy: ho
+            [14.08.2024, 21:04:00] Ann: \u{200f}תודה\(after)
+            """)
+        #expect(found.texts == ["שלום", "hi", "ho", "תודה"])
+    }
+
+    @Test func aShortenedExportNamesItsGroupInTheTitle() throws {
+        let file = """
+            [14.08.2024, 21:01:00] أمل: \u{200f}مرحبا
+            [14.08.2024, 21:02:00] Bo: hi
+            [14.08.2024, 21:03:00] نادي أمل: \u{200f}غادرت
+            """
+        #expect(try Converted(.whatsapp, ["WhatsApp Chat - نادي أمل.txt": file]).texts == ["مرحبا", "hi"])
     }
 
     @Test func noticesAreReported() throws {
