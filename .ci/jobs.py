@@ -15,7 +15,7 @@ from pathlib import Path
 from results import Result, results_of, write_report
 
 # This is a guard against hangs. No job comes near it.
-TIME_LIMIT_SECONDS = 20 * 60
+TIME_LIMIT_SECONDS = (60 if os.environ.get("ROOST_LONG_RUNS") == "1" else 20) * 60
 # In a command, this stands for the path of the job's report.
 REPORT = "{report}"
 LOW_PRIORITY = ["nice", "-n", "10"]
