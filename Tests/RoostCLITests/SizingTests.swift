@@ -55,6 +55,11 @@ import Testing
         if !lines.allSatisfy(page.contains) { Issue.record("docs/operating/sizing.md lacks:\n\(report)") }
     }
 
+    @Test func oneOfEachIsSingular() throws {
+        let report = try PlanCommand.parse(["--users=5", "--messages-a-day=10"]).report()
+        #expect(report.contains("1 message, 1 delivery and 1 visit a second, 1 session\n"))
+    }
+
     @Test(arguments: ["--visits-a-day=0", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12"])
     func absurdLoadsAreRefused(option: String) throws {
         let command = try PlanCommand.parse(["--users=10", "--messages-a-day=1000", option])

@@ -64,16 +64,19 @@ struct PlanCommand: ParsableCommand {
             )
         }
         func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
+        func counted(_ value: Double, _ one: String, _ many: String) -> String {
+            "\(whole(value)) \(whole(value) == 1 ? one : many)"
+        }
         let (memory, disk) = (whole(plan.memoryBytes / 1e9), max(10, whole(plan.diskBytes / 1e9)))
         return """
             \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
 
             cluster.json   "replication": 3, "partitions": \(plan.partitions)
-            peak           \(whole(load.messagesASecond)) messages, \
-            \(whole(load.messagesASecond * load.receivers)) deliveries and \
-            \(whole(load.visitsASecond)) visits a second, \
-            \(whole(load.sessions)) sessions
-            one node down  each of the others has \(whole(plan.sessions)) sessions and uses \
+            peak           \(counted(load.messagesASecond, "message", "messages")), \
+            \(counted(load.messagesASecond * load.receivers, "delivery", "deliveries")) and \
+            \(counted(load.visitsASecond, "visit", "visits")) a second, \
+            \(counted(load.sessions, "session", "sessions"))
+            one node down  each of the others has \(counted(plan.sessions, "session", "sessions")) and uses \
             \(whole(plan.busyCores * 100)) % of a core
             disk           at most half full after \(days) days; attachments come on top
             limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows

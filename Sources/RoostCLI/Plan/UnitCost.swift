@@ -16,13 +16,13 @@ enum UnitCost: String, CaseIterable {
     var value: Double {
         switch self {
         case .messageMicroseconds: 1_600
-        case .deliveryMicroseconds: 13
-        case .returningVisitMicroseconds: 7_400
-        case .wholeListVisitMicroseconds: 6_400
-        case .sessionMicroseconds: 2.2
+        case .deliveryMicroseconds: 29
+        case .returningVisitMicroseconds: 8_100
+        case .wholeListVisitMicroseconds: 8_100
+        case .sessionMicroseconds: 1.7
         case .nodeMegabytes: 130
-        case .sessionKilobytes: 15
-        case .tlsKilobytes: 44
+        case .sessionKilobytes: 31
+        case .tlsKilobytes: 13
         case .presenceBytes: 200
         case .storedBytes: 250
         case .accountKilobytes: 2.4
