@@ -4,7 +4,7 @@ import { nameOf } from './groups.js'
 /**
  * @typedef {{
  *   user_id: string, username: string, name: string | null, role: string, disabled: boolean, deleted: boolean,
- *   bot?: boolean, created_at: string
+ *   about?: string | null, bot?: boolean, created_at: string
  * }} Account
  */
 

@@ -84,11 +84,17 @@ const searchField = {
   spellcheck: 'false',
 }
 
+/**
+ * After single sign-on a username may be an opaque id, and then only "About" tells two people of one name apart.
+ * @param {string | null} name @param {Account[]} list
+ */
+const isShared = (name, list) => Boolean(name) && list.filter((account) => account.name === name).length > 1
+
 /** @param {Account[]} list @param {Context['change']} change */
 const accounts = (list, change) =>
   tableOf('Accounts', list, (account) => account.user_id, {
     Username: (account) => toUser(account.user_id, bdi(account.username)),
-    Name: ({ name }) => bdi(name || '–'),
+    Name: ({ name, about }) => [bdi(name || '–'), about && isShared(name, list) && div({ class: 'hint' }, bdi(about))],
     Role: ({ role, bot }) => (bot ? `${role}, bot` : role),
     Account: ({ deleted, disabled }) => (deleted ? 'deleted' : disabled ? missing('disabled') : 'active'),
     Created: (account) => (Date.parse(account.created_at) ? time(account.created_at) : 'by an import'),

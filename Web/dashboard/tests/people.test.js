@@ -187,6 +187,16 @@ test('the list marks bots', options, async () => {
   await browser.see('[data-heading=Role]', 'user, bot')
 })
 
+test('the list tells people of one name apart', options, async () => {
+  for (const [username, name] of [['kim1', '김 민준'], ['kim2', '김 민준'], ['kim3', '김 서연']]) {
+    await call('PUT', `/api/server/users/${username}`, { name, about: `${username}@example.com` }, username)
+  }
+  await browser.run(() => void (location.hash = '#/people/kim'))
+  await browser.see('.people tbody th', 'kim3')
+  const names = await browser.run(() => [...document.querySelectorAll('[data-heading=Name]')].map((cell) => cell.innerText))
+  assert.deepEqual(names, ['김 민준\nkim1@example.com', '김 민준\nkim2@example.com', '김 서연'])
+})
+
 test('the list fits a phone', options, async () => {
   await browser.click('nav a', 'People')
   await browser.see('.people tbody th')
