@@ -51,6 +51,8 @@ extension RaftGroup {
         _ actions: inout [Action]
     ) {
         wake(now, &actions)
+        // A leader that campaigns has stepped down, however lately it was heard. Its followers go first.
+        if peer == leader, asked > term, isLed(now) { return loseLeader(now) }
         guard !isLed(now), !isStorageFull else { return }
         let granted = asked > term && isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
         // Both have lost this term's leader, and this log is the longer one. So there is nothing to wait for.

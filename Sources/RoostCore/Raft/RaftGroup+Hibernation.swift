@@ -89,12 +89,16 @@ extension RaftGroup {
             wake(now, &actions)
         } else if leader?.node == node, !(isHibernating && options.planted.contains(.sleepsOn)) {
             wake(now, &actions)
-            isLeaderLost = true
-            // Early, but one after the other.
-            let wait = turn * options.heartbeatInterval + generator.next() % max(1, options.heartbeatInterval / 8)
-            let early = now + wait + (isDraining ? 2 * options.electionTimeout : 0)
-            electionDeadline = min(electionDeadline ?? early, early)
+            loseLeader(now)
         }
+    }
+
+    /// The followers campaign early, but one after the other.
+    mutating func loseLeader(_ now: UInt64) {
+        isLeaderLost = true
+        let wait = turn * options.heartbeatInterval + generator.next() % max(1, options.heartbeatInterval / 8)
+        let early = now + wait + (isDraining ? 2 * options.electionTimeout : 0)
+        electionDeadline = min(electionDeadline ?? early, early)
     }
 
     /// How many peers campaign before this one when the leader is lost. All peers derive the same order, which differs

@@ -119,6 +119,18 @@ import Testing
         #expect(lab[2].group.term == 1)
     }
 
+    /// A request for term 1 is a late copy of the one that made it the leader.
+    @Test(arguments: [1, 2] as [UInt64]) func aLeaderThatCampaignsIsReplacedAtOnce(asked: UInt64) {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.isolate(1)
+        for follower in [2, 3] {
+            lab.receive(follower, .received(.preVote(term: asked, lastIndex: 1, lastTerm: 1), from: RaftPeer(1)))
+        }
+        lab.run(milliseconds: 310)
+        #expect([2, 3].contains { lab[$0].group.role == .leader } == (asked == 2))
+    }
+
     /// A leader that barely runs reaches a voter once more, between that voter's pre-vote and its vote.
     @Test(arguments: [false, true]) func aLateAppendDoesNotWasteAnElection(hasEntry: Bool) {
         var lab = RaftLab(voters: 3)
