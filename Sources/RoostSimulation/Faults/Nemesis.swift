@@ -239,6 +239,8 @@ package final class Nemesis: @unchecked Sendable {
             begin(kind, [node]) { [cluster] in cluster.resume(node) }
         case .slowNode:
             let throttle = Throttle(node, in: cluster, pauseMilliseconds: random(100...1_500))
+            // Each pause is a fault of its own, and the moment between two can be shorter than a step of the run.
+            throttle.onResume = { [weak self] in self?.quorums.look() }
             begin(kind, [node]) { throttle.end() }
         case .wipe:
             guard damage.mayLose(node) else { return }

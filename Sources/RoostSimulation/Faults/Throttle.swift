@@ -9,6 +9,8 @@ package final class Throttle: @unchecked Sendable {
     private let cluster: SimulationCluster
     /// The longest pause, in nanoseconds. The shortest is half as long.
     private let pause: UInt64
+    /// Called whenever one of the node's moments begins.
+    var onResume: () -> Void = {}
     private var hasEnded: Bool = false
 
     package init(_ node: NodeID, in cluster: SimulationCluster, pauseMilliseconds: UInt64) {
@@ -30,6 +32,7 @@ package final class Throttle: @unchecked Sendable {
     private func run() {
         guard !hasEnded else { return }
         cluster.resume(node)
+        onResume()
         cluster.executor.schedule(after: cluster.executor.random(2_000_000...50_000_000)) { [weak self] in self?.stop()
         }
     }
