@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import RoostOperations
 
 struct PlanCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -64,19 +65,16 @@ struct PlanCommand: ParsableCommand {
             )
         }
         func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
-        func counted(_ value: Double, _ one: String, _ many: String) -> String {
-            "\(whole(value)) \(whole(value) == 1 ? one : many)"
-        }
         let (memory, disk) = (whole(plan.memoryBytes / 1e9), max(10, whole(plan.diskBytes / 1e9)))
         return """
             \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
 
             cluster.json   "replication": 3, "partitions": \(plan.partitions)
-            peak           \(counted(load.messagesASecond, "message", "messages")), \
-            \(counted(load.messagesASecond * load.receivers, "delivery", "deliveries")) and \
-            \(counted(load.visitsASecond, "visit", "visits")) a second, \
-            \(counted(load.sessions, "session", "sessions"))
-            one node down  each of the others has \(counted(plan.sessions, "session", "sessions")) and uses \
+            peak           \(Words.several(whole(load.messagesASecond), "message")), \
+            \(Words.several(whole(load.messagesASecond * load.receivers), "delivery", "deliveries")) and \
+            \(Words.several(whole(load.visitsASecond), "visit")) a second, \
+            \(Words.several(whole(load.sessions), "session"))
+            one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
             \(whole(plan.busyCores * 100)) % of a core
             disk           at most half full after \(days) days; attachments come on top
             limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows

@@ -58,8 +58,8 @@ package struct Health: Codable, Sendable, Equatable {
 }
 
 /// Numbers and lists as people read them.
-enum Words {
-    static func several(_ number: Int, _ one: String, _ many: String? = nil) -> String {
+package enum Words {
+    package static func several(_ number: Int, _ one: String, _ many: String? = nil) -> String {
         "\(number) \(number == 1 ? one : many ?? one + "s")"
     }
 
