@@ -38,5 +38,7 @@ import Testing
         queue.note(.accept(send(1)), for: 1, in: conversation)
         #expect(takeDecided(&queue) == [1])
         #expect(ask() == [17])
+        queue.note(.accept(send(9)), for: 9, in: conversation)
+        #expect(ask() == [18])
     }
 }

@@ -58,6 +58,20 @@ import Testing
         world.expectWhole()
     }
 
+    @Test func aRefusalNamesTheFieldThatIsWrong() throws {
+        let world = try World(seed: 1, partitions: 1)
+        let group = try world.conversation(.group, "ada", "bob")
+        try world.write(in: group, by: "ada")
+        let bob = try #require(try world.device("bob", "phone").session)
+        var quoting = reply(to: 1, in: group)
+        quoting.details?.replyTo = 9
+        var plain = quoting
+        plain.details?.thread = nil
+        bob.send([reply(to: 9, in: group), quoting, plain])
+        world.run(2_000)
+        #expect(bob.errors.map { $0.detail.prefix { $0 != ":" } } == ["thread", "reply_to", "reply_to"])
+    }
+
     /// Once its sender has left, the node cannot find the root any more, and has only the seq that they named.
     @Test(arguments: [false, true]) func aRepeatedReplyToAReplyIsRecognized(afterLeaving: Bool) throws {
         let world: World = try World(seed: 1, partitions: 1)

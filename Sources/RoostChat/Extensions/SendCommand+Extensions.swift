@@ -17,7 +17,7 @@ extension SendCommand {
         details == nil || Features.extensions.allSatisfy { $0.hasRoom(for: self, in: state) }
     }
 
-    var refusalByExtensions: Rejection? {
+    package var refusalByExtensions: Rejection? {
         guard let details else { return nil }
         return Features.extensions.lazy.compactMap { $0.refusal(ofSending: details) }.first
     }

@@ -27,9 +27,8 @@ private enum ThreadsExtension: MessageExtension {
     }
 
     static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {
-        guard rejection == .unknownMessage, send.change == nil, let reply = send.details?.thread else { return nil }
-        let field: String = reply.rootFollowers == nil ? "thread" : "reply_to"
-        return (.unknownMessage, "\(field): there is no such message, or it was deleted")
+        guard send.change == nil, rejection == send.details.flatMap(refusal(ofSending:)) else { return nil }
+        return (.unknownMessage, "thread: there is no such message, or it was deleted")
     }
 
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {

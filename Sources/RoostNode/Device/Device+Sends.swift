@@ -181,6 +181,8 @@ extension Device {
             if given != nil || request.speaksRoostV1 && !isChange {
                 write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt, expiresAt: expiresAt))
             }
+        case .rejected(.unknownMessage) where !isChange:
+            refuse(.unknownMessage, "reply_to: there is no such message, or it was deleted", id: given)
         case .rejected(let rejection):
             let (code, detail) = rejection.toldToDevice
             if code == .unavailable { context.counters.unavailable.increment() }

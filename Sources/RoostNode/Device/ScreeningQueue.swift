@@ -35,9 +35,11 @@ struct ScreeningQueue: Sendable {
                 verdict: isScreened ? nil : .accept(command)))
     }
 
-    /// The next one to screen, if there is room.
+    /// The next one to screen, if there is room. Those that only wait for their turn take none.
     mutating func takeUnasked(in conversation: ConversationID) -> Item? {
-        guard let place = waiting[conversation]?.prefix(Self.screenedAtOnce).firstIndex(where: { !$0.isAsked })
+        guard let place = waiting[conversation]?.firstIndex(where: { !$0.isAsked }),
+            let underWay = waiting[conversation]?.prefix(place).count(where: { $0.verdict == nil }),
+            underWay < Self.screenedAtOnce
         else { return nil }
         waiting[conversation]?[place].isAsked = true
         return waiting[conversation]?[place]

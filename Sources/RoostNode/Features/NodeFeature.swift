@@ -35,7 +35,7 @@ protocol NodeFeature: NodePart {
     func noteRead(_ mark: ClientRead, by user: UserID, knowsThreads: Bool)
     /// A replica here has applied these rows, and not all of them are routine.
     func applied(_ changes: [StateChange])
-    /// Called once for each stage, for a send that `needsScreening`.
+    /// Called once for each stage that a send goes through, if it `needsScreening`.
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion)
 
     /// Partitions that lack something here which the feature keeps beside their logs.

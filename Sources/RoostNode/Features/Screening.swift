@@ -53,10 +53,15 @@ final class Screening: NodePart {
             return features[place].screen(send, at: stage, next)
         }
         switch stage {
-        case .complete: askLeader(about: send, job)
+        case .complete where needsPreview(send): askLeader(about: send, job)
         case .judge: pass(send, .admit, job)
-        case .admit: job.done(.accept(send))
+        case .complete, .admit: job.done(.accept(send))
         }
+    }
+
+    /// A preview costs a round trip. A send does without it if it is complete, and there is nothing to judge or admit.
+    private func needsPreview(_ send: SendCommand) -> Bool {
+        context.judgingTime != nil || send.details?.usedFiles.isEmpty == false || send.refusalByExtensions != nil
     }
 
     /// Without this, a message that is sent again after a lost answer could be reported as rejected although everybody

@@ -67,51 +67,53 @@ final class FileKeeper: NodeFeature {
     }
 
     /// Checks that the sender may read the files, and fills in what the uploaders said.
-    private func lookUpFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
-        guard let file = send.details?.usedFiles.dropFirst(index).first else { return done(.accept(send)) }
-        parts.leaders.ask(
-            FileRead(file, for: send.sender),
-            callback { keeper, answer in
-                var send = send
-                switch answer {
-                case .success(let attachment) where send.isAttachment(index):
-                    send.details?.attachments[index] = attachment
-                case .success(let picture):
-                    guard picture.type.lowercased().hasPrefix("image/") else {
-                        return done(.settled(.rejected(.invalid)))
-                    }
-                case .failure(.unknownFile) where !send.isAttachment(index): return done(.accept(send.withoutPictures))
-                case .failure(let rejection): return done(.settled(.rejected(rejection)))
-                }
-                keeper.lookUpFiles(of: send, from: index + 1, done)
-            })
+    private func lookUpFiles(of send: SendCommand, _ done: @escaping Screening.Completion) {
+        let reads: [FileRead] = (send.details?.usedFiles ?? []).map { FileRead($0, for: send.sender) }
+        let count: Int = context.partitionCount
+        parts.leaders.callEach(reads.map(\.request).map { ($0.partition(count: count) ?? 0, .read($0)) }) { outcomes in
+            done(send.verdict(onFiles: zip(reads, outcomes).map { $0.result($1.answer) }))
+        }
     }
 
     /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
-    private func claimFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
-        guard let file = send.details?.usedFiles.dropFirst(index).first else { return done(.accept(send)) }
+    private func claimFiles(of send: SendCommand, _ done: @escaping Screening.Completion) {
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        parts.leaders.call(
-            .propose(Command(FileCommand(file, .use(use)))),
-            callback { keeper, outcome in
-                switch outcome.result {
-                case .done: keeper.claimFiles(of: send, from: index + 1, done)
-                case .rejected(.unknownFile) where !send.isAttachment(index),
-                    .rejected(.limitExceeded) where !send.isAttachment(index):
-                    done(.accept(send.withoutPictures))
-                case .rejected: done(.settled(outcome.result))
-                default: done(.settled(.rejected(.unavailable)))
-                }
-            })
+        let claims: [Command] = (send.details?.usedFiles ?? []).map { Command(FileCommand($0, .use(use))) }
+        let count: Int = context.partitionCount
+        parts.leaders.callEach(claims.map { ($0.partition(count: count) ?? 0, .propose($0)) }) { outcomes in
+            done(send.verdict(onClaims: outcomes.map(\.result)))
+        }
     }
 }
 
+/// The answers are in the order of `usedFiles`, where the attachments come before the pictures.
 extension SendCommand {
+    fileprivate func verdict(onFiles answers: [Result<Attachment, Rejection>]) -> Screening.Verdict {
+        var send: SendCommand = self
+        for (index, answer) in answers.enumerated() {
+            switch answer {
+            case .success(let attachment) where isAttachment(index): send.details?.attachments[index] = attachment
+            case .success(let picture):
+                guard picture.type.lowercased().hasPrefix("image/") else { return .settled(.rejected(.invalid)) }
+            case .failure(.unknownFile) where !isAttachment(index): return .accept(send.withoutPictures)
+            case .failure(let rejection): return .settled(.rejected(rejection))
+            }
+        }
+        return .accept(send)
+    }
+
+    fileprivate func verdict(onClaims answers: [CommandResult]) -> Screening.Verdict {
+        guard let index = answers.firstIndex(where: { $0 != .done }) else { return .accept(self) }
+        guard case .rejected(let rejection) = answers[index] else { return .settled(.rejected(.unavailable)) }
+        let losesPicture: Bool = !isAttachment(index) && (rejection == .unknownFile || rejection == .limitExceeded)
+        return losesPicture ? .accept(withoutPictures) : .settled(answers[index])
+    }
+
     /// Whether this place in `usedFiles` is that of an attachment, and not of a picture.
-    fileprivate func isAttachment(_ index: Int) -> Bool { index < details?.attachments.count ?? 0 }
+    private func isAttachment(_ index: Int) -> Bool { index < details?.attachments.count ?? 0 }
 
     /// A message may wait on a device for longer than an unused upload is kept, and must not be lost for that.
-    fileprivate var withoutPictures: SendCommand {
+    private var withoutPictures: SendCommand {
         var send: SendCommand = self
         if let details { send.details?.extensions = details.extensions.withoutPictures }
         return send
