@@ -118,7 +118,11 @@ package struct SimulationRun {
             let now = cluster.executor.now
             let next = min(deed, nemesis.deadline, nextCheck, end)
             if next > now { _ = cluster.executor.run(until: next) }
-            if cluster.executor.now >= nemesis.deadline || cluster.executor.now >= nextCheck { try nemesis.act() }
+            if cluster.executor.now >= nemesis.deadline || cluster.executor.now >= nextCheck {
+                // The watch must see each fault before it ends, because even a short one can hold TCP up for seconds.
+                breaches += availability.check(workload.devices, nemesis.harm)
+                try nemesis.act()
+            }
             if cluster.executor.now >= deed {
                 workload.act()
                 for feature in features { feature.act() }
@@ -126,7 +130,6 @@ package struct SimulationRun {
             }
             if cluster.executor.now >= nextCheck {
                 check()
-                breaches += availability.check(workload.devices, nemesis.harm)
                 nextCheck = cluster.executor.now + 250_000_000
             }
         }
