@@ -18,6 +18,7 @@ package struct AnswerProgress: Sendable {
         var fetchAgainAt: UInt64 = 0
         var stopAgainAt: UInt64 = 0
         var stopsLeft: UInt8 = 0
+        var hasEnded: Bool = false
     }
 
     /// Further answers appear when they have ended.
@@ -38,7 +39,7 @@ package struct AnswerProgress: Sendable {
         let id = AnswerID(conversation, piece.seq)
         guard var entry = entry(id, now: now) else { return .nothing }
         defer { entries[id] = entry }
-        guard hasRoom, piece.end > entry.length else { return .nothing }
+        guard hasRoom, !entry.hasEnded, piece.end > entry.length else { return .nothing }
         if planted.contains(.piecesSkipped) { entry.length = max(entry.length, piece.offset) }
         if let text = piece.text(after: entry.length) {
             return .write(TextPiece(seq: piece.seq, offset: exchange(&entry.length, with: piece.end), text: text))
@@ -69,11 +70,15 @@ package struct AnswerProgress: Sendable {
         return true
     }
 
-    package mutating func forget(_ id: AnswerID) { entries[id] = nil }
+    /// The end is remembered, because a piece may still be on its way and would start the text again.
+    package mutating func noteEnd(of id: AnswerID, now: UInt64) {
+        if entry(id, now: now) != nil { entries[id] = Entry(heardAt: now, hasEnded: true) }
+    }
 
     private mutating func entry(_ id: AnswerID, now: UInt64) -> Entry? {
         if entries[id] == nil, entries.count.isMultiple(of: Self.limit / 16) {
             entries = entries.filter { $0.value.heardAt + Self.lifetime > now }
+            if entries.count == Self.limit { entries = entries.filter { !$0.value.hasEnded } }
         }
         guard var entry = entries[id] ?? (entries.count < Self.limit ? Entry() : nil) else { return nil }
         entry.heardAt = now

@@ -52,7 +52,7 @@ extension Device {
     /// Call for each event that is written.
     func followAnswer(_ event: Message, isLate: Bool) {
         if event.endsStream, let change = event.change {
-            answers.forget(AnswerID(event.conversation, change.target))
+            answers.noteEnd(of: AnswerID(event.conversation, change.target), now: context.clock.now())
         } else if isLate, event.details?.stream == .open {
             relay(.resend(seq: event.seq, offset: 0), in: event.conversation)
         }
