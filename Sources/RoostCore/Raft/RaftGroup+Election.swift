@@ -39,6 +39,18 @@ extension RaftGroup {
         guard peers.contains(where: { $0.isVoter }) else { return campaign(transfer: false, now, &actions) }
         role = .preCandidate
         grants = [me]
+        sendPreVotes(&actions)
+    }
+
+    /// A leader that has lost its quorum may barely be running, so it lets the others campaign first. Its pre-vote only
+    /// tells them not to wait for it: as a follower, it counts no grants.
+    mutating func resign(_ now: UInt64, _ actions: inout [Action]) {
+        becomeFollower(term: term, leader: nil, now, &actions)
+        armElection(now + 2 * options.electionTimeout)
+        sendPreVotes(&actions)
+    }
+
+    private func sendPreVotes(_ actions: inout [Action]) {
         for peer in peers where peer.isVoter {
             let ask = RaftMessage.preVote(term: term + 1, lastIndex: log.lastIndex, lastTerm: log.lastTerm)
             actions.append(.send(ask, to: peer.peer))
@@ -51,8 +63,8 @@ extension RaftGroup {
         _ actions: inout [Action]
     ) {
         wake(now, &actions)
-        // A leader that campaigns has stepped down, however lately it was heard. Its followers go first.
-        if peer == leader, asked > term, isLed(now) { return loseLeader(now) }
+        // A leader that sends a pre-vote has stepped down, however lately it was heard. Its followers go first.
+        if peer == leader, asked > term, !isLeaderLost { return loseLeader(now) }
         guard !isLed(now), !isStorageFull else { return }
         let granted = asked > term && isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
         // Both have lost this term's leader, and this log is the longer one. So there is nothing to wait for.

@@ -139,9 +139,7 @@ extension RaftGroup {
         // Only a read that is not proved yet sets the timer of a sleeping group.
         if isHibernating { return wake(now, &actions) }
         let heard = RaftQuorum.agreed(peers, own: isVoter ? now : nil) { $0.heardAt }
-        guard now < heard + options.electionTimeout else {
-            return becomeFollower(term: term, leader: nil, now, &actions)
-        }
+        guard now < heard + options.electionTimeout else { return resign(now, &actions) }
         handOver(now, &actions)
         guard role == .leader else { return }
         for position in peers.indices { nudge(position, now, &actions) }

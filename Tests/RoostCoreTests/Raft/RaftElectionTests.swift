@@ -131,6 +131,19 @@ import Testing
         #expect([2, 3].contains { lab[$0].group.role == .leader } == (asked == 2))
     }
 
+    @Test func aLeaderThatLosesItsQuorumMakesWay() throws {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.now += 2_000 * RaftLab.millisecond
+        let late = RaftMessage.heartbeat(term: 1, commit: 1, read: 0, hibernate: false)
+        lab.receive(1, .tick)
+        #expect(try #require(lab[1].group.nextDeadline) >= lab.now + 1_800 * RaftLab.millisecond)
+        for follower in [2, 3] { lab.receive(follower, .received(late, from: RaftPeer(1))) }
+        lab.settle()
+        lab.run(milliseconds: 310)
+        #expect(lab.leader == 2 || lab.leader == 3)
+    }
+
     /// A leader that barely runs reaches a voter once more, between that voter's pre-vote and its vote.
     @Test(arguments: [false, true]) func aLateAppendDoesNotWasteAnElection(hasEntry: Bool) {
         var lab = RaftLab(voters: 3)

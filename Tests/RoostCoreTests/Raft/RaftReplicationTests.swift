@@ -168,8 +168,7 @@ import Testing
         lab.isolate(1)
         lab.propose(1, "old")
         lab.settle()
-        lab.crash(1)
-        lab.crash(3)
+        for number in 1...3 { lab.crash(number) }
         lab.heal()
         lab.isolate(3)
         lab.tick(1)
