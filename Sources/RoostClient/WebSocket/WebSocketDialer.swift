@@ -120,6 +120,7 @@ package enum WebSocketDialer {
             guard let tls = request.tls else { throw DialError.unreachable("\(request.server): no TLS is set up") }
             try channel.pipeline.syncOperations.addHandler(tls.context.dialling(host: request.server.host))
         }
+        try channel.pipeline.syncOperations.addHandler(DeferredCloseHandler())
         try channel.pipeline.syncOperations.addHTTPClientHandlers(
             // The first frames often come in one packet with the answer to the upgrade.
             leftOverBytesStrategy: .forwardBytes,
