@@ -235,7 +235,7 @@ extension DeliverItem: WireValue {
     }
 }
 
-/// One step of the stream (partition, node) in a leader's term: positions are 1, 2, 3 … without gaps.
+/// One step of the stream (partition, node) in a leader's term: positions count up without gaps.
 package struct DeliverBatch: Sendable, Equatable {
     package var partition: PartitionID
     package var term: UInt64

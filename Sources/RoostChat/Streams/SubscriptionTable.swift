@@ -38,6 +38,9 @@ package struct SubscriptionTable: Sendable {
     private var streams: [NodeID: [PartitionID: Stream]] = [:]
     private var usersBySlot: [NodeID: [UInt32: UserID]] = [:]
     private var byUser: [UserID: [Subscriber]] = [:]
+    /// New streams begin above all that have ended. A frame that was held up on a relay could otherwise pass for a
+    /// frame of the new stream, and hide its loss.
+    private var firstPosition: UInt64 = 0
 
     package init() {}
 
@@ -64,7 +67,7 @@ package struct SubscriptionTable: Sendable {
             byUser[session.user]?[place].partitions[partition] = true
             added ^= digest
         }
-        streams[node, default: [:]][partition, default: Stream()].digest ^= added
+        streams[node, default: [:]][partition, default: Stream(position: firstPosition)].digest ^= added
     }
 
     /// Ends a session's subscriptions to all partitions, unless its slot stands for another session by now.
@@ -75,7 +78,7 @@ package struct SubscriptionTable: Sendable {
 
     /// The node is out of reach, and must open all its streams again.
     package mutating func end(node: NodeID) {
-        streams[node] = nil
+        for (_, ended) in streams.removeValue(forKey: node) ?? [:] { retire(ended) }
         for (slot, _) in usersBySlot[node] ?? [:] { remove(slot, at: node) }
         usersBySlot[node] = nil
     }
@@ -86,13 +89,16 @@ package struct SubscriptionTable: Sendable {
     }
 
     private mutating func end(_ partition: PartitionID, to node: NodeID) {
-        guard streams[node]?.removeValue(forKey: partition) != nil else { return }
+        guard let ended = streams[node]?.removeValue(forKey: partition) else { return }
+        retire(ended)
         for (slot, user) in usersBySlot[node] ?? [:] {
             guard let place = byUser[user]?.firstIndex(where: { $0.slot == slot && $0.node == node }) else { continue }
             byUser[user]?[place].partitions[partition] = false
             if byUser[user]?[place].partitions.isEmpty == true { remove(slot, at: node) }
         }
     }
+
+    private mutating func retire(_ stream: Stream) { firstPosition = max(firstPosition, stream.position + 1) }
 
     private func find(_ slot: UInt32, at node: NodeID) -> (user: UserID, place: Int)? {
         guard let user = usersBySlot[node]?[slot] else { return nil }

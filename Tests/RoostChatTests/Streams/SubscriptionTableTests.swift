@@ -20,8 +20,22 @@ import Testing
         }
         table.open(0, to: "n1", sessions: [two], reset: true)
         #expect(table[0].subscribers(of: user(1)).isEmpty && table[1].subscribers(of: user(1)).count == 1)
-        #expect(table.advance(0, to: "n1") == 1)
+        #expect(table.advance(0, to: "n1") == 3)
         #expect(table.advance(1, to: "n1") == 2)
+    }
+
+    @Test(arguments: [false, true]) func aLateFrameOfAnEndedStreamFillsNoGap(wasOutOfReach: Bool) throws {
+        var (table, receiver) = (SubscriptionTable(), StreamReceiver())
+        table.open(0, to: "n1", sessions: [session(1, user: 1)], reset: true)
+        let late = table.advance(0, to: "n1")
+        if wasOutOfReach { table.end(node: "n1") }
+        table.open(0, to: "n1", sessions: [session(1, user: 1)], reset: true)
+        let start = try #require(table.stream(of: 0, to: "n1")).position
+        receiver.opening(request: 2)
+        #expect(receiver.opened(request: 2, by: "n2", term: 1, position: start) == true)
+        let lost = table.advance(0, to: "n1")
+        #expect(receiver.receive(from: "n2", term: 1, position: late) == .gap)
+        #expect(receiver.status(from: "n2", term: 1, position: lost, matches: true) == true)
     }
 
     /// Against a list of what is open, looked through each time.
