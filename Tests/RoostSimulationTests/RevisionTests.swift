@@ -86,6 +86,26 @@ import Testing
         #expect(bob.reloads == 2 && bob.held.row(of: group)?.hasLeft == false)
     }
 
+    /// To a former member, a message that was edited later appears deleted.
+    @Test func aCopyThatWasReadBeforeAReturnIsReadAgain() throws {
+        func setReadTime(_ nanoseconds: UInt64) {
+            for id in world.cluster.nodeIDs { world.cluster.changeDisk(id) { $0.read = nanoseconds...nanoseconds } }
+        }
+        let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
+        ada.send(to: group, "one")
+        world.run(1_000)
+        try world.change(group, by: "ada", .remove, "bob")
+        world.run(2_000)
+        // The first slow read decides the edit. He returns during the second, which is for his copy.
+        setReadTime(400_000_000)
+        ada.change(group, 1, .edit(type: "text", content: ByteBuffer(string: #""two""#)))
+        world.run(550)
+        setReadTime(100_000)
+        try world.change(group, by: "ada", .add, "bob")
+        world.run(2_000)
+        #expect(bob.message(1, in: group)?.content == ByteBuffer(string: #""two""#))
+    }
+
     @Test func aFormerMembersRevisionRisesWithEachLossAndHidesHowFarTheGroupHasCome() throws {
         let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
         var details = MessageDetails()

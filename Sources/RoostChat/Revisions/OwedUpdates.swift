@@ -43,6 +43,7 @@ package struct OwedUpdates: Sendable {
     package init() {}
 
     package func isWaiting(for conversation: ConversationID) -> Bool { waiting[conversation] != nil }
+    package func expectsAnswer(for conversation: ConversationID) -> Bool { asked[conversation] != nil }
 
     // MARK: What is owed
 
@@ -143,6 +144,7 @@ package struct OwedUpdates: Sendable {
     /// All of the request is answered. Messages that were not written are some that the user cannot read.
     package mutating func answered(_ conversation: ConversationID) { asked[conversation] = nil }
 
+    /// The request has no answer that can be used, so all of it waits again.
     package mutating func failed(_ conversation: ConversationID) {
         if let owed = asked.removeValue(forKey: conversation) { waiting[conversation, default: Owed()].add(owed) }
     }

@@ -15,7 +15,7 @@ extension Device {
         switch event.change?.kind {
         case .members(let members):
             // What the user can read depends on their membership.
-            if members.added.contains(user) || members.removed.contains(user) { write(ReloadFrame(conversation)) }
+            if members.added.contains(user) || members.removed.contains(user) { reload(conversation) }
             // In a large conversation, no news tells the others of its new size.
             if isLate { describe(conversation) } else { note(.counts, in: conversation) }
         case .conversation:
@@ -27,7 +27,7 @@ extension Device {
             guard event.change != nil || event.details != nil || event.state != nil || mayBeRewritten else { return }
             let mustReload: Bool = updates.note(
                 event, for: user, isPassedOver: isPassedOver, mayBeRewritten: mayBeRewritten)
-            if mustReload { write(ReloadFrame(conversation)) }
+            if mustReload { reload(conversation) }
             askForUpdates(of: conversation)
         }
     }
@@ -35,7 +35,7 @@ extension Device {
     func note(_ outdated: Outdated, in conversation: ConversationID) {
         // What a session has missed while it opened may include members and their names.
         if outdated == .counts, !window.isCaughtUp { return describe(conversation) }
-        if updates.note(outdated, in: conversation) { write(ReloadFrame(conversation)) }
+        if updates.note(outdated, in: conversation) { reload(conversation) }
         askForUpdates(of: conversation)
     }
 
@@ -52,8 +52,14 @@ extension Device {
 
     private func note(withheld changes: [WithheldChange], in conversation: ConversationID) {
         guard socket != nil, !changes.isEmpty else { return }
-        for change in changes where updates.note(change, in: conversation) { write(ReloadFrame(conversation)) }
+        for change in changes where updates.note(change, in: conversation) { reload(conversation) }
         askForUpdates(of: conversation)
+    }
+
+    /// Copies that are being read may show the conversation as the user saw it before, so they are read again.
+    private func reload(_ conversation: ConversationID) {
+        write(ReloadFrame(conversation))
+        updates.failed(conversation)
     }
 
     private func askForUpdates(of conversation: ConversationID) {
@@ -81,6 +87,7 @@ extension Device {
 
     func write(_ copies: [EncodedUpdate], _ frame: ConversationFrame?, of conversation: ConversationID) {
         guard socket != nil else { return }
+        guard updates.expectsAnswer(for: conversation) else { return askForUpdates(of: conversation) }
         for (seq, tail) in copies {
             let n: UInt64? = window.takeNumber(for: conversation)
             updates.wrote(seq, of: conversation, as: n)
