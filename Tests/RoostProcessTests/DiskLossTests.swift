@@ -115,6 +115,14 @@ extension ProcessSuite {
             case logLost, logCutShort, olderDatabase, olderDirectory
         }
 
+        /// The offsets of the frames that have the header's salt. Zeros follow them, or frames from before a checkpoint.
+        private func currentFrames(of log: URL) throws -> [Int] {
+            let bytes = try Data(contentsOf: log)
+            return stride(from: 32, to: bytes.count - 24, by: 24 + 4_096).prefix { offset in
+                bytes.dropFirst(offset + 8).starts(with: bytes[16..<24])
+            }
+        }
+
         /// What SQLite itself opens without a word.
         @Test(
             "A database with less than it confirmed is set aside, and filled again", .timeLimit(.minutes(6)),
@@ -132,16 +140,18 @@ extension ProcessSuite {
                 let load = Load(cluster, alice, "desk", to: talks)
                 try await load.run(at: 0, every: .milliseconds(20)) {
                     try await eventually("many are accepted") { load.accepted.count >= 300 }
-                    try await cluster.kill(victim)
                     let log = URL(fileURLWithPath: data + "/roost.db-wal")
+                    // Just after a checkpoint, the log has nothing to lose.
+                    try await eventually("the log is between two checkpoints", within: .seconds(60)) {
+                        try (200..<1_500).contains(currentFrames(of: log).count)
+                    }
+                    try await cluster.kill(victim)
                     switch loss {
                     case .logLost: try FileManager.default.removeItem(at: log)
                     case .logCutShort:
-                        let bytes = [UInt8](try Data(contentsOf: log))
-                        // The file goes on with zeros.
-                        let end = bytes.lastIndex { $0 != 0 } ?? 0
-                        try #require(end > 100_000)
-                        try Data(bytes.prefix(end - 50_000)).write(to: log)
+                        let frames = try currentFrames(of: log)
+                        try #require(frames.count >= 200)
+                        try Data(contentsOf: log).prefix(frames[20] + 1_000).write(to: log)
                     case .olderDatabase:
                         try FileManager.default.removeItem(at: log)
                         try FileManager.default.removeItem(atPath: data + "/roost.db")
