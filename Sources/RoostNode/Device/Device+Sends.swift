@@ -61,7 +61,7 @@ extension Device {
         else { return }
         guard pipelines.makeRoom(for: conversation, now: now), hasRoomForSend else {
             noteRefused(send.id, .rateLimited, in: conversation)
-            return refuse(for: .rateLimited, id: send.id)
+            return refuse(.rateLimited, "too many sends not yet answered", id: send.id, retryAfter: 250)
         }
         var command = SendCommand(
             conversation: conversation, peer: peer, sender: request.user, device: request.device,
@@ -182,7 +182,7 @@ extension Device {
                 write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt, expiresAt: expiresAt))
             }
         case .rejected(.unknownMessage) where !isChange:
-            refuse(.unknownMessage, "reply_to: there is no such message, or it was deleted", id: given)
+            refuse(.unknownMessage, "reply_to: there is no such message that you can read", id: given)
         case .rejected(let rejection):
             let (code, detail) = rejection.toldToDevice
             if code == .unavailable { context.counters.unavailable.increment() }
@@ -198,7 +198,9 @@ extension Device {
         switch reason {
         case .unavailable:
             refuse(.unavailable, Rejection.unavailable.toldToDevice.detail, id: id, retryAfter: retryAfter)
-        case .rateLimited: refuse(.rateLimited, "too many sends not yet answered", id: id, retryAfter: retryAfter)
+        case .rateLimited:
+            let detail: String = "this message or an earlier one came too fast: send the refused ones again, in order"
+            refuse(.rateLimited, detail, id: id, retryAfter: retryAfter)
         }
     }
 
