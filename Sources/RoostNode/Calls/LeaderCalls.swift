@@ -35,12 +35,11 @@ final class LeaderCalls: NodePart {
         _ completion: @escaping @Sendable (CallOutcome) -> Void
     ) -> UInt64 {
         let body: CallTable.Call.Body
-        let partition: PartitionID
+        let partition: PartitionID = given ?? home(of: kind)
         var isIdentified = false
         switch kind {
         case .propose(let command):
             guard let command = command.spoken(in: links.spoken) else { return refuseLater(completion) }
-            partition = given ?? command.partition(count: context.partitionCount) ?? 0
             isIdentified = command.needsIdentity
             // Large enough for most commands, to avoid regrowing.
             var buffer = ByteBufferAllocator().buffer(capacity: 512)
@@ -49,7 +48,6 @@ final class LeaderCalls: NodePart {
         case .read(let request):
             guard request.since <= links.spoken else { return refuseLater(completion) }
             body = .read(request)
-            partition = given ?? request.partition(count: context.partitionCount) ?? 0
         }
         if patience == .skipsLeaderless, streams.isLeaderless(partition) { return refuseLater(completion) }
         let timeout = UInt64(context.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000
@@ -98,6 +96,18 @@ final class LeaderCalls: NodePart {
         let addressees: [NodeID] = streams.leaders(of: list.lazy.map(\.0))
         gather(list, completion) {
             call($0.1, partition: $0.0, patience: patience, deadline: deadline, addressees: addressees, $1)
+        }
+    }
+
+    /// Makes the calls at once, each to the partition that it names.
+    func callEach(_ kinds: [CallKind], _ completion: @escaping @Sendable ([CallOutcome]) -> Void) {
+        callEach(kinds.map { (home(of: $0), $0) }, .waits, completion)
+    }
+
+    private func home(of kind: CallKind) -> PartitionID {
+        switch kind {
+        case .propose(let command): command.partition(count: context.partitionCount) ?? 0
+        case .read(let request): request.partition(count: context.partitionCount) ?? 0
         }
     }
 

@@ -69,8 +69,7 @@ final class FileKeeper: NodeFeature {
     /// Checks that the sender may read the files, and fills in what the uploaders said.
     private func lookUpFiles(of send: SendCommand, _ done: @escaping Screening.Completion) {
         let reads: [FileRead] = (send.details?.usedFiles ?? []).map { FileRead($0, for: send.sender) }
-        let count: Int = context.partitionCount
-        parts.leaders.callEach(reads.map(\.request).map { ($0.partition(count: count) ?? 0, .read($0)) }) { outcomes in
+        parts.leaders.callEach(reads.map { .read($0.request) }) { outcomes in
             done(send.verdict(onFiles: zip(reads, outcomes).map { $0.result($1.answer) }))
         }
     }
@@ -79,8 +78,7 @@ final class FileKeeper: NodeFeature {
     private func claimFiles(of send: SendCommand, _ done: @escaping Screening.Completion) {
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
         let claims: [Command] = (send.details?.usedFiles ?? []).map { Command(FileCommand($0, .use(use))) }
-        let count: Int = context.partitionCount
-        parts.leaders.callEach(claims.map { ($0.partition(count: count) ?? 0, .propose($0)) }) { outcomes in
+        parts.leaders.callEach(claims.map { .propose($0) }) { outcomes in
             done(send.verdict(onClaims: outcomes.map(\.result)))
         }
     }

@@ -23,7 +23,7 @@ extension LeaderCalls {
     ) {
         let count = context.partitionCount
         let notes = NoteFootprintsCommand.all(partition, for: users, among: count)
-        callEach(notes.map { (Command($0).partition(count: count) ?? 0, .propose(Command($0))) }) { outcomes in
+        callEach(notes.map { .propose(Command($0)) }) { outcomes in
             completion(Set(zip(notes, outcomes).flatMap { $1.result == .done ? [] : $0.users }))
         }
     }
