@@ -229,4 +229,25 @@ private struct Office {
         throttle.end()
         office.world.expectWhole()
     }
+
+    @Test(arguments: World.seeds(5)) func pausesTooShortForAnElectionMoveTheLeadershipsToo(seed: UInt64) throws {
+        let office = try Office(seed: seed)
+        let (world, before) = (office.world, office.leaders)
+        let victim = try #require(before[0])
+        let throttle = Throttle(victim, in: world.cluster, pauseMilliseconds: 400)
+        #expect(office.longestWait(during: 3_000, except: victim) < 2_000)
+        #expect(office.longestWait(during: 6_000, except: victim) < 200)
+        throttle.end()
+        #expect(world.run(30_000) { office.leaders == before })
+        world.expectWhole()
+    }
+
+    @Test(arguments: World.seeds(5)) func sendsGoOnIfAllNodesLag(seed: UInt64) throws {
+        let office = try Office(seed: seed)
+        let cluster = office.world.cluster
+        let throttles = cluster.nodeIDs.map { Throttle($0, in: cluster, pauseMilliseconds: 250) }
+        #expect(office.longestWait(during: 20_000) < 10_000)
+        for throttle in throttles { throttle.end() }
+        office.world.expectWhole()
+    }
 }

@@ -42,6 +42,7 @@ extension Node {
             // A late event loop may have missed the answer to a probe.
             gossip.tell(.localHealth(penalty: lag))
         }
+        if lagDetector.tick(lag: lag) { reviewFitness() }
         links.tick(ticks, leaders: Set(replicas.all.compactMap { streams.leader(of: $0.id) }))
         disk.tick()
         streams.tick()

@@ -16,6 +16,7 @@ package actor Node: CoreActor {
     nonisolated let handle: ActorHandle<Node>
     let life: NodeLife
     var recent = RecentActivity()
+    var lagDetector: LagDetector
     let startup: Startup
     let departure: Departure
     package let signing: SigningKeys
@@ -64,6 +65,7 @@ package actor Node: CoreActor {
     ) {
         self.context = context
         let members = RingKeeper.members(facts, context.configuration)
+        lagDetector = LagDetector(electionMilliseconds: context.configuration.timing.electionMilliseconds)
         life = NodeLife(context: context, facts: facts, seed: seed, onFailure: onFailure)
         handle = life.handle
         links = Links(life, to: members.map(\.node))
@@ -157,7 +159,7 @@ package actor Node: CoreActor {
     func reviewFitness() {
         let rebuilt = keeper.takeRebuilt()
         let unfit = Set(repairs.overdue).union(keeper.rebuilding.keys).union(keeper.refills.partitions)
-            .union(keeper.quarantine.partitions).sorted()
+            .union(keeper.quarantine.partitions).union(lagDetector.isLagging ? context.allPartitions : []).sorted()
         let own = Unfitness(isFull: writer.isFull, isStalled: disk.isStalled, partitions: unfit, unfilled: unfilled)
         fitness.announce(own, rebuilt: rebuilt)
     }
