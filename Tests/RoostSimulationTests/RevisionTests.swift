@@ -106,6 +106,26 @@ import Testing
         #expect(bob.message(1, in: group)?.content == ByteBuffer(string: #""two""#))
     }
 
+    @Test func aReplyThatAMemberHasMissedDoesNotReviseTheirRoot() throws {
+        let (ada, bob) = try (world.device("ada", "desk"), world.user("bob"))
+        var details = MessageDetails()
+        details.thread = ThreadReply(root: 1)
+        ada.send(to: group, "root")
+        world.run(1_000)
+        try world.change(group, by: "ada", .remove, "bob")
+        _ = ada.send(ClientSend(id: nil, conversation: group, content: ByteBuffer(string: "1"), details: details))
+        world.run(1_000)
+        try world.change(group, by: "ada", .add, "bob")
+        ada.change(group, 3, .delete)
+        world.run(2_000)
+        let node = try #require(world.cluster.running[world.node(1)]?.node)
+        for (user, revision) in [(ada.user, UInt64(5)), (bob, 1)] {
+            let read = HistoryRead(of: group, for: user, before: 2, after: nil, limit: 1)
+            let page = world.cluster.await { await node.read(read) }
+            #expect(try page?.get().first?.revision == revision)
+        }
+    }
+
     @Test func aFormerMembersRevisionRisesWithEachLossAndHidesHowFarTheGroupHasCome() throws {
         let (ada, bob) = try (world.device("ada", "desk"), Client("bob", world))
         var details = MessageDetails()

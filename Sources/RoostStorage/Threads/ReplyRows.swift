@@ -102,12 +102,17 @@ struct ReplyRows: StoredExtension {
                 WHERE conversation = ?1 AND target = r.seq AND kind = \(ChangeKind.delete.rawValue)), seq)))
             FROM (
                 SELECT seq, gone_at FROM thread_replies INDEXED BY thread_replies_by_root
-                WHERE conversation = ?1 AND root = ?2 AND seq <= ?3 ORDER BY seq DESC LIMIT ?4) r
+                WHERE conversation = ?1 AND root = ?2 AND seq > ?3 AND seq <= ?4 ORDER BY seq DESC LIMIT ?5) r
             HAVING count(*) > 0
             """
-        guard let shared = try db.firstInteger(newest, key, root, Self.end(of: query), Self.maxCounted) else {
-            return 0
+        // A reader is not told of changes to the replies that came while they were away.
+        var shared: Int64 = 0
+        for range in query.readable.isEmpty ? [SeqRange(after: 0, through: nil)] : query.readable {
+            let end: UInt64 = min(range.through ?? .max, Self.end(of: query))
+            guard end > root else { continue }
+            shared = max(shared, try db.firstInteger(newest, key, root, range.after, end, Self.maxCounted) ?? 0)
         }
+        guard shared > 0 else { return 0 }
         guard let user = query.wanted.reader, !query.hidden.isEmpty else { return UInt64(clamping: shared) }
         let own: String = "SELECT hid_at FROM thread_sightings WHERE conversation = ? AND user = ? AND root = ?"
         return UInt64(clamping: max(shared, try db.firstInteger(own, key, user, root) ?? 0))
