@@ -104,6 +104,7 @@ extension ProcessSuite {
             oneLine(try await run(["init"]), 73, naming: "has a CA already")
             #expect(try await run(["issue", "--id", "node-1"]).status == .code(0))
             oneLine(try await run(["issue", "--id", "node-1"]), 73, naming: "roost certs renew")
+            oneLine(try await run(["renew", "--id", "node-1", "--out", "new"]), 64, naming: "in new", "certs issue")
             #expect(try await run(["show"]).output.contains("node-1"))
             try cluster.start(0)
             try await cluster.ready()

@@ -67,6 +67,15 @@ import Testing
         #expect(health.copies == "2 of 2 partitions have only 2 of 3 copies available.")
     }
 
+    @Test func onlyANodeThatTheFileListsIsStartedWithIt() throws {
+        var cluster = Cluster(nodes: 4, dead: ["node-4"])
+        #expect(try cluster.health().findings.first?.command == "roost node --id node-4 --config cluster.json")
+        cluster.reports[0].cluster?.file = .init(replication: 3, nodes: ["node-1", "node-2", "node-3"])
+        let finding = try #require(try cluster.health().findings.first)
+        #expect(finding.command == nil)
+        #expect(finding.first.hasPrefix("Start it again on h, with the options that it had."))
+    }
+
     @Test func aCopyOnAHungDiskIsNotAvailable() throws {
         var cluster = Cluster()
         cluster.reports[1].cluster?.storage.stalled = true

@@ -160,7 +160,10 @@ struct CertsCommand: AsyncParsableCommand {
         guard ids.isEmpty else {
             return try ids.map(name).map { id in
                 guard let files = files(id, out: out, file), files.isThere else {
-                    throw Failure("--id: there is no certificate for \(id) here; use --out to say where it is", .usage)
+                    let advice: String =
+                        out.map { "in \($0); put it there, or make one with roost certs issue" }
+                        ?? "here; use --out to say where it is"
+                    throw Failure("--id: there is no certificate for \(id) \(advice)", .usage)
                 }
                 return files
             }

@@ -16,7 +16,8 @@ extension ClusterPicture {
         let error = links.first { $0.nodeId == id && $0.lastError != nil }?.lastError
         var means: [String] = []
         if let error, member.status != "left" { means.append("The last error was: \(error).") }
-        var first = "Start it again on \(member.host)."
+        let command: String? = startCommand(for: id)
+        var first = "Start it again on \(member.host)\(command == nil ? ", with the options that it had" : "")."
         if 2 * gone.count >= members.count {
             first += " If it is running, \(asked) is cut off: check the clock, certificate and network there."
         } else {
@@ -29,7 +30,7 @@ extension ClusterPicture {
         }
         let state = ["dead": "is down", "left": "was stopped"][member.status] ?? "does not answer"
         return .init(
-            .error, "\(id) \(state)", means: means.joined(separator: " "), first: first, node: id, run: Self.start(id))
+            .error, "\(id) \(state)", means: means.joined(separator: " "), first: first, node: id, run: command)
     }
 
     var linkFindings: [Health.Finding] {

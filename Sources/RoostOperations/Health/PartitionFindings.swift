@@ -27,8 +27,8 @@ extension ClusterPicture {
             return [
                 .init(
                     .critical, lacks.count == all ? "No message can be sent" : "Some messages cannot be sent",
-                    means: means, first: "Start \(most < gone.count ? choice : Words.list(gone)).", run: Self.start(one)
-                )
+                    means: means, first: "Start \(most < gone.count ? choice : Words.list(gone)).",
+                    run: startCommand(for: one))
             ]
         }
         if !leaderless.isEmpty {
@@ -117,5 +117,8 @@ extension ClusterPicture {
         return found
     }
 
-    static func start(_ node: String) -> String { "roost node --id \(node) --config cluster.json" }
+    /// Returns nil for a node that the file does not list, because only its operator knows the options that it needs.
+    func startCommand(for node: String) -> String? {
+        own.file?.nodes.contains(node) == false ? nil : "roost node --id \(node) --config cluster.json"
+    }
 }
