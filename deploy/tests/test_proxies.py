@@ -43,7 +43,8 @@ class ProxyTests(DeployTest):
 
     @needs("nginx")
     def test_nginx_that_takes_the_path_off(self):
-        self.check_nginx("/chat", {"location / ": "location /chat/ ", "http://roost;": "http://roost/;"})
+        rewrite = "proxy_buffering off; rewrite ^/chat(/.*) $1 break;"
+        self.check_nginx("/chat", {"location / ": "location /chat/ ", "proxy_buffering off;": rewrite})
 
     def check_nginx(self, path, changes):
         self.start_cluster(path)
