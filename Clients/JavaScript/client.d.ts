@@ -76,6 +76,8 @@ export interface RoostState {
    * waits. With `storage_denied` the browser forbids storage: everything works, but a reload forgets it.
    */
   storageError: RoostError | null
+  /** It is `online`, but its node reaches no majority of the cluster, and no other is better. Messages may wait. */
+  limited: boolean
   /** The call that rings in this tab or that it takes part in. One that has `ended` stays until the next. */
   call: Call | null
 }
@@ -88,6 +90,7 @@ export class Roost implements Live<RoostState> {
   readonly retryAt: number | null
   readonly pending: number
   readonly storageError: RoostError | null
+  readonly limited: boolean
   readonly call: Call | null
   /** It was made with `threads: true`, so chats leave out the replies. */
   readonly hasThreads: boolean

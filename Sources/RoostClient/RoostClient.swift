@@ -41,8 +41,9 @@ public final class RoostClient: Sendable {
         var options = HTTPClient.Options()
         options.connectTimeout = .seconds(5)
         options.tls = tls?.context
+        options.timesOutOnlyInSilence = true
         http = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
-        current = Mutex(HTTPTransport(client: http, servers: addresses))
+        current = Mutex(HTTPTransport(client: http, servers: addresses, hedges: true))
     }
 
     /// For load tests, which choose the source address, threads and connections through `http`.

@@ -12,6 +12,10 @@ final class Call {
     let isRepeatable: Bool
     let response: EventLoopPromise<HTTPClient.Response>
     var onProgress: (@Sendable (Int) -> Void)?
+    var onHead: (@Sendable () -> Void)?
+    /// When the last part of the response arrived.
+    var heardAt: NIODeadline?
+    var timer: Scheduled<Void>?
     var acceptsPartialBody: Bool = false
     var cutsLongBody: Bool = false
     var connection: Connection?
@@ -105,11 +109,13 @@ final class Connection: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard let call else { return close() }
+        call.heardAt = context.eventLoop.now
         switch unwrapInboundIn(data) {
         case .head(let head):
             // Some servers announce with 408 that they close an idle connection.
             if head.status == .requestTimeout, handOver() { return }
             received = HTTPClient.Response(head: head)
+            call.onHead?()
         case .body(let bytes):
             overhead.received(body: bytes)
             received?.body.writeImmutableBuffer(bytes)

@@ -21,15 +21,24 @@ final class ConnectionPool {
     func add(_ call: Call, timeout: TimeAmount) {
         if isShutDown { return call.response.fail(CancellationError()) }
         let loop = eventLoop.assumeIsolated()
-        let timer = loop.scheduleTask(in: timeout) { call.timeIsUp() }
+        watch(call, timeout: timeout, since: eventLoop.now)
         call.response.futureResult.assumeIsolated().whenComplete { _ in
             call.hasEnded = true
-            timer.cancel()
+            call.timer.take()?.cancel()
             // Later, so that the rest of what was just read cannot pass for the answer to the next call.
             loop.execute { self.remove(call) }
         }
         calls[call.origin, default: []].append(call)
         if calls[call.origin, default: []].count <= options.maxCallsPerOrigin { begin(call) }
+    }
+
+    private func watch(_ call: Call, timeout: TimeAmount, since start: NIODeadline) {
+        call.timer = eventLoop.assumeIsolated().scheduleTask(deadline: start + timeout) { [self] in
+            guard options.timesOutOnlyInSilence, let heardAt = call.heardAt, heardAt > start else {
+                return call.timeIsUp()
+            }
+            watch(call, timeout: timeout, since: heardAt)
+        }
     }
 
     func shutdown() {

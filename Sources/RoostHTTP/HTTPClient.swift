@@ -9,6 +9,8 @@ package import RoostTLS
 package struct HTTPClient: Sendable {
     package struct Options: Sendable {
         package var connectTimeout = TimeAmount.seconds(10)
+        /// Whether the timeout of a call begins again whenever a part of its response arrives.
+        package var timesOutOnlyInSilence: Bool = false
         /// Further calls wait for their turn, until they time out.
         package var maxCallsPerOrigin = 8
         /// Of all origins together. Beyond it, the connection that has been idle longest is closed.
@@ -83,7 +85,7 @@ package struct HTTPClient: Sendable {
     package func send(
         _ method: HTTPMethod, _ url: String, headers: HTTPHeaders = [:], body: ByteBuffer? = nil,
         timeout: TimeAmount, maxResponseBytes: Int, isRepeatable: Bool = true, acceptsPartialBody: Bool = false,
-        cutsLongBody: Bool = false, onProgress: (@Sendable (Int) -> Void)? = nil
+        cutsLongBody: Bool = false, onHead: (@Sendable () -> Void)? = nil, onProgress: (@Sendable (Int) -> Void)? = nil
     ) async throws -> Response {
         guard let url = HTTPURL(url) else { throw Failure.invalidURL }
         try Task.checkCancellation()
@@ -107,7 +109,7 @@ package struct HTTPClient: Sendable {
             let call = Call(
                 to: url.origin, by: route, head, body: body, maxResponseBytes: maxResponseBytes,
                 isRepeatable: isRepeatable, response: promise)
-            call.onProgress = onProgress
+            (call.onProgress, call.onHead) = (onProgress, onHead)
             call.acceptsPartialBody = acceptsPartialBody
             call.cutsLongBody = cutsLongBody
             pool.value.add(call, timeout: timeout)

@@ -1,11 +1,11 @@
 internal import Foundation
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
 /// Resolves the host of one connection. NIO's resolver looks up one name at a time, even for connections that have
 /// given up, so a user with a slow name server could stall all calls.
-final class NameLookup: Resolver, Sendable {
+package final class NameLookup: Resolver, Sendable {
     /// Names of one domain share a queue, so that making up subdomains blocks no more of them.
     private static let queues = (0..<256).map { _ in DispatchQueue(label: "roost.lookup") }
     /// Each address may cost a socket.
@@ -26,14 +26,20 @@ final class NameLookup: Resolver, Sendable {
         }
     }
 
+    /// Gives addresses that are known already.
+    package init(known: [SocketAddress], on eventLoop: any EventLoop) {
+        addresses = eventLoop.makePromise()
+        addresses.succeed(known)
+    }
+
     static func queue(for host: String) -> DispatchQueue {
         queues[abs(host.split(separator: ".").suffix(2).hashValue % queues.count)]
     }
 
-    func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { found(.inet) }
-    func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { found(.inet6) }
+    package func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { found(.inet) }
+    package func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { found(.inet6) }
 
-    func cancelQueries() {
+    package func cancelQueries() {
         isCancelled.store(true, ordering: .relaxed)
         addresses.fail(CancellationError())
     }
@@ -43,7 +49,7 @@ final class NameLookup: Resolver, Sendable {
     }
 
     /// Asks the system, and blocks until it answers.
-    static func resolve(_ host: String, port: Int) throws -> [SocketAddress] {
+    package static func resolve(_ host: String, port: Int) throws -> [SocketAddress] {
         var hints = addrinfo()
         hints.ai_protocol = CInt(IPPROTO_TCP)
         var list: UnsafeMutablePointer<addrinfo>?

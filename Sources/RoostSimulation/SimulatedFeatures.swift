@@ -15,8 +15,8 @@ package struct SimulatedFeatures: Sendable {
     /// The tables that are not part of a partition's state in memory, and so are compared on the replicas' disks.
     static var comparedTables: [CheckedTable] {
         [
-            ThreadReplyRow.table, ThreadFollow.table, ThreadSighting.table, PollChange.table, CallMessageRow.table,
-            ReplacedChange.table,
+            ThreadReplyRow.table, ThreadFollow.table, ThreadSighting.table, PollChange.table, AboveMarkRow.table,
+            ReplacedChange.table, StoredChoiceTime.table, FrozenTotals.table,
         ]
     }
 

@@ -4,7 +4,7 @@ package import RoostCore
 /// Writes and applies entries for a restore, as a replica would: the whole log of a backup in format 1, or the few that
 /// follow a snapshot.
 package struct LogReplay {
-    private let database: SQLiteStore
+    let database: SQLiteStore
     private let tables: StoredState
     private let partitions: Int
     private let cacheBytes: Int

@@ -152,6 +152,7 @@ struct MessageReader {
             message.change?.kind = try current(logged, of: change.target, for: query.wanted.reader)
         }
         if !changes.isEmpty { try apply(changes, to: &message, for: query.wanted.reader, isBehind: &isBehind) }
+        if allChanges[.extended]?.seq ?? 0 > query.changesEnd { try showFrozenTotals(in: &message, query) }
         if let ttl {
             var details = message.details ?? MessageDetails()
             details.ttl = ttl

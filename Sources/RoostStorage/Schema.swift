@@ -47,6 +47,9 @@ enum Schema {
         migrator.registerMigration("1.3") { db in
             for part in [replacedChanges, threadSightings, identityLinks, incomingHooks] { try db.execute(sql: part) }
         }
+        migrator.registerMigration("1.4") { db in
+            for part in [messagesAboveMarks, choiceTimes, frozenTotals] { try db.execute(sql: part) }
+        }
         return migrator
     }
 
@@ -221,6 +224,25 @@ enum Schema {
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, id BLOB NOT NULL,
             content_hash INTEGER NOT NULL, seq INTEGER NOT NULL, sent_at INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (conversation, target, user, id)) WITHOUT ROWID;
+        """
+
+    private static let messagesAboveMarks: String = """
+        ALTER TABLE call_messages RENAME TO messages_above_marks;
+        ALTER TABLE messages_above_marks RENAME COLUMN caller TO sender;
+        ALTER TABLE messages_above_marks RENAME COLUMN is_missed TO counts_for_others;
+        """
+
+    private static let choiceTimes: String = """
+        CREATE TABLE choice_times (
+            conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, kind INTEGER NOT NULL,
+            device INTEGER NOT NULL, chosen_at INTEGER NOT NULL, seq INTEGER NOT NULL, sent_at INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, user, kind)) WITHOUT ROWID;
+        """
+
+    private static let frozenTotals: String = """
+        CREATE TABLE frozen_totals (
+            conversation INTEGER NOT NULL, target INTEGER NOT NULL, left_at INTEGER NOT NULL, seq INTEGER NOT NULL,
+            counts TEXT NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, left_at)) WITHOUT ROWID;
         """
 
     private static let threadSightings: String = """

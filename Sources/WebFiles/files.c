@@ -178,6 +178,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/expiring.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/expiring.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/expiry.js"
         };
         return (struct web_file){"Clients/JavaScript/client/expiry.js", bytes, sizeof bytes};
@@ -271,6 +277,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/live.js"
         };
         return (struct web_file){"Clients/JavaScript/client/live.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/liveness.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/liveness.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -406,6 +418,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/rejoining.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/rejoining.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/renewal.js"
         };
         return (struct web_file){"Clients/JavaScript/client/renewal.js", bytes, sizeof bytes};
@@ -415,6 +433,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/repeater.js"
         };
         return (struct web_file){"Clients/JavaScript/client/repeater.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/requests.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/requests.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

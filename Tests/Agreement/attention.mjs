@@ -45,6 +45,7 @@ export function attentionOf(me, told, messages, history, places) {
  */
 function isSeenInThread({ seq, thread }, place, me, history) {
   if (!place?.mayHaveRead || seq > place.readSeq) return false
-  const hasReplied = history.some(each => each.thread === thread && each.seq > seq && each.sender_id === me)
+  // A reply that was written offline stays above the mark, and shows nothing.
+  const hasReplied = history.some(each => each.thread === thread && each.seq === place.readSeq && each.sender_id === me)
   return hasReplied || !place.mayHaveJumped ? true : undefined
 }

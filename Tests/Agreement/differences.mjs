@@ -1,9 +1,25 @@
 import { isDeepStrictEqual } from 'node:util'
 
+/** The fields that an SDK does not have. A driver that leaves out any other fails the comparison. */
+const LACKING = {
+  javascript: [],
+  swift: [],
+  python: ['mentionsMe', 'state'],
+  plain: ['mentionsMe', 'state', 'followed', 'threads', 'members'],
+}
+
+/** Returns a copy of `value` that has none of the `keys`, at any depth. */
+const without = (keys, value) =>
+  JSON.parse(JSON.stringify(value, (key, part) => (keys.includes(key) ? undefined : part)))
+
+/** Compares only the fields that could be worked out from the history. */
+const derived = (what, told, worked) =>
+  fields(what, Object.fromEntries(Object.entries(told).filter(([key]) => key in worked)), worked)
+
 /** Where the node's list disagrees with its own history. */
 export function contradictions({ chats, followed }) {
   return Object.entries(chats).flatMap(([id, { summary, byHistory, left, messages, ...more }]) => [
-    ...(summary ? fields(`${id}, by its history`, summary, byHistory) : []),
+    ...(summary ? derived(`${id}, by its history`, summary, byHistory) : []),
     ...(more.isLiftedWrongly ? [`${id} is lifted by a reply in a thread that is not followed`] : []),
     ...(summary ? ofThreads(id, summary, more, followed.filter(({ chat }) => chat === id)) : []),
     ...(left && messages.some(({ streaming }) => streaming) ? [`${id} is left, and still streams`] : []),
@@ -21,7 +37,7 @@ function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory, place
     ...fields(`${id}, by its threads`, { threadUnread, followed: unreadOf(followed) }, byThreads),
     ...fields(`${id}, pages by its history`, pages, pagesByHistory),
     ...Object.entries(places)
-      .flatMap(([seq, place]) => fields(`${id}, thread ${seq}, by its history`, place, placesByHistory[seq])),
+      .flatMap(([seq, place]) => derived(`${id}, thread ${seq}, by its history`, place, placesByHistory[seq])),
     ...each.flatMap(({ seq, replies, messages }) => {
       const live = messages.filter(({ deleted }) => !deleted).reverse()
       const userIds = [...new Set(live.map(({ sender }) => sender))]
@@ -33,12 +49,13 @@ function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory, place
 }
 
 /**
- * Where a device shows something else than the node says. Drivers leave out the fields that their SDK does not have.
+ * Where a device shows something else than the node says.
  * @param {boolean} wasMember the device was there before the user left any conversation
  */
-export function differences({ conversations, chats, followed }, shown, wasMember) {
+export function differences(everything, shown, wasMember, sdk) {
+  const { conversations, chats, followed } = without(LACKING[sdk], everything)
   const found = shown.pending ? [`${shown.pending} operations wait`] : []
-  if (shown.list) found.push(...order(conversations, shown.list))
+  if (sdk !== 'plain') found.push(...order(conversations, shown.list ?? []))
   found.push(...fields('the list of threads', { followed }, shown))
   for (const [id, whole] of Object.entries(chats)) {
     const chat = shown.chats[id]
@@ -68,8 +85,8 @@ function listed(id, { summary, messages }, chat, { showsCountsAsTold }) {
 }
 
 function threads(id, expected, chat) {
-  return Object.entries(chat?.threads ? expected.threads : {}).flatMap(([seq, { messages, ...thread }]) => {
-    const [what, shown] = [`${id}, thread ${seq}`, chat.threads[seq]]
+  return Object.entries(chat ? expected.threads ?? {} : {}).flatMap(([seq, { messages, ...thread }]) => {
+    const [what, shown] = [`${id}, thread ${seq}`, chat.threads?.[seq]]
     if (!shown) return [`${what} is missing`]
     return [...fields(what, thread, shown), ...timeline(what, messages, shown.messages)]
   })
@@ -78,7 +95,8 @@ function threads(id, expected, chat) {
 function former(id, { clearedTo, messages }, chat) {
   if (!chat) return []
   const counts = { unread: 0, mentions: 0, threadUnread: 0, threadMentions: 0, totalUnread: 0 }
-  return [...fields(id, { ...counts, clearedTo }, chat.summary ?? {}), ...timeline(id, messages, chat.messages)]
+  const summary = chat.summary ? fields(id, { ...counts, clearedTo }, chat.summary) : []
+  return [...summary, ...timeline(id, messages, chat.messages)]
 }
 
 function timeline(id, expected, shown) {
@@ -93,6 +111,6 @@ function timeline(id, expected, shown) {
 
 function fields(what, expected, shown) {
   return Object.entries(expected)
-    .filter(([key, value]) => value !== undefined && key in shown && !isDeepStrictEqual(shown[key], value))
+    .filter(([key, value]) => value !== undefined && !isDeepStrictEqual(shown[key], value))
     .map(([key, value]) => `${what}: ${key} is ${JSON.stringify(shown[key])}, and at the node ${JSON.stringify(value)}`)
 }

@@ -202,6 +202,7 @@ const summaryOf = ({ type, title, lastMessage, ttl, history, unread, mentions, c
   name: type === 'direct' ? null : title, ttl, history, unread, mentions, clearedTo,
   last: lastMessage?.seq ?? null, lastText: lastMessage?.text ?? null,
   muted: own.muted, archived: own.archived, pinned: own.pinned,
+  visibility: own.visibility, membersAdd: own.membersAdd,
   threadUnread: own.threadUnread, threadMentions: own.threadMentions, totalUnread: own.totalUnread,
   members: Object.fromEntries(members.map(({ id, role }) => [id, role])),
 })
@@ -222,6 +223,7 @@ const repliesOf = ({ replies }) =>
 const messageOf = ({ seq, sender, text, deleted, streaming, interrupted, mentionsMe, state, reactions, ...more }) => ({
   seq, sender: sender.id, text, deleted, streaming, interrupted, mentionsMe, state,
   reactions: Object.fromEntries(reactions.map(({ emoji, count }) => [emoji, count])),
+  myReactions: reactions.filter(({ mine }) => mine).map(({ emoji }) => emoji), pinned: more.pinned,
   thread: more.thread, alsoInMain: more.alsoInMain, replies: repliesOf(more),
   poll: more.poll && { counts: more.poll.counts, closed: more.poll.closed, myVotes: more.poll.myVotes },
 })

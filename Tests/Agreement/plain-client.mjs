@@ -3,7 +3,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { NodeWebSocket } from '../../Clients/JavaScript/client/node-websocket.js'
-import { countsOf, messageOf, User } from './user.mjs'
+import { messageOf, summaryOf, User } from './user.mjs'
 
 const Socket = globalThis.WebSocket ?? NodeWebSocket
 const clients = new Map()
@@ -70,7 +70,8 @@ class PlainClient {
       const { left = true, cleared_to = 0, ...conversation } = this.#conversations.get(id) ?? {}
       const messages = inOrder(this.#chats.get(id))
         .filter(({ seq, hidden, expires_at = Infinity }) => seq > cleared_to && !hidden && !isPast(expires_at))
-      chats[id] = { summary: left ? undefined : countsOf(conversation), messages: messages.map(messageOf) }
+      const summary = left ? undefined : summaryOf({ ...conversation, cleared_to })
+      chats[id] = { summary, messages: messages.map(messageOf) }
     }
     return { chats, showsCountsAsTold: true }
   }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { contradictions, differences } from './differences.mjs'
+import { playOfflineQueues } from './offline-queues.mjs'
 import { SHORT, stepsOf, USERS } from './steps.mjs'
 import { isInMain, PASSWORD, User } from './user.mjs'
 
@@ -40,6 +41,10 @@ export class Play {
   async run() {
     try {
       await this.#begin()
+      const own = this.#devices.filter(({ name }) => name === 'bob').slice(0, 2)
+      if (this.seed % 2 === 0) own.reverse()
+      const [ann, bob, chat] = [this.#devices[0], this.#users.bob, this.#chats.tea]
+      await playOfflineQueues({ own, ann, bob, chat, until: look => this.#until(look) })
       for (const step of stepsOf(this.seed)) await this.#take(step)
       await this.#end()
     } catch (error) {
@@ -118,7 +123,8 @@ export class Play {
       case 'join': return this.#call(user, 'POST', step.chat, '/join', {})
       case 'rename': return this.#call(user, 'PUT', step.chat, '', { name: text })
       case 'timer': return this.#call(user, 'PUT', step.chat, '', { ttl: step.ttl })
-      case 'history': return this.#call(user, 'PUT', step.chat, '', { history: step.history })
+      case 'history':
+        return this.#call(user, 'PUT', step.chat, '', { history: step.history, members_add: step.hurries })
     }
     const streams = step.op === 'stream' || step.op === 'finish'
     const own = this.#devices.filter(({ name, sdk }) => name === step.user && sdk !== 'plain')
@@ -182,9 +188,10 @@ export class Play {
       const expected = await this.#users[name].expected(own.map(chat => this.#chats[chat]))
       const roots = Object.fromEntries(Object.entries(expected.chats)
         .map(([id, { threads = {} }]) => [id, Object.keys(threads).map(Number)]))
-      const ofDevices = this.#devices.filter(device => device.name === name).map(async ({ ask, label, isFresh }) => {
+      const ofDevices = this.#devices.filter(device => device.name === name).map(async device => {
+        const { ask, label, isFresh, sdk } = device
         const shown = await ask({ op: 'show', chats: Object.keys(expected.chats), roots })
-        return differences(expected, shown, !isFresh).map(text => `${label}: ${text}`)
+        return differences(expected, shown, !isFresh, sdk).map(text => `${label}: ${text}`)
       })
       const ofNode = contradictions(expected).map(text => `the node, to ${name}: ${text}`)
       return [...ofNode, ...(await Promise.all(ofDevices)).flat()]

@@ -133,12 +133,13 @@ def replies_of(replies: Replies | None) -> Any:
 
 def summary_of(chat: Conversation, now: float) -> Any:
     last = chat.last_message
-    names = "name", "ttl", "history", "unread", "mentions", "archived", "pinned"
+    names = "name", "ttl", "history", "unread", "mentions", "archived", "pinned", "visibility"
     return {
         **{name: getattr(chat, name) for name in names},
         "threadUnread": chat.thread_unread,
         "threadMentions": chat.thread_mentions,
         "totalUnread": chat.total_unread,
+        "membersAdd": chat.members_add,
         "clearedTo": chat.cleared_to,
         "last": last and last.seq,
         "lastText": last and last.text,
@@ -148,11 +149,12 @@ def summary_of(chat: Conversation, now: float) -> Any:
 
 
 def message_of(message: Message) -> Any:
-    names = "seq", "text", "deleted", "streaming", "interrupted", "reactions", "thread"
+    names = "seq", "text", "deleted", "streaming", "interrupted", "reactions", "thread", "pinned"
     poll = message.poll
     return {
         **{name: getattr(message, name) for name in names},
         "sender": message.sender_id,
+        "myReactions": message.my_reactions,
         "alsoInMain": message.also_in_main,
         "replies": replies_of(message.replies),
         "poll": poll and {"counts": poll.counts, "closed": poll.closed, "myVotes": message.my_votes},

@@ -98,8 +98,7 @@ export class User {
     }
     return {
       summary: {
-        ...countsOf(told), name: told.name, ttl: told.ttl, history: told.history, clearedTo: told.cleared_to,
-        muted: told.muted_until > Date.now() / 1_000, archived: told.archived, pinned: told.pinned,
+        ...summaryOf(told),
         members: Object.fromEntries(told.members.map(({ user_id, role }) => [user_id, role])),
       },
       messages,
@@ -126,10 +125,13 @@ export class User {
   }
 }
 
-/** The counts and the last message of a node's conversation, in the form in which drivers show them. */
-export const countsOf = ({ last_message: last, unread, mentions, ...more }) => ({
+/** A node's conversation without its members, in the form in which drivers show them. */
+export const summaryOf = ({ last_message: last, unread, mentions, ...more }) => ({
   last: last?.seq ?? null, lastText: last ? messageOf(last).text : null, unread, mentions,
   threadUnread: more.thread_unread, threadMentions: more.thread_mentions, totalUnread: more.total_unread,
+  name: more.name, ttl: more.ttl, history: more.history, visibility: more.visibility,
+  membersAdd: more.members_add ?? false, clearedTo: more.cleared_to, archived: more.archived, pinned: more.pinned,
+  muted: more.muted_until > Date.now() / 1_000,
 })
 
 /** A node's message, in the form in which drivers show it. */
@@ -137,7 +139,7 @@ export const messageOf = ({ seq, sender_id: sender, content, deleted = false, st
   seq, sender, deleted, streaming, interrupted: more.interrupted ?? false, revision: more.revision,
   // Only devices have the pieces of an answer whose end has not reached the user.
   text: streaming || (more.interrupted && !more.edited_at) ? undefined : content ?? '',
-  reactions: more.reactions ?? {}, myReactions: more.my_reactions ?? [],
+  reactions: more.reactions ?? {}, myReactions: more.my_reactions ?? [], pinned: more.pinned ?? false,
   thread: more.thread ?? null, alsoInMain: more.also_in_main ?? false, replies: repliesOf(more),
   poll: more.poll ? { counts: more.poll.counts, closed: more.poll.closed, myVotes: more.my_votes ?? [] } : null,
 })

@@ -10,9 +10,9 @@ import Testing
         var harness = MachineHarness()
         harness.open()
         #expect(harness.feed(.hurry) == [.write(ClientPing().text)])
-        #expect(harness.machine.deadline == harness.now + 5_000)
+        #expect(harness.machine.deadline == harness.now + 1_500)
         harness.feed(.heard)
-        #expect(harness.machine.deadline == harness.now + 65_000)
+        #expect(harness.machine.deadline == harness.now + 32_000)
         harness.feed(.hurry)
         harness.now += 5_000
         #expect(harness.feed(.wake) == [.hangUp(code: 1000, reason: "nothing was heard from the server")])

@@ -49,7 +49,7 @@ import Testing
         let url = URL(fileURLWithPath: path)
         let (good, file) = (try Data(contentsOf: url), try FileHandle(forWritingTo: url))
         try file.write(contentsOf: Data(repeating: 7, count: 100))
-        let operation = OperationRecord(op: "send", conversation: id, content: .string("hi"))
+        let operation = OperationRecord(op: "send", conversation: id, content: .string("hi"), readSeq: 0)
         try messenger.perform(operation)
         await messenger.saved()
         #expect(messenger.storageError?.code == .storage && messenger.saver.unsaved == [operation.id])

@@ -13,7 +13,7 @@ import Testing
         #expect(harness.machine.deadline == 11_000)
         harness.feed(.received(MachineHarness.welcome))
         #expect(harness.notices == [.connected(node: "node-1", user: UserID(.zero))])
-        #expect(harness.machine.deadline == 1_000 + 65_000)
+        #expect(harness.machine.deadline == 1_000 + 32_000)
     }
 
     @Test(arguments: [nil, 1000, 1001, 1006, 1011, 1012, 1013, 4408, 4999] as [UInt16?])
@@ -272,10 +272,12 @@ import Testing
     @Test func silenceEndsAConnection() {
         var harness = MachineHarness()
         harness.open()
-        harness.now += 64_999
+        harness.now += 31_999
         #expect(harness.feed(.wake) == [])
         harness.feed(.heard)
-        harness.now += 65_000
+        harness.now += 32_000
+        #expect(harness.feed(.wake) == [.write(ClientPing().text)])
+        harness.now += 5_000
         #expect(harness.feed(.wake) == [.hangUp(code: 1000, reason: "nothing was heard from the server")])
         #expect(harness.retryIn != nil)
     }

@@ -94,6 +94,9 @@ import Testing
         var harness = MachineHarness()
         harness.feed(.start)
         harness.send(1)
+        harness.now = 4_000
+        #expect(harness.feed(.wake) == [.dialSpare(server: 2)])
+        harness.feed(.spareFailed)
         #expect(harness.machine.deadline == 31_000)
         harness.now = 31_000
         harness.feed(.wake)

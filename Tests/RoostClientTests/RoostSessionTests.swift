@@ -119,15 +119,18 @@ import Testing
             let before = try await server.connection()
             before.welcome()
             let ticket = await session.submit(.react(["👍"]), of: 7, in: MachineHarness.conversation)
-            let expected = ClientFrame.change(
-                ClientChange(
-                    id: ticket.id, conversation: MachineHarness.conversation, target: 7, kind: .react(["👍"])))
-            #expect(await before.frame() == expected)
+            guard case .change(let first) = await before.frame() else { return #expect(Bool(false), "no change") }
+            var expected = ClientChange(
+                id: ticket.id, conversation: MachineHarness.conversation, target: 7, kind: .react(["👍"]))
+            expected.ageMilliseconds = first.ageMilliseconds ?? 0
+            #expect(first == expected)
             before.drop()
 
             let after = try await server.connection()
             after.welcome()
-            #expect(await after.frame() == expected)
+            guard case .change(let second) = await after.frame() else { return #expect(Bool(false), "no change") }
+            expected.ageMilliseconds = max(first.ageMilliseconds ?? 0, second.ageMilliseconds ?? 0)
+            #expect(second == expected)
             after.accept(
                 ClientSend(id: ticket.id, conversation: MachineHarness.conversation, content: ByteBuffer()), seq: 9)
             #expect(try await ticket.accepted().seq == 9)

@@ -8,7 +8,7 @@ import Testing
 
 /// The cases in `Clients/vectors`, which the clients for JavaScript and Python pass too.
 @Suite struct SharedVectorTests {
-    @Test(arguments: ["connecting", "sending", "receiving"])
+    @Test(arguments: ["connecting", "sending", "receiving", "leaving"])
     func theSessionFollows(file: String) throws {
         for vector in try Self.cases(file) {
             var player = VectorPlayer()
@@ -147,6 +147,7 @@ private struct VectorPlayer {
     var harness = MachineHarness(canLogIn: true)
     private var done: [JSONValue] = []
     private var stored: [String: Int] = [:]
+    private var dialledAt: UInt64 = 0
     private var handed: Message?
     private var refusal: ByteBuffer?
 
@@ -164,6 +165,10 @@ private struct VectorPlayer {
         if step["start"] != nil { try feed(.start) }
         if let frame = step["receive"] { try receive(frame) }
         if let code = step["closed"] { try close(code.intValue.map { UInt16($0) }) }
+        if let spare = step["spare"]?.stringValue {
+            try feed(spare == "failed" ? .spareFailed : .spareConnected)
+            if spare != "failed" { try receive(.object(["op": .string("welcome")])) }
+        }
         if let token = step["token"] { try authorize(token.stringValue) }
         if let frame = step["perform"] { try perform(frame) }
         if let mark = step["stored"] { stored[mark["conversation_id"]?.stringValue ?? ""] = mark["seq"]?.intValue }
@@ -202,12 +207,15 @@ private struct VectorPlayer {
     }
 
     private mutating func wait(until end: UInt64) throws {
-        try feed(.connected)
         while let deadline = harness.machine.deadline, deadline <= end {
             harness.now = max(harness.now, deadline)
             try feed(.wake)
         }
         harness.now = end
+        // The dialler, and not the machine, gives up an attempt that takes too long.
+        guard harness.machine.phase == .dialing, end >= dialledAt + 10_000 else { return }
+        did("hangUp")
+        try feed(.dialFailed(.unreachable("timed out")))
     }
 
     /// The consumer asks for the next message once it has stored the one before.
@@ -224,7 +232,12 @@ private struct VectorPlayer {
         harness.feed(event)
         for action in harness.actions {
             switch action {
-            case .dial: did("dial")
+            case .dial:
+                dialledAt = harness.now
+                did("dial")
+            case .dialSpare: did("dialSpare")
+            case .dropSpare: did("dropSpare")
+            case .useSpare: did("useSpare")
             case .login, .renew: did("authorize")
             // When it stops for good, it also closes a socket that the node has closed already.
             case .hangUp: if !harness.machine.isStopped { did("hangUp") }

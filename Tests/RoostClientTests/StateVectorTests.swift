@@ -135,13 +135,14 @@ import Testing
 
     @Test func aRestoreForgetsSeqsButNotMessagesThatWait() throws {
         var state = try openChat()
-        let send = OperationRecord(op: "send", conversation: id, content: .string("hi"))
+        var send = OperationRecord(op: "send", conversation: id, content: .string("hi"), replyTo: 1, readSeq: 1)
         state.accepted(OperationRecord(op: "send", conversation: id), seq: 1, sentAt: 1_000)
         state.keep(
             PendingRecord(operation: OperationRecord(op: "delete", conversation: id, seq: 1), place: 1, madeAt: 0))
         state.keep(PendingRecord(operation: send, place: 2, madeAt: 0))
         #expect(state.messages(in: id).map(\.isDeleted) == [true, false])
         state.restored()
+        (send.replyTo, send.readSeq) = (nil, 0)
         #expect(state.messages(in: id).map(\.seq) == [nil] && state.pending.map(\.operation) == [send])
     }
 
@@ -248,7 +249,7 @@ import Testing
                 let end = harness.now + UInt64(step["wait"]?.intValue ?? 0)
                 while let deadline = harness.machine.deadline, deadline <= end {
                     harness.now = max(harness.now, deadline)
-                    actions += harness.feed(.wake)
+                    actions += harness.feed(.heard) + harness.feed(.wake)
                 }
                 harness.now = end
                 var done: [JSONValue] = []

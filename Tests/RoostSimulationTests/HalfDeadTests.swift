@@ -139,6 +139,21 @@ private struct Office {
         #expect(try world.cluster.nodeIDs.allSatisfy { try !office.view($0).repelsClients })
     }
 
+    @Test(arguments: [1_000, 1_500, 4_000], World.seeds(3))
+    func disksThatPauseTogetherCauseNoElection(milliseconds: Int, seed: UInt64) throws {
+        let office = try Office(seed: seed)
+        let world = office.world
+        let terms = try office.view(world.node(1)).partitions.map(\.term)
+        for node in world.cluster.nodeIDs { world.cluster.changeDisk(node) { $0.hangsOnWrites = true } }
+        _ = office.longestWait(during: milliseconds)
+        for node in world.cluster.nodeIDs {
+            world.cluster.changeDisk(node) { $0 = DiskBehaviour() }
+            world.run(40)
+        }
+        _ = office.longestWait(during: 5_000)
+        #expect(try office.view(world.node(1)).partitions.map(\.term) == terms)
+    }
+
     @Test(arguments: World.seeds(5)) func disksThatAreSlowerThanAnElectionStillElect(seed: UInt64) throws {
         let office = try Office(seed: seed)
         let world = office.world

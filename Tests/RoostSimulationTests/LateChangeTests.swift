@@ -122,6 +122,45 @@ import Testing
         #expect(try subject.showsSecond(message()))
     }
 
+    private func change(_ kind: ClientChange.Kind, secondsAgo: UInt64) -> ClientChange {
+        var aged = change(kind)
+        aged.ageMilliseconds = secondsAgo * 1_000
+        return aged
+    }
+
+    @Test(arguments: Subject.allCases) func theLaterChoiceOfTwoDevicesCounts(subject: Subject) throws {
+        let laptop = try world.device("ada", "laptop", at: world.node(2))
+        var offline = change(subject.kinds[0], secondsAgo: 60)
+        #expect(try ask(change(subject.kinds[1]), by: laptop) == "accepted")
+        #expect(try ask(offline) == "accepted")
+        #expect(try subject.showsSecond(message()))
+        #expect(ada.session?.accepted.last?.seq == laptop.session?.accepted.last?.seq)
+        // It stays overridden, whatever its age is when it is repeated.
+        offline.ageMilliseconds = 0
+        #expect(try ask(offline) == "accepted")
+        #expect(try subject.showsSecond(message()))
+        #expect(try ask(change(subject.kinds[0], secondsAgo: 2)) == "accepted")
+        #expect(try !subject.showsSecond(message()))
+        world.expectAgreement()
+    }
+
+    @Test(arguments: Subject.allCases) func oneDeviceKeepsItsOrderWhateverItsClockSays(subject: Subject) throws {
+        #expect(try ask(change(subject.kinds[0], secondsAgo: 1)) == "accepted")
+        #expect(try ask(change(subject.kinds[1], secondsAgo: 9_000_000_000_000)) == "accepted")
+        #expect(try subject.showsSecond(message()))
+    }
+
+    @Test func aFormerMemberKeepsTheTotalsThatTheyLeft() throws {
+        let bob = try world.device("bob", "phone")
+        #expect(try ask(change(Self.vote(for: 0)), by: bob) == "accepted")
+        _ = try world.change(group, by: "ada", .remove, "bob")
+        for option in [0, 1] { #expect(try ask(change(Self.vote(for: option))) == "accepted") }
+        let read = HistoryRead(of: group, for: bob.user, before: seq + 1, after: nil, limit: 1)
+        let poll = try world.read(read).get().first?.details?.poll
+        #expect(poll?.counts == [1, 0] && poll?.ownVotes == [0])
+        #expect(try message().details?.poll?.counts == [1, 1])
+    }
+
     @Test func aVoteForAnEarlierQuestionIsRefused() throws {
         let bob = try world.device("bob", "phone")
         #expect(try ask(change(Self.edit(to: #"\u041a\u0443\u0434\u0430?"#))) == "accepted")

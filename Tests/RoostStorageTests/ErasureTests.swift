@@ -22,7 +22,7 @@ import Testing
         "conversation_rules", "invites", "listings", "open_answers", "restraints", "sign_up_invites",
         "descriptions", "newcomers",
         // The row of a call names two devices, but is deleted half a minute after the call.
-        "call_messages", "voice_calls",
+        "messages_above_marks", "choice_times", "frozen_totals", "voice_calls",
         "thread_follows", "thread_replies", "thread_sightings", "votes", "replaced_changes",
         "identity_links", "incoming_hooks",
     ]

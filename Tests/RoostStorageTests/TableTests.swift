@@ -21,8 +21,9 @@ import Testing
             45: "sign_up_invites", 46: "listings", 47: "attachments", 48: "open_answers", 49: "votes",
             50: "thread_replies", 51: "thread_follows", 52: "push_lines",
             55: "descriptions", 56: "newcomers",
-            60: "voice_calls", 61: "call_messages",
+            60: "voice_calls", 61: "messages_above_marks",
             70: "replaced_changes", 71: "thread_sightings", 72: "identity_links", 73: "incoming_hooks",
+            74: "choice_times", 75: "frozen_totals",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -71,9 +72,7 @@ import Testing
             isVideo: true, at: 3),
         ReplacedChange(
             ChangeIdentity(user: user(1), id: MessageID(.zero), contentHash: .max),
-            by: MessageRow(
-                conversation: conversation(1), seq: 4, index: 5, sentAt: 6, id: MessageID(.zero), sender: user(2),
-                contentHash: 7, target: 3)),
+            by: ChangeEvent(conversation: conversation(1), target: 3, seq: 4, sentAt: 6)),
         IdentityLink(from: user(1), to: user(2)),
         IncomingHook(in: conversation(1), id: InviteID(.zero), user: user(2), creator: user(1), createdAt: 3),
     ]

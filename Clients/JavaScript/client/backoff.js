@@ -3,7 +3,7 @@
  * that clients which lost the same node don't come back at the same moment. Milliseconds.
  */
 export class Backoff {
-  #failures = 0
+  failures = 0
 
   /** @param {() => number} random as `Math.random` */
   constructor(random, { least = 200, most = 10_000 } = {}) {
@@ -16,13 +16,13 @@ export class Backoff {
    * One more failure. Where the server says when to come back, then: up to half as much later, others heard the same.
    */
   next(toldToWait = 0) {
-    const ceiling = Math.min(this.most, this.least * 2 ** this.#failures++)
+    const ceiling = Math.min(this.most, this.least * 2 ** this.failures++)
     if (toldToWait > 0) return this.between(toldToWait, toldToWait * 1.5)
     return this.between(this.least / 4, ceiling)
   }
 
   succeeded() {
-    this.#failures = 0
+    this.failures = 0
   }
 
   /** @param {number} low @param {number} high */

@@ -63,11 +63,12 @@ export class Chat extends MessageList {
   /** @param {import('../client').PageOptions} [options] */
   withFiles(options) { return selected(this.#core, this.id, 'files', options) }
 
-  /** @param {{ seq?: number | null, threads?: boolean }} [upTo] */
+  /** @param {{ id?: string, seq?: number | null, threads?: boolean }} [upTo] */
   markRead(upTo) {
     const { catalog, state } = this.#core
     if (upTo?.threads) markThread(this.#core, this.id, 0, state.conversations.get(this.id)?.last_seq ?? 0)
     if (!upTo?.seq) return catalog.markRead(this.id)
+    if (upTo.id && !this.#core.operations.target(this.id, { id: upTo.id, seq: upTo.seq }).seq) return
     const { readSeq, unread } = this.conversation
     const after = (/** @type {number} */ seq) => this.messages.filter(each => countsAfter(each, seq)).length
     const unloaded = this.hasNewer ? Math.max(0, unread - after(readSeq)) : 0

@@ -40,7 +40,7 @@ export class Clock {
     core.tabs.ask('redial')
   }
 
-  /** Until this tab leaves the others. No platform has an event for it. */
+  /** Runs until this tab leaves the others, and also has the connection watched while the page is visible. */
   watch() {
     const { environment, tabs } = this.#core
     environment.clearTimer(this.#timer)
@@ -49,5 +49,6 @@ export class Clock {
     // It is no reason for a program in Node to go on.
     this.#timer.unref?.()
     this.look()
+    if (environment.isVisible()) tabs.ask('look')
   }
 }

@@ -6,6 +6,8 @@ import { openSocket } from './socket.js'
 export class Connection {
   /** @type {ReturnType<typeof openSocket> | null} */
   #socket = null
+  /** @type {ReturnType<typeof openSocket> | null} it is being dialled beside a socket that has fallen silent */
+  #spare = null
   /** @type {string | null} */
   #token = null
   /** @type {string | null} sent in its place, and not accepted yet */
@@ -23,7 +25,7 @@ export class Connection {
    * @param {import('./session.js').Session} session @param {import('./core.js').Core} core
    * @param {{
    *   onFrame: (frame: import('./wire').Frame) => void,
-   *   onStatus: (status: import('../client').Status, retryIn: number | null) => void,
+   *   onStatus: (status: import('../client').Status, retryIn: number | null, limited?: boolean) => void,
    *   start: () => string | number,
    * }} owner
    */
@@ -52,17 +54,20 @@ export class Connection {
   /** @param {import('./session-events').SessionAction} action */
   #perform(action) {
     switch (action.do) {
-      case 'write': return this.#socket?.write(action.frame)
+      case 'write': return this.#socket?.write(this.#withAge(action.frame))
       case 'deliver': case 'update':
         if (action.frame.op === 'token_accepted') this.#token = this.#offered
         return this.owner.onFrame(action.frame)
       case 'authorize': return this.#authorize(action.fresh)
       case 'renew': return this.#renew()
-      case 'dial': return this.#dial(action.node)
+      case 'dial': return this.#use(this.#dial(action.node))
+      case 'dialSpare': return (this.#spare = this.#dial(action.node))
+      case 'dropSpare': return this.#spare?.close()
+      case 'useSpare': return this.#use(this.#spare)
       case 'hangUp': return this.#socket?.close()
       case 'status': {
         const retryIn = action.retryAt === undefined ? null : action.retryAt - this.environment.now()
-        return this.owner.onStatus(action.status, retryIn)
+        return this.owner.onStatus(action.status, retryIn, action.limited)
       }
     }
   }
@@ -103,14 +108,32 @@ export class Connection {
     this.feed({ type: 'renewed', token: this.#offered })
   }
 
-  /** @param {string} node */
+  /** @param {string} node @returns {ReturnType<typeof openSocket>} */
   #dial(node) {
-    this.#socket?.close()
     const [Socket, protocols] = [/** @type {typeof WebSocket} */ (this.#Socket), ['roost.v1', this.#token ?? '']]
-    this.#socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, protocols, {
-      onFrame: frame => this.feed({ type: 'received', frame }),
-      onClosed: code => this.feed({ type: 'closed', code }),
+    const socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, protocols, {
+      onFrame: frame => {
+        if (socket === this.#socket) this.feed({ type: 'received', frame })
+        else if (frame.op === 'welcome') this.feed({ type: 'spareWelcomed', frame })
+      },
+      onClosed: code => this.feed(socket === this.#socket ? { type: 'closed', code } : { type: 'spareFailed' }),
     })
+    return socket
+  }
+
+  /** @param {ReturnType<typeof openSocket> | null} socket */
+  #use(socket) {
+    this.#socket?.close()
+    this.#socket = socket
+    this.#spare = null
+  }
+
+  /**
+   * The age of a change goes by the cluster's time, which also runs while the device sleeps or the page is closed.
+   * @param {import('./wire').Frame} frame
+   */
+  #withAge({ chosen_at, ...frame }) {
+    return chosen_at === undefined ? frame : { ...frame, age_ms: Math.max(0, this.core.now() - chosen_at) }
   }
 
   #schedule() {

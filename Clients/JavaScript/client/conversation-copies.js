@@ -1,4 +1,5 @@
 import { erased, newer, without } from './copies.js'
+import { uncounted } from './expiring.js'
 
 /**
  * Copies of conversations, as nodes give them. See section 6 of docs/internals/sdk-behaviour.md.
@@ -72,7 +73,8 @@ export function withCopy(conversation, copy) {
 export function expired(conversation, now) {
   const ended = /** @type {const} */ (['silenced_until', 'muted_until'])
     .filter(key => (conversation[key] ?? Infinity) <= now)
-  return withLast(ended.reduce((next, key) => ({ ...next, [key]: null }), conversation), last => erased(last, now))
+  const current = ended.reduce((next, key) => ({ ...next, [key]: null }), uncounted(conversation, now))
+  return withLast(current, last => erased(last, now))
 }
 
 /**
@@ -80,20 +82,21 @@ export function expired(conversation, now) {
  * @param {ConversationRecord} known @returns {ConversationRecord}
  */
 export function withoutSeqs(known) {
-  const conversation = without(known, ['last_message', 'active_at', 'own_read', 'total_unread'])
+  const conversation = without(known, ['last_message', 'active_at', 'own_read', 'total_unread', 'expiring'])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }
   return { ...conversation, ...seqs, members, unread: 0, mentions: 0, marks: {}, thread_marks: {} }
 }
 
 /**
- * Returns a stored conversation in today's form. Without a revision, `read_seq` may be the user's own mark.
+ * Returns a stored conversation in today's form. If an SDK before 1.3 has stored it, `read_seq` may be the user's own
+ * mark. Such an SDK keeps the `revision` that a newer node gives, but has no `members_revision`.
  * @param {ConversationRecord} stored @returns {ConversationRecord}
  */
 export function migrated(stored) {
   const kept = without(stored, FORMER_FIELDS)
-  const { revision, own_read, read_seq: seq } = kept
-  return revision === undefined && !own_read && seq ? { ...kept, own_read: { seq, seen: seq } } : kept
+  const { members_revision, own_read, read_seq: seq } = kept
+  return members_revision === undefined && !own_read && seq ? { ...kept, own_read: { seq, seen: seq } } : kept
 }
 
 /**

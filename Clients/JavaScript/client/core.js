@@ -49,6 +49,8 @@ export class Core {
   /** Nobody has closed it meanwhile. */
   isWanted = false
   maxFrame = Infinity
+  /** The session is at a node that reaches no majority of its cluster. */
+  isLimited = false
   /** @type {Set<(frame: Frame) => void>} the answers that this tab is streaming, and its open threads */
   listeners = new Set()
 
@@ -215,6 +217,7 @@ export class Core {
         if (!frame.isStored) for (const member of frame.conversation.members ?? []) this.people.learn(member)
         return
       case 'clock': return this.clock.reset()
+      case 'restored': return this.operations.restored()
       case 'expired': return this.files.forget()
       case 'presence': return frame.status !== 'online' && this.#checkOn(frame.user_id)
       case 'storage':
@@ -225,6 +228,7 @@ export class Core {
         // Addresses of files name a node, which may be the one that was lost.
         this.files.forget()
         this.http.isOffline = frame.status === 'offline'
+        this.isLimited = Boolean(frame.limited)
         if (frame.status === 'online') this.people.retry()
         this.owner.statusChanged(frame.status, frame.retryAt)
     }

@@ -1,4 +1,4 @@
-import { RESTORED } from './outbox.js'
+import { RESTORED, withoutSeqs } from './outbox.js'
 import { sendable } from './sendable.js'
 import { settle, waitsForFiles, waitsForTarget, writable } from './unsent.js'
 import { Uploads } from './uploads.js'
@@ -85,11 +85,17 @@ export class Dispatcher {
     await this.update()
   }
 
-  /** Gives up the changes that the session does not have yet, because their seqs may belong to other messages now. */
+  /** Known seqs may belong to other messages now. The session gives up the changes that it has already. */
   restored() {
     const lost = [...this.#core.state.pending.values()].filter(({ operation: { op, id, seq } }) =>
       op !== 'send' && seq && !this.#entries.get(id)?.isSubmitted)
     this.#core.learn(lost.map(({ operation }) => ({ op: 'answered', operation, error: RESTORED })))
+    for (const [id, { operation: former, error }] of this.#core.state.pending) {
+      if (former.op !== 'send') continue
+      const [operation, entry] = [withoutSeqs(former), this.#entries.get(id)]
+      this.#core.tell([{ op: 'pending', operation, error }])
+      if (entry?.stored) this.#core.buffer.put('outbox', id, (entry.stored = { ...entry.stored, operation }))
+    }
   }
 
   /** Brings the store, and then the uploads and the session, up to date with the pending operations of the state. */

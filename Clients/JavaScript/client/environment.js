@@ -46,6 +46,7 @@ export function environment() {
     /** For tabs that share a connection. Missing in Node. */
     locks: locks(),
     BroadcastChannel: globalThis.BroadcastChannel,
+    isVisible: () => document?.visibilityState === 'visible',
     /** Calls when it is likely that the connection has changed, or that somebody looks at the page again. */
     onReturn(/** @type {() => void} */ listener) {
       const looked = () => { if (document.visibilityState === 'visible') listener() }

@@ -51,8 +51,9 @@ export class Expiry {
   #inspect() {
     const { conversations, timelines } = this.#core.state
     for (const id of this.#changed) {
-      const { last_message: last, silenced_until, muted_until } = conversations.get(id) ?? {}
+      const { last_message: last, silenced_until, muted_until, expiring } = conversations.get(id) ?? {}
       const times = [timelines.get(id)?.expiresAt, silenced_until, muted_until, last?.deleted ? null : last?.expires_at]
+      for (const { at } of expiring ?? []) times.push(at)
       this.note(id, Math.min(...times.map(time => time ?? Infinity)))
     }
     this.#changed.clear()

@@ -1,5 +1,6 @@
 import { RoostError } from './errors.js'
 import { filePath } from './nodes.js'
+import { Requests } from './requests.js'
 import { toJSON } from './sendable.js'
 
 /**
@@ -30,6 +31,7 @@ export class Http {
     this.nodes = nodes
     this.account = account
     this.environment = environment
+    this.requests = new Requests(environment)
     /** No node can be reached: there is no use in asking each of them. */
     this.isOffline = false
   }
@@ -64,11 +66,14 @@ export class Http {
     /** @type {any} */
     let error
     for (const round of [1, 2]) {
-      for (const node of this.nodes.all) {
-        error = await this.#ask(node, method, path, body, token, signal).catch(error => error)
+      const nodes = this.nodes.forRequests
+      for (const [place, node] of nodes.entries()) {
+        const spare = isRepeatable ? nodes[place + 1] ?? nodes[0] : null
+        const ask = () => this.#ask(node, spare, method, path, body, token, signal).catch(error => error)
+        error = await ask()
         if (error?.status === 401 && given === undefined && token) {
           token = await this.account.token({ refused: token })
-          if (token) error = await this.#ask(node, method, path, body, token, signal).catch(error => error)
+          if (token) error = await ask()
         }
         if (signal?.aborted) throw signal.reason
         if (given === undefined && user !== this.account.era) throw new RoostError('closed', 'the user has signed out')
@@ -87,41 +92,44 @@ export class Http {
    */
   async upload(target, body) {
     let error
-    for (const node of this.nodes.all) {
+    for (const node of this.nodes.forRequests) {
       if (body.signal.aborted) return
-      const response = this.environment.upload(node + filePath(target.url), { ...target, ...body })
-      error = await this.#read(node, response).then(() => null, error => error)
+      const reply = this.environment.upload(node + filePath(target.url), { ...target, ...body })
+        .then(async response => ({ node, response, text: await response.text() }))
+      error = await this.#read(node, reply).then(() => null, error => error)
       if (!error?.retryable) break
     }
     if (error) throw error
   }
 
   /**
-   * @param {string} node @param {string} method @param {string} path @param {object | undefined} body
-   * @param {string | null} token @param {AbortSignal} [cancel]
+   * @param {string} node @param {string | null} spare @param {string} method @param {string} path
+   * @param {object | undefined} body @param {string | null} token @param {AbortSignal} [cancel]
    */
-  async #ask(node, method, path, body, token, cancel) {
+  async #ask(node, spare, method, path, body, token, cancel) {
     /** @type {Record<string, string>} */
     const headers = token ? { authorization: `Bearer ${token}` } : {}
     if (body) headers['content-type'] = 'application/json'
-    const options = { method, headers, body: body && toJSON(body) }
-    const timeout = /** @type {any} */ (AbortSignal).timeout(10_000)
-    // Browsers without `any` let a cancelled call run to its end.
-    const signal = (cancel && /** @type {any} */ (AbortSignal).any?.([timeout, cancel])) ?? timeout
-    return this.#read(node, this.environment.fetch(`${node}/api${path}`, { ...options, signal }))
+    const init = { method, headers, body: body && toJSON(body) }
+    return this.#read(node, this.requests.send(node, spare, { path: `/api${path}`, init, cancel }))
   }
 
-  /** @param {string} node @param {Promise<Response>} answer */
-  async #read(node, answer) {
-    let response
+  /** @param {string} node @param {Promise<import('./requests.js').Reply>} replying */
+  async #read(node, replying) {
+    let [reply, value] = [/** @type {import('./requests.js').Reply | null} */ (null), /** @type {any} */ (null)]
     try {
-      response = await answer
-      if (response.ok) return await response.json()
+      reply = await replying
+      value = JSON.parse(reply.text)
     } catch (error) {
-      throw new RoostError('unreachable', `${node} can not be reached: ${error}`, { retryable: true })
+      // A proxy's refusal need not be JSON.
+      if (!reply || reply.response.ok) {
+        throw new RoostError('unreachable', `${node} can not be reached: ${error}`, { retryable: true })
+      }
     }
-    const { status } = response
-    const { code = `http_${status}`, detail = response.statusText } = await response.json().catch(() => ({}))
+    const { response, response: { status } } = reply
+    if (status < 500) this.nodes.prefer(reply.node)
+    if (response.ok) return value
+    const { code = `http_${status}`, detail = response.statusText } = value ?? {}
     const retryAfter = Number(response.headers.get('retry-after') ?? 0) * 1_000
     throw new RoostError(code, detail, { status, retryable: status >= 500 && status !== DISK_FULL, retryAfter })
   }

@@ -72,7 +72,8 @@ export class Leader {
     this.#connection = new Connection(this.#session, core, {
       onFrame: frame => this.#receive(frame),
       start: () => this.#start(),
-      onStatus: (status, retryIn) => this.#statusChanged(status, retryIn === null ? null : Date.now() + retryIn),
+      onStatus: (status, retryIn, limited) =>
+        this.#statusChanged(status, retryIn === null ? null : Date.now() + retryIn, limited),
     })
     this.#dispatcher = new Dispatcher(core, this.#connection)
   }
@@ -109,6 +110,9 @@ export class Leader {
 
   /** The network has changed, or somebody looks at the page again. */
   hurry() { this.#connection.feed({ type: 'hurry' }) }
+
+  /** Somebody is looking at one of the tabs. */
+  look() { this.#connection.feed({ type: 'look' }) }
 
   /** Only a welcome tells the cluster's time. */
   redial() { this.#connection.feed({ type: 'redial' }) }
@@ -202,8 +206,8 @@ export class Leader {
   }
 
   /** @param {import('../client').Status} status @param {number | null} retryAt */
-  #statusChanged(status, retryAt) {
-    const told = (this.#status = { op: 'status', status, retryAt })
+  #statusChanged(status, retryAt, limited = false) {
+    const told = (this.#status = { op: 'status', status, retryAt, limited })
     if (this.#isRetired) return
     this.#core.tell([told])
     this.#dispatcher.setOnline(status === 'online')

@@ -34,11 +34,13 @@ export class Members {
   }
 
   /**
-   * All members hear of it by a frame.
+   * Resolves when the conversation shows the change.
    * @param {string} action @param {string[]} users @param {number} [until] seconds
    */
   async change(action, users, until) {
     await this.#core.http.post(`/conversations/${this.#id}/members`, { user_ids: users, action, until })
+    // The change is made, and a frame will bring it if this fails.
+    await this.#core.catalog.fetch(this.#id).catch(() => {})
   }
 
   /** @param {'members' | 'restrictions'} list @returns {Promise<any[]>} */

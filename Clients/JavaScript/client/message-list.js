@@ -28,6 +28,8 @@ export class MessageList extends Live {
   #members
   /** What was unread when it was opened: behind the first, up to the second. */
   #unread = [Infinity, 0]
+  /** A thread's root may be another message since a restore. Replies then become plain messages. */
+  hasLostRoot = false
 
   /** @param {import('./core.js').Core} core @param {string} id @param {number} [root] of a thread */
   constructor(core, id, root) {
@@ -136,7 +138,7 @@ export class MessageList extends Live {
 
   /** @template {{ thread?: number | null }} Draft @param {Draft} draft */
   #here(draft) {
-    return { ...draft, thread: this.#timeline.root ?? draft.thread }
+    return { ...draft, thread: this.hasLostRoot ? undefined : this.#timeline.root ?? draft.thread }
   }
 
   /** @param {Message} message */

@@ -34,6 +34,7 @@ export class Nodes {
   /** @type {string[]} */
   #urls = []
   #current = 0
+  #preferred = 0
 
   /** @param {string[]} urls @param {() => number} random as `Math.random` */
   constructor(urls, random) {
@@ -52,8 +53,23 @@ export class Nodes {
     return [...this.#urls.slice(this.#current), ...this.#urls.slice(0, this.#current)]
   }
 
-  next() {
-    this.#current = (this.#current + 1) % this.#urls.length
+  /** All of them for an HTTP request, beginning with the one that has answered last. */
+  get forRequests() {
+    return [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)]
+  }
+
+  /** @param {string} node */
+  prefer(node) {
+    this.#preferred = this.#urls.indexOf(node)
+  }
+
+  /** @param {number} places after the current one */
+  after(places) {
+    return this.#urls[(this.#current + places) % this.#urls.length]
+  }
+
+  next(places = 1) {
+    this.#preferred = this.#current = (this.#current + places) % this.#urls.length
   }
 
   /**

@@ -13,6 +13,8 @@ import { sendable } from './sendable.js'
 /** So much may wait for an answer. Beyond it something is wrong, and the user had better hear of it. */
 const MAX_PENDING = 1_024
 const FULL = { code: 'full', detail: 'too much waits to be sent' }
+/** Of two such changes from different devices, the one that the user chose later counts. */
+const CHOICES = ['edit', 'react', 'vote', 'pin']
 
 /** What the user does: shown at once, kept until it is answered. */
 export class Operations {
@@ -24,6 +26,8 @@ export class Operations {
   #waiting = new Map()
   /** @type {Map<string, number>} the seqs of the last messages that were accepted, by their ids */
   #seqs = new Map()
+  /** @type {Set<string>} the application may still hold these messages with seqs from before a restore */
+  #heldAtRestore = new Set()
 
   /** @param {import('./core.js').Core} core */
   constructor(core) {
@@ -35,7 +39,10 @@ export class Operations {
    * @param {string} op @param {string} conversation @param {Record<string, any>} fields
    */
   perform(op, conversation, fields) {
-    return this.submit(/** @type {Operation} */ ({ op, id: newId(), conversation_id: conversation, ...fields }))
+    const read = op === 'send' && { read_seq: this.#core.state.conversations.get(conversation)?.last_seq ?? 0 }
+    const chosen = CHOICES.includes(op) && { chosen_at: this.#core.now() }
+    const operation = { op, id: newId(), conversation_id: conversation, ...fields, ...read, ...chosen }
+    return this.submit(/** @type {Operation} */ (operation))
   }
 
   /**
@@ -51,11 +58,19 @@ export class Operations {
    * @param {string} conversation @param {Target} message @returns {{ seq?: number, target_id?: string }}
    */
   target(conversation, { id, seq: given }) {
-    const { me, pending, timelines } = this.#core.state
+    const { me, pending } = this.#core.state
     if (!given && pending.has(id)) return { target_id: id }
-    const seq = given || this.seqOf(id) ||
-      timelines.get(conversation)?.all.find(each => each.id === id && each.sender_id === me)?.seq
+    if (given && !this.#heldAtRestore.has(id)) return { seq: given }
+    const seq = this.seqOf(id) || this.#core.state.held(conversation)
+      .find(each => each.id === id && (given ? each.seq === given : each.sender_id === me))?.seq
     return seq ? { seq } : { target_id: id }
+  }
+
+  /** Call it before the state forgets its messages. */
+  restored() {
+    const { state } = this.#core
+    this.#heldAtRestore = new Set([...state.conversations.keys()].flatMap(id => state.held(id)).map(({ id }) => id))
+    this.#seqs.clear()
   }
 
   /** @param {string} id of a message that this device has sent lately */

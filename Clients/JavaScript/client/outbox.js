@@ -1,3 +1,4 @@
+import { without } from './copies.js'
 import { MAX_FRAME, sendable, tooLarge } from './sendable.js'
 import { Suspects } from './suspects.js'
 
@@ -13,6 +14,14 @@ const CLOSED_FOR = new Map([
 ])
 
 export const RESTORED = { code: 'unknown_message', detail: 'the cluster was restored' }
+
+/**
+ * Returns a `send` for a cluster that was restored, and gives known seqs to other messages. A reply becomes a plain
+ * message, unless it waits for one that is unsent too.
+ * @param {Operation} send @returns {Operation}
+ */
+export const withoutSeqs = send =>
+  ({ ...without(send, ['reply_to', 'thread', 'also_in_main', ...(send.reply_to ? ['target_id'] : [])]), read_seq: 0 })
 
 /**
  * @typedef {object} Entry
@@ -50,6 +59,8 @@ export class Outbox {
   /** @type {Frame[]} errors for the operations that were given up here */
   #failed = []
   #maxFrame = MAX_FRAME
+  /** When the last message arrived. On a slow line, answers wait behind those. */
+  deliveredAt = 0
 
   constructor({ maxUnderWay = 64, answerWithin = 30_000, grace = 5_000 } = {}) {
     this.grace = grace
@@ -89,12 +100,13 @@ export class Outbox {
   }
 
   /**
-   * Gives up the operations that name a message by its `seq`, and returns an error for each.
+   * The cluster was restored. Gives up the changes, returns an error for each, and takes the seqs out of messages.
    * @returns {import('./wire').Frame[]}
    */
-  dropChanges() {
+  dropSeqs() {
     const ids = [...this.#entries].filter(([, { operation }]) => operation.op !== 'send').map(([id]) => id)
     for (const id of ids) this.remove(id)
+    for (const entry of this.#entries.values()) entry.operation = withoutSeqs(entry.operation)
     return ids.map(id => ({ op: 'error', id, ...RESTORED }))
   }
 
@@ -212,10 +224,20 @@ export class Outbox {
     return Math.min(this.#suspects.dueAt, ...times, ...this.#slowed.values())
   }
 
+  /** When the operations under way have reached the node, even at 64 kbit/s. */
+  get waitingSince() {
+    let [since, bytes, count] = [Infinity, 0, 0]
+    for (const { writtenAt, size } of this.#entries.values()) {
+      if (count === this.#underWay) break
+      if (writtenAt !== null) [since, bytes, count] = [Math.min(since, writtenAt), bytes + size, count + 1]
+    }
+    return since + Math.floor(bytes / 8_192) * 1_000
+  }
+
   /** When the connection counts as dead, because something was not answered. */
   get answerDueAt() {
     for (const { writtenAt } of this.#entries.values()) {
-      if (writtenAt !== null) return writtenAt + this.answerWithin
+      if (writtenAt !== null) return Math.max(writtenAt, this.deliveredAt) + this.answerWithin
     }
     return Infinity
   }

@@ -17,7 +17,7 @@ import { keptPreview } from './previews.js'
 export function asMessage(operation, me, { seq, sent_at, expires_at }) {
   const { ttl } = operation
   /** @type {Record<string, any>} */
-  const fields = without(operation, ['op', 'silent', 'ttl', 'ttl_is_max', 'traceparent', 'target_id'])
+  const fields = without(operation, ['op', 'silent', 'ttl', 'ttl_is_max', 'traceparent', 'target_id', 'read_seq'])
   const expires = expires_at ? { expires_at } : ttl ? { expires_at: sent_at + ttl } : {}
   const quote = fields.thread && { reply_to: fields.thread }
   const told = { sender_id: me, seq, sent_at, revision: 0 }
@@ -46,6 +46,16 @@ export function withOwnChange(message, operation, answer) {
     }
     default: return message
   }
+}
+
+/**
+ * Whether a node's copy shows that an accepted edit or pin has lost against a later choice on another device.
+ * @param {MessageRecord} copy @param {Record<string, any>} change with the `seq` of its acceptance
+ */
+export function hasOverridden(copy, { kind, target, seq, content, pinned }) {
+  if (copy.seq !== target || (copy.revision ?? 0) < seq) return false
+  if (kind === 'pin') return Boolean(copy.pinned) !== pinned
+  return kind === 'edit' && JSON.stringify(copy.content) !== JSON.stringify(content)
 }
 
 /** @param {MessageRecord} message @param {Operation} edit @param {number} edited_at @returns {MessageRecord} */

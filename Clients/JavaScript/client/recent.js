@@ -59,6 +59,11 @@ export class Recent {
     return heard > asked || message.hidden ? newer(told, message) : newer(message, told)
   }
 
+  /** @param {string} id @returns {MessageRecord[]} the remembered copies of a conversation's messages */
+  of(id) {
+    return [...this.#messages.values()].map(({ message }) => message).filter(each => each.conversation_id === id)
+  }
+
   /**
    * Returns the messages that a copy of their conversation lacks, oldest first.
    * @param {ConversationRecord} conversation

@@ -1,9 +1,10 @@
-import { Archive } from './archive.js'
+import { Archive, storedMessages } from './archive.js'
 import { expired, migrated } from './conversation-copies.js'
 import { newer } from './copies.js'
 import { Hearing } from './hearing.js'
 import { History } from './history.js'
 import { asMessage } from './own-changes.js'
+import { Rejoining } from './rejoining.js'
 import { isEvent, Timeline } from './timeline.js'
 
 /** @typedef {import('./wire').Frame} Frame */
@@ -29,6 +30,7 @@ export class Records {
       state.stale.add(id)
       core.owner.changed(id)
     }
+    this.rejoining = new Rejoining(core)
     this.hearing = new Hearing(core, this.buffer)
     this.archive = new Archive(this.buffer, { onExpiring: (id, seconds) => expiry.note(id, seconds) })
   }
@@ -50,6 +52,7 @@ export class Records {
   async keep(frames, since) {
     for (const frame of frames) {
       await this.#keepMessages(frame)
+      this.rejoining.hear(frame)
       const id = frame.conversation_id ?? frame.conversation?.id ?? frame.operation?.conversation_id
       await this.#keepConversation(id)
     }
@@ -109,6 +112,7 @@ export class Records {
 
   /** @param {string} id */
   async #reload(id) {
+    this.rejoining.drop(id, [...this.state.held(id), ...await storedMessages(this.buffer, id)])
     const hadMessages = await this.archive.forget(id)
     if (hadMessages) this.refill(id)
   }
@@ -165,7 +169,8 @@ export async function restore(core) {
     .map(conversation => ({ op: 'conversation', conversation, isStored: true }))
   core.apply([{ op: 'clock', offset }, ...conversations])
   // The list's changes would not correct what earlier versions have worked out by themselves.
-  if (!list?.count || records.length < list.count || records.some(([, stored]) => 'unsure' in stored)) return
+  const isFormer = records.some(([, stored]) => !('members_revision' in stored) || 'unsure' in stored)
+  if (!list?.count || records.length < list.count || isFormer) return
   state.since = list.since
   core.apply([{ op: 'listed', cursor: list.cursor }])
 }

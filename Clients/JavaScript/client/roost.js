@@ -63,10 +63,11 @@ export class Roost extends Live {
 
   /** @override @returns {import('../client').RoostState} */
   snapshot() {
-    const { views, state, storageError } = this.#core
+    const { views, state, storageError, isLimited } = this.#core
     const pending = [...state.pending.values()].filter(({ error }) => !error).length
     const { call } = this.#calling
-    return { status: this.#status, me: views.me(), retryAt: this.#retryAt, pending, storageError, call }
+    const limited = isLimited && this.#status === 'online'
+    return { status: this.#status, limited, me: views.me(), retryAt: this.#retryAt, pending, storageError, call }
   }
 
   get status() { return this.getSnapshot().status }
@@ -75,6 +76,7 @@ export class Roost extends Live {
   get retryAt() { return this.getSnapshot().retryAt }
   get pending() { return this.getSnapshot().pending }
   get storageError() { return this.getSnapshot().storageError }
+  get limited() { return this.getSnapshot().limited }
   get call() { return this.getSnapshot().call }
   get nodes() { return this.#core.nodes.all }
 

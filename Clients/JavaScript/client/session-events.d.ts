@@ -10,6 +10,8 @@ export type SessionEvent =
   | { type: 'wake' }
   /** The network has changed, or somebody looks at the page again. */
   | { type: 'hurry' }
+  /** Somebody is looking at the page. It comes each second. */
+  | { type: 'look' }
   /** The device has slept, or its clock was set: only a new welcome tells the time. */
   | { type: 'redial' }
   // The answers to `authorize`.
@@ -19,6 +21,9 @@ export type SessionEvent =
   // Of the socket that was dialled last.
   | { type: 'received'; frame: Frame }
   | { type: 'closed'; code?: number }
+  // The answers to `dialSpare`.
+  | { type: 'spareWelcomed'; frame: Frame }
+  | { type: 'spareFailed' }
   /** The answer to `renew`. Null: there is no other token yet. */
   | { type: 'renewed'; token: string | null }
   /** To be written, and kept until it is answered. `isUnsent`: it is a message that no node can have yet. */
@@ -40,8 +45,13 @@ export type SessionAction =
   | { do: 'renew' }
   | { do: 'dial'; node: string }
   | { do: 'hangUp' }
+  /** Dial a second connection beside one that has fallen silent. */
+  | { do: 'dialSpare'; node: string }
+  | { do: 'dropSpare' }
+  /** Close the connection, and put the spare in its place. */
+  | { do: 'useSpare' }
   | { do: 'write'; frame: Frame }
   | { do: 'deliver'; frame: Frame }
   /** A message or change that came before; the message may be different now. */
   | { do: 'update'; frame: Frame }
-  | { do: 'status'; status: Status; retryAt?: number }
+  | { do: 'status'; status: Status; retryAt?: number; limited?: boolean }

@@ -1,6 +1,7 @@
 import { Backoff } from './backoff.js'
 import { newId } from './ids.js'
 import { Inbox } from './inbox.js'
+import { Liveness } from './liveness.js'
 import { Outbox } from './outbox.js'
 import { Renewal } from './renewal.js'
 import { Standing } from './standing.js'
@@ -28,18 +29,12 @@ export class Session {
   #since = 0
   /** When the phase is over: the next attempt is due, or an answer is missing. */
   #until = Infinity
-  #heardAt = 0
-  /**
-   * When it was asked whether it is alive; null: it has answered.
-   * @type {number | null}
-   */
-  #pingedAt = null
+  #liveness
   #refusedTokens = 0
   /** How long to stay away at least, where a node has refused the session. */
   #toldToWait = 0
   #standing = new Standing()
   #renewal
-  #heartbeat = 30_000
   /** @type {Action[]} */
   #actions = []
 
@@ -51,14 +46,16 @@ export class Session {
     this.outbox = new Outbox(timing.outbox)
     this.inbox = new Inbox(timing.inbox)
     this.#renewal = new Renewal(timing.renewal)
+    this.#liveness = new Liveness(timing)
     this.cluster = /** @type {string | undefined} */ (undefined)
   }
 
   /** When to send `wake`. */
   get wakeAt() {
-    if (this.#phase !== 'online') return this.#until
+    const silentAt = this.#liveness.dueAt(this.outbox.waitingSince)
+    if (this.#phase !== 'online') return Math.min(this.#until, this.#phase === 'dialing' ? silentAt : Infinity)
     const due = [this.inbox, this.#standing, this.#renewal].map(({ dueAt }) => dueAt)
-    return Math.min(this.#silentAt, this.outbox.releaseAt, this.outbox.answerDueAt, ...due)
+    return Math.min(silentAt, this.outbox.releaseAt, this.outbox.answerDueAt, ...due)
   }
 
   /** @param {Event} event @param {number} now milliseconds @returns {Action[]} */
@@ -79,6 +76,8 @@ export class Session {
       case 'failed': return this.#phase === 'authorizing' && this.#wait(this.backoff.next(event.retryAfter), now)
       case 'received': return this.#received(event.frame, now)
       case 'closed': return this.#closed(event.code, now)
+      case 'spareWelcomed': return this.#liveness.hasSpare && this.#moveToSpare(event.frame, now)
+      case 'spareFailed': return this.#liveness.hasSpare && this.#liveness.spareFailed(now)
       case 'renewed': return this.#renewed(event.token, now)
       case 'perform': return this.outbox.add(event.operation, event.isUnsent)
       case 'forget': return this.outbox.remove(event.id)
@@ -87,6 +86,7 @@ export class Session {
       case 'tell': return this.#tell(event.frame)
       case 'state': return this.#standing.set(event.key, event.frame)
       case 'hurry': return this.#hurry(now)
+      case 'look': return this.#phase === 'online' && this.#look(now)
       case 'redial': return this.#phase === 'online' && this.#hangUp(now)
       case 'wake': return this.#wake(now)
       case 'stop': return this.#stop(now)
@@ -106,6 +106,7 @@ export class Session {
   #dial(now) {
     this.#phase = 'dialing'
     this.#until = now + this.timing.welcomeWithin
+    this.#liveness.dialled(this.backoff.failures, now)
     this.#actions.push({ do: 'dial', node: this.nodes.current })
   }
 
@@ -119,8 +120,9 @@ export class Session {
     }
     const toldToWait = this.#toldToWait
     this.#toldToWait = 0
-    const isExplained = this.outbox.suspectOfClosing(code)
-    this.#disconnected()
+    const isExplained = this.outbox.suspectOfClosing(code) ||
+      (code === 4409 && this.#liveness.mayHaveReplacedItself(now))
+    this.#disconnected(now)
     switch (isExplained ? undefined : code) {
       case 4401:
         return ++this.#refusedTokens > this.timing.maxRefusedTokens ? this.#end('signedOut') : this.#authorize(true)
@@ -132,8 +134,9 @@ export class Session {
     }
   }
 
-  #disconnected() {
-    this.#pingedAt = null
+  /** @param {number} now */
+  #disconnected(now) {
+    if (this.#liveness.reset(now)) this.#actions.push({ do: 'dropSpare' })
     this.inbox.disconnected()
     this.outbox.disconnected()
     this.#standing.disconnected()
@@ -175,21 +178,17 @@ export class Session {
     this.outbox = new Outbox(this.timing.outbox)
     this.inbox = new Inbox(this.timing.inbox)
     if (this.#phase === 'idle') return
-    this.#disconnected()
+    this.#disconnected(now)
     this.#end('idle')
   }
 
   // ------------------------------------------------------------------------------------------------------ time
 
-  /** When a socket that says nothing is asked whether it is alive, and then when it is taken for dead. */
-  get #silentAt() {
-    return this.#pingedAt === null ? this.#heardAt + this.#heartbeat : this.#pingedAt + this.timing.pongWithin
-  }
-
   /** @param {number} now */
-  #ping(now) {
-    this.#pingedAt = now
-    this.#tell({ op: 'ping' })
+  #look(now) {
+    if (this.#liveness.looked(now)) this.#tell({ op: 'ping' })
+    // The timers of a hidden tab are late, and it may hold the connection for a visible one.
+    this.#wake(now)
   }
 
   /**
@@ -198,16 +197,34 @@ export class Session {
    */
   #hurry(now) {
     if (this.#phase === 'waiting') this.#authorize(false)
-    else if (this.#phase === 'online' && this.#pingedAt === null) this.#ping(now)
+    else if (this.#phase === 'online' && this.#liveness.ping('urgent', now)) this.#tell({ op: 'ping' })
   }
 
   /** @param {number} now */
   #wake(now) {
     if (this.#phase === 'waiting' && now >= this.#until) return this.#authorize(false)
     if (this.#phase === 'dialing' && now >= this.#until) return this.#hangUp(now)
-    if (this.#phase !== 'online') return
+    if (this.#phase !== 'online' && this.#phase !== 'dialing') return
     if (now >= this.outbox.answerDueAt) return this.#hangUp(now)
-    if (now >= this.#silentAt) return this.#pingedAt === null ? this.#ping(now) : this.#hangUp(now)
+    switch (this.#liveness.step(this.outbox.waitingSince, now)) {
+      case 'ping': return this.#tell({ op: 'ping' })
+      case 'dialSpare': return this.#actions.push({ do: 'dialSpare', node: this.nodes.after(this.#liveness.spares) })
+      case 'dropSpare': return this.#actions.push({ do: 'dropSpare' })
+      case 'hangUp': return this.#hangUp(now)
+    }
+  }
+
+  /**
+   * The application sees the same statuses as after any lost connection.
+   * @param {Frame} welcome @param {number} now
+   */
+  #moveToSpare(welcome, now) {
+    this.nodes.next(this.#liveness.spares)
+    this.#liveness.moved(now)
+    this.#disconnected(now)
+    this.#actions.push({ do: 'useSpare' }, { do: 'status', status: 'offline', retryAt: now })
+    this.#actions.push({ do: 'status', status: 'connecting' })
+    this.#welcomed(welcome, now)
   }
 
   // ---------------------------------------------------------------------------------------------------- frames
@@ -215,8 +232,8 @@ export class Session {
   /** @param {Frame} frame @param {number} now */
   #received(frame, now) {
     if (this.#phase !== 'dialing' && this.#phase !== 'online') return
-    this.#heardAt = now
-    this.#pingedAt = null
+    if (this.#liveness.heard(now)) this.#actions.push({ do: 'dropSpare' })
+    if (frame.n) this.outbox.deliveredAt = now
     switch (frame.op) {
       case 'welcome': return this.#welcomed(frame, now)
       case 'pong': return
@@ -246,12 +263,14 @@ export class Session {
   #welcomed(welcome, now) {
     this.#phase = 'online'
     this.#since = now
-    this.#heartbeat = Math.max(1, welcome.heartbeat ?? 30) * 1_000
+    this.#liveness.heartbeat = Math.max(1, welcome.heartbeat ?? 30) * 1_000
     this.nodes.learn(welcome.nodes ?? [])
+    this.nodes.prefer(this.nodes.current)
     const isRestored = this.cluster && welcome.cluster_id !== this.cluster
-    if (isRestored) this.#actions.push({ do: 'deliver', frame: { op: 'restored', errors: this.outbox.dropChanges() } })
+    if (isRestored) this.#actions.push({ do: 'deliver', frame: { op: 'restored', errors: this.outbox.dropSeqs() } })
     this.cluster = welcome.cluster_id
-    this.#actions.push({ do: 'status', status: 'online' }, { do: 'deliver', frame: welcome })
+    const limited = welcome.limited === true && { limited: true }
+    this.#actions.push({ do: 'status', status: 'online', ...limited }, { do: 'deliver', frame: welcome })
     this.outbox.connected(welcome.max_frame)
   }
 

@@ -1,8 +1,9 @@
 import * as conversations from './conversation-copies.js'
 import { erased, isInMain, newer } from './copies.js'
+import { uncounted, watching } from './expiring.js'
 import { Growing } from './growing.js'
 import { mayEndSlowMode } from './outbox.js'
-import { asMessage, withOwnChange } from './own-changes.js'
+import { asMessage, hasOverridden, withOwnChange } from './own-changes.js'
 import { PendingOperations } from './pending.js'
 import { withMarks } from './receipts.js'
 import { Recent } from './recent.js'
@@ -111,6 +112,7 @@ export class State {
       case 'settings': return this.#update(id, known => ({ ...known, ...frame.settings }))
       case 'slowed': return this.#update(id, known => ({ ...known, slowed_until: frame.until }))
       case 'skipped': return this.#remove(id, frame.from, frame.to)
+      case 'gone': this.onGone({ conversationId: id, from: frame.target, to: frame.target }); return id
       case 'loaded': return this.#take(id, this.upToDate(frame.messages))
       case 'expired': return this.#expire(id)
       case 'typing': this.typing.set(id, frame.user_ids); return id
@@ -138,6 +140,12 @@ export class State {
     return timeline
   }
 
+  /** @param {string} id @returns {MessageRecord[]} all copies of the conversation's messages that are in memory */
+  held(id) {
+    const last = this.conversations.get(id)?.last_message
+    return [...this.timelines.get(id)?.all ?? [], ...this.recent.of(id), ...(last ? [last] : [])]
+  }
+
   /**
    * Messages of one conversation that were read from somewhere, as they are by now. Cleared ones are left out.
    * @param {MessageRecord[]} messages @param {number} [asked] what `recent.heard` was before they were read
@@ -158,7 +166,7 @@ export class State {
     if (message.pinned) this.onPinned({ conversationId: id, seq: message.seq, pinned: true })
     this.timelines.get(id)?.add(message)
     if (this.typing.has(id)) this.typing.set(id, (this.typing.get(id) ?? []).filter(user => user !== sender))
-    return this.#update(id, known => conversations.withMessage(known, message, this.me))
+    return this.#update(id, known => watching(conversations.withMessage(known, message, this.me), message, this.me))
   }
 
   /** @param {MessageRecord} told */
@@ -178,7 +186,8 @@ export class State {
   /** @param {string} id @param {MessageRecord[]} copies of messages that may be held */
   #take(id, copies) {
     for (const copy of copies) this.timelines.get(id)?.update(copy.seq, held => newer(held, copy))
-    return this.#update(id, known => copies.reduce(conversations.withCopy, known))
+    return this.#update(id, known =>
+      copies.reduce((next, copy) => watching(conversations.withCopy(next, copy), copy, this.me), known))
   }
 
   /** @param {Frame} frame */
@@ -238,12 +247,17 @@ export class State {
     this.pending.receive(frame)
     if (!answer) return id
     if (op === 'send') return this.#message({ op: 'message', ...asMessage(operation, this.me, answer) })
-    this.#announce({ ...operation, ...answer, kind: op, target: seq })
+    const change = { ...operation, ...answer, kind: op, target: seq }
+    if (!this.recent.of(id).some(copy => hasOverridden(copy, change))) this.#announce(change)
     /** @param {MessageRecord} held */
-    const change = held => (held.seq === seq ? this.withAccepted(held, frame) : held)
-    if (this.hasRevisions) this.recent.update(id, seq, change)
-    this.timelines.get(id)?.update(seq, change)
-    return this.#update(id, known => conversations.withLast(known, change))
+    const show = held => (held.seq === seq ? this.withAccepted(held, frame) : held)
+    if (this.hasRevisions) this.recent.update(id, seq, show)
+    this.timelines.get(id)?.update(seq, show)
+    return this.#update(id, known => {
+      // No frame tells a device of its own change, and its next message has to show that it has everything.
+      const last_seq = answer.seq === known.last_seq + 1 ? answer.seq : known.last_seq
+      return { ...conversations.withLast(known, show), last_seq }
+    })
   }
 
   /**
@@ -297,11 +311,13 @@ export class State {
     const { id } = conversation
     const [known, told] = [this.conversations.get(id), { ...conversation, left }]
     if (!known && !told.members) return void this.recent.addPart(told)
-    const both = [told, this.recent.takePart(id) ?? []].flat().reduce(conversations.merged, known)
+    const both = [told, this.recent.takePart(id) ?? []].flat()
+      .reduce(conversations.merged, known && uncounted(known, this.now))
     const current = conversations.withLast(both, last => this.upToDate([last])[0] ?? null)
     const whole = this.recent.after(current)
       .reduce((next, each) => conversations.withMessage(next, each, this.me), current)
-    this.conversations.set(id, conversations.expired({ ...whole, own_read: both.own_read }, this.now))
+    const next = conversations.expired({ ...whole, own_read: both.own_read }, this.now)
+    this.conversations.set(id, next.last_message ? watching(next, next.last_message, this.me) : next)
     if (known && both.cleared_to > (known.cleared_to ?? 0)) this.#remove(id, 0, both.cleared_to)
     return id
   }

@@ -58,6 +58,8 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
     #following
     /** Counts the calls, so that a late answer does not replace a newer one. */
     #calls = 0
+    /** @type {string | undefined} */
+    #rootId
 
     /**
      * @param {Core} core @param {string} id @param {number} seq @param {() => void} closed
@@ -79,9 +81,13 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       const { state, views } = this.#core
       const list = this.listState()
       const { left, thread_marks: marks = {} } = state.conversations.get(this.id) ?? {}
-      const { root, replies } = views.root(state.timelines.get(this.id)?.lookUp(this.seq), this.#told?.root)
+      const held = this.hasLostRoot ? undefined : state.timelines.get(this.id)?.lookUp(this.seq)
+      const { root, replies } = views.root(held, this.#told?.root)
+      this.#rootId ??= held?.id
       const written = list.messages.filter(({ mine, seq }) => mine && seq).at(-1)?.seq ?? 0
-      const readSeq = (this.#readSeq = Math.max(this.#readSeq, marks[this.seq] ?? 0, marks[0] ?? 0, written))
+      this.#readSeq = Math.max(this.#readSeq, marks[this.seq] ?? 0, marks[0] ?? 0)
+      // A reply counts as reading until a node has told whether it did.
+      const readSeq = Math.max(this.#readSeq, written > (this.#told?.root.replies?.last_seq ?? 0) ? written : 0)
       const following = this.#following ?? this.#told?.following ?? false
       const unread = following && !left && readSeq < (replies?.lastSeq ?? 0) ? this.#told?.unread ?? 0 : 0
       return { ...list, root, replies, following, unread, readSeq }
@@ -140,10 +146,13 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
     /** @param {ThreadRecord} told @param {number} asked */
     #learn(told, asked) {
       const [core, { id, seq }] = [this.#core, this]
+      const given = /** @type {import('./wire').MessageRecord} */ (told.root)
+      if (this.hasLostRoot && given.id !== this.#rootId) return this.close()
+      this.#rootId = given.id
+      this.hasLostRoot = false
       // The text of the root is kept in the timeline alone, where deletions reach it.
       this.#told = { ...told, root: { seq, replies: told.root.replies, unavailable: told.root.unavailable } }
       this.#readSeq = Math.max(this.#readSeq, told.read_seq)
-      const given = /** @type {import('./wire').MessageRecord} */ (told.root)
       const [root = null] = told.root.unavailable ? [] : core.state.upToDate([given], asked)
       const { quoted } = core.state.timeline(id).thread(seq)
       if (!root || !quoted.get(seq)) quoted.set(seq, root)
@@ -157,7 +166,7 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       const { op, operation, answer } = frame
       if (op === 'cleared') return this.close()
       if (op === 'restored') {
-        [this.#told, this.#readSeq] = [undefined, 0]
+        [this.#told, this.#readSeq, this.hasLostRoot] = [undefined, 0, true]
         this.#core.state.stale.add(this.id)
       }
       const { conversation_id: id, thread } = answer ? operation : frame

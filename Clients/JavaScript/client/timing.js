@@ -11,8 +11,20 @@ export const timing = {
   lastingAfter: 5_000,
   /** From dialling to the welcome. */
   welcomeWithin: 10_000,
-  /** From a ping to anything that is heard. */
-  pongWithin: 5_000,
+  liveness: {
+    /** An operation may be unanswered for this long before a ping follows it. */
+    pingAfter: 1_500,
+    /** A page that somebody looks at pings after this much silence. */
+    pingWhileVisible: 5_000,
+    /** How long a ping may be unanswered before a spare connection is dialled. It grows on a slow line. */
+    patience: { least: 1_500, most: 10_000 },
+    /** A connection is given up so long after a ping. The shorter time is for one that was doubtful before the ping. */
+    pongWithin: { usual: 20_000, urgent: 5_000 },
+    /** A second move within this time suggests that the line is slow, rather than the nodes. */
+    calmAfter: 15_000,
+    /** After more failures in a row, a dial gets no spare, because that would only add load. */
+    maxFailures: 4,
+  },
   /** Tokens in a row that did not lead to a lasting session. */
   maxRefusedTokens: 3,
   /** Between two requests for a token in place of one that expires: a quarter of the time left, within these. */

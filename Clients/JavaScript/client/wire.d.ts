@@ -158,6 +158,8 @@ export interface ConversationRecord {
   last_message?: MessageRecord | null
   /** Its place in the list. */
   active_at?: number
+  /** The device adds this: the unread messages that it knows to expire. */
+  expiring?: { seq: number; at: number; mentions_me: boolean }[]
   muted_until?: number | null
   archived?: boolean
   pinned?: boolean

@@ -18,7 +18,8 @@ class Harness {
   }
 
   /** @param {any} step */
-  happens({ start, receive, closed, token, perform, stored, wait }) {
+  happens({ start, receive, closed, token, perform, stored, wait, spare }) {
+    if (spare) return this.feed({ type: spare === 'failed' ? 'spareFailed' : 'spareWelcomed', frame: WELCOME })
     if (start) return this.feed({ type: 'start' })
     if (receive) return this.feed({ type: 'received', frame: receive })
     if (closed !== undefined) return this.feed({ type: 'closed', code: closed ?? undefined })
@@ -42,7 +43,7 @@ class Harness {
       case 'authorize': this.isRenewing = false; return [{ authorize: true }]
       case 'renew': this.isRenewing = true; return [{ authorize: true }]
       case 'dial': this.node = action.node; return [{ dial: true }]
-      case 'hangUp': return [{ hangUp: true }]
+      case 'hangUp': case 'dialSpare': case 'dropSpare': case 'useSpare': return [{ [action.do]: true }]
       case 'write': return [{ write: action.frame }]
       case 'update': return [{ update: action.frame }]
       case 'deliver': return action.frame.op === 'welcome' ? [] : [{ deliver: action.frame }]
@@ -82,7 +83,7 @@ function assertDone(did, expected = [], step) {
   assert.deepEqual(seen, expected, `after ${JSON.stringify(step)}`)
 }
 
-for (const file of ['connecting', 'sending', 'receiving']) {
+for (const file of ['connecting', 'sending', 'receiving', 'leaving']) {
   suite(`vectors: ${file}`, () => {
     for (const { name, online, steps } of vectors(file)) {
       test(name, () => {

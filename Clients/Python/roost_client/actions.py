@@ -26,6 +26,23 @@ class Dial:
 
 
 @dataclass(frozen=True, slots=True)
+class DialSpare:
+    """Dial a second connection beside one that has fallen silent."""
+
+    node: str
+
+
+@dataclass(frozen=True, slots=True)
+class DropSpare:
+    pass
+
+
+@dataclass(frozen=True, slots=True)
+class UseSpare:
+    """Close the connection, and put the spare in its place."""
+
+
+@dataclass(frozen=True, slots=True)
 class HangUp:
     pass
 
@@ -51,4 +68,4 @@ class Report:
     retry_at: float | None = None
 
 
-Action: TypeAlias = Authorize | Renew | Dial | HangUp | Write | Deliver | Report
+Action: TypeAlias = Authorize | Renew | Dial | DialSpare | DropSpare | UseSpare | HangUp | Write | Deliver | Report

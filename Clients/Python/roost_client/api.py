@@ -1,6 +1,6 @@
 """Calls of the HTTP API as the signed-in user."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from typing import Any
 from urllib.parse import quote
 
@@ -13,7 +13,8 @@ from .sign_in import SignIn
 class Api:
     """Makes any call of docs/reference/client-protocol.md, also those for which this library has no method."""
 
-    def __init__(self, http: Http, sign_in: SignIn) -> None:
+    def __init__(self, http: Http, sign_in: SignIn, on_seq: Callable[[str, int], None] = lambda *_: None) -> None:
+        self._on_seq = on_seq
         self._http = http
         self._sign_in = sign_in
 
@@ -35,6 +36,21 @@ class Api:
     async def call(
         self, method: str, path: str, body: Frame | None = None, *, query: dict[str, str] | None = None
     ) -> Any:
+        answer = await self._call(method, path, body, query)
+        if path.startswith("/conversations"):
+            self._note_seqs(answer)
+        return answer
+
+    def _note_seqs(self, answer: object) -> None:
+        """What the application has loaded counts as seen when it writes its next message."""
+        match answer:
+            case {"id": str(id), "last_seq": int(seq)} | {"conversation_id": str(id), "seq": int(seq)}:
+                self._on_seq(id, seq)
+            case {"conversations": list(items)} | list(items):
+                for item in items:
+                    self._note_seqs(item)
+
+    async def _call(self, method: str, path: str, body: Frame | None, query: dict[str, str] | None) -> Any:
         token = await self._sign_in.token()
         try:
             return await self._http.call(method, path, body, query=query, token=token)

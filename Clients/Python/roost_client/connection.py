@@ -3,13 +3,27 @@
 import asyncio
 import logging
 import math
+import time
 from collections.abc import Callable, Coroutine
 from typing import Any
 from urllib.parse import urlencode
 
 import aiohttp
 
-from .actions import Action, Authorize, Deliver, Dial, HangUp, Renew, Report, Status, Write
+from .actions import (
+    Action,
+    Authorize,
+    Deliver,
+    Dial,
+    DialSpare,
+    DropSpare,
+    HangUp,
+    Renew,
+    Report,
+    Status,
+    UseSpare,
+    Write,
+)
 from .cluster_time import Bookmark
 from .errors import RoostError, SignedOut
 from .frames import Frame
@@ -31,7 +45,10 @@ class Connection:
         bookmark: Bookmark,
         on_frame: Callable[[Frame, bool], None],
         on_status: Callable[[Status, SignedOut | None], None],
+        now: Callable[[], float] = time.time,
     ) -> None:
+        self.now = now
+        """The cluster's time."""
         self.session = session
         self._client = client
         self._sign_in = sign_in
@@ -41,6 +58,8 @@ class Connection:
         self._loop = asyncio.get_running_loop()
         self._timer: asyncio.TimerHandle | None = None
         self._socket: Socket | None = None
+        self._spare: Socket | None = None
+        """It is being dialled beside a socket that has fallen silent."""
         self._token = ""
         self._offered = ""
         """The token that is to replace it, until the node has said whether it does."""
@@ -62,13 +81,13 @@ class Connection:
         self.act()
         for task in self._tasks:
             task.cancel()
-        if self._socket:
-            await self._socket.ended()
+        for socket in filter(None, (self._socket, self._spare)):
+            await socket.ended()
 
     def _perform(self, action: Action) -> None:
         match action:
             case Write(frame) if self._socket:
-                self._socket.write(frame)
+                self._socket.write(self._with_age(frame))
             case Deliver(frame, again):
                 self._on_frame(frame, again)
             case Authorize(refused):
@@ -76,12 +95,43 @@ class Connection:
             case Renew():
                 self.start(self._renew())
             case Dial(node):
-                url = node.replace("http", "ws", 1) + self._path()
-                self._socket = Socket(self._client, url, self._token, self._received, self._closed)
+                self._socket = self._dial(node)
+            case DialSpare(node):
+                self._spare = self._dial(node)
+            case DropSpare() if self._spare:
+                self._spare.close()
+            case UseSpare() if self._socket:
+                self._socket.close()
+                self._socket, self._spare = self._spare, self._socket
             case HangUp() if self._socket:
                 self._socket.close()
             case Report(status):
                 self._on_status(status, self._why)
+
+    def _with_age(self, frame: Frame) -> Frame:
+        """The age of a change goes by the cluster's time, which also runs while the program is stopped."""
+        sent = dict(frame)
+        if "chosen_at" in sent:
+            sent["age_ms"] = max(0, round((self.now() - sent.pop("chosen_at")) * 1_000))
+        return sent
+
+    def _dial(self, node: str) -> Socket:
+        def received(frame: Frame) -> None:
+            if socket is self._socket:
+                self._received(frame)
+            elif frame.get("op") == "welcome":
+                self.session.spare_welcomed(frame, self._loop.time())
+                self.act()
+
+        def closed(code: int | None) -> None:
+            if socket is self._socket:
+                self.session.closed(code, self._loop.time())
+            else:
+                self.session.spare_failed(self._loop.time())
+            self.act()
+
+        socket = Socket(self._client, node.replace("http", "ws", 1) + self._path(), self._token, received, closed)
+        return socket
 
     def start(self, work: Coroutine[Any, Any, None]) -> None:
         """Runs it until the connection is closed at the latest."""
@@ -137,10 +187,6 @@ class Connection:
             # Accepted or refused for good: either way, the next one has to be another.
             self._token = self._offered
         self.session.received(frame, self._loop.time())
-        self.act()
-
-    def _closed(self, code: int | None) -> None:
-        self.session.closed(code, self._loop.time())
         self.act()
 
     def _wake(self) -> None:

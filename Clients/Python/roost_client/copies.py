@@ -15,7 +15,7 @@ from .records import Message, tombstone
 
 MAX_COPIES = 2_048
 UPDATE_WITHIN = 1.0
-"""How long an `updated` frame may take. A node sends none while its window is full, so then it is asked instead."""
+"""How long an `updated` frame may take. A node sends none while its window is full, so then it is asked at once."""
 
 
 class _Copy(NamedTuple):
@@ -29,7 +29,14 @@ class _Copy(NamedTuple):
 class Copies:
     """Keeps the copy with the higher revision, and asks a node for one that is missing. `now` is the cluster's time."""
 
-    def __init__(self, history: History, deliveries: Deliveries, now: Callable[[], float]) -> None:
+    def __init__(
+        self,
+        history: History,
+        deliveries: Deliveries,
+        now: Callable[[], float],
+        is_crowded: Callable[[], bool] = lambda: False,
+    ) -> None:
+        self._is_crowded = is_crowded
         self._history = history
         self._deliveries = deliveries
         self._now = now
@@ -38,14 +45,18 @@ class Copies:
         self._is_told = False
         """Whether the cluster offers `state`, and so sends the new copy after each change."""
         self._news = asyncio.Event()
+        self._restored_at = -math.inf
+        """When this client has learned of a restore. Older messages may be lost, and others have their seqs."""
 
     def received(self, frame: Frame) -> None:
         match frame:
             case {"op": "welcome"}:
                 self._is_told = "state" in frame.get("features", [])
                 self._copies.clear()
+                self._restored_at = min(self._restored_at, frame.get("time", math.inf))
             case {"op": "restored"}:
                 self._cleared.clear()
+                self._restored_at = math.inf
             case {"op": "updated", "message": {"hidden": True, "conversation_id": id, "seq": seq}}:
                 self.hide(id, seq)
             case {"op": "updated", "message": message}:
@@ -81,6 +92,16 @@ class Copies:
             if len(self._cleared) > MAX_COPIES:
                 del self._cleared[next(iter(self._cleared))]
 
+    def may_be_lost(self, message: Message) -> bool:
+        return message.sent_at < self._restored_at
+
+    async def is_lost(self, message: Message) -> bool:
+        """Whether the cluster was restored without this message."""
+        if self.may_be_lost(message):
+            copy = await self.latest(message.conversation_id, message.seq)
+            return copy is None or copy.id != message.id
+        return False
+
     async def latest(self, conversation: str, seq: int) -> Message | None:
         """None if the user has hidden or cleared it."""
         return await self._deliveries.patiently(lambda: self._latest(conversation, seq))
@@ -90,7 +111,7 @@ class Copies:
             match copy := self._copies.get((conversation, seq)):
                 case _Copy(message=message, due_at=None):
                     return message and self.shown(message)
-                case _Copy(due_at=float(due_at)) if time.monotonic() < due_at:
+                case _Copy(due_at=float(due_at)) if time.monotonic() < due_at and not self._is_crowded():
                     self._news.clear()
                     with suppress(TimeoutError):
                         await asyncio.wait_for(self._news.wait(), due_at - time.monotonic())

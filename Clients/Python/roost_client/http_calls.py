@@ -3,6 +3,7 @@
 import asyncio
 import io
 import json
+from itertools import pairwise
 from typing import Any
 
 import aiohttp
@@ -11,9 +12,12 @@ from .errors import RoostError, Unreachable
 from .frames import Frame, well_formed
 from .nodes import Nodes
 
-TIMEOUT = aiohttp.ClientTimeout(total=10)
-TRANSFER_TIMEOUT = aiohttp.ClientTimeout(total=600, sock_connect=10, sock_read=60)
+TIMEOUT = aiohttp.ClientTimeout(sock_connect=10, sock_read=10)
+"""Only silence counts, so that a slow line is not taken for a dead node."""
+TRANSFER_TIMEOUT = aiohttp.ClientTimeout(total=3_600, sock_connect=10, sock_read=60)
 MOST_PATIENCE = 2.0
+HEDGE_AFTER = 3.0
+"""A repeatable request also goes to the next node if the first has not begun to answer within this time."""
 
 
 class Http:
@@ -37,7 +41,7 @@ class Http:
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         options = {"params": _well_formed(query), "json": _well_formed(body), "headers": headers, "timeout": TIMEOUT}
         if not repeatable:
-            return await self._ask(self._nodes.current, method, f"/api{path}", options)
+            return await self._ask(self._nodes.for_requests[0], method, f"/api{path}", options)
         return await self._ask_twice(method, f"/api{path}", options)
 
     async def transfer(
@@ -62,21 +66,43 @@ class Http:
         return await self._ask_each(method, path, options)
 
     async def _ask_each(self, method: str, path: str, options: dict[str, Any]) -> Any:
-        *others, last = self._nodes.all
-        for node in others:
+        nodes = self._nodes.for_requests
+        for node, spare in pairwise(nodes):
             try:
-                return await self._ask(node, method, path, options)
+                return await self._ask_with_spare(node, spare, method, path, options)
             except RoostError as error:
                 if not _may_pass_elsewhere(error):
                     raise
-        return await self._ask(last, method, path, options)
+        return await self._ask_with_spare(nodes[-1], nodes[0], method, path, options)
 
-    async def _ask(self, node: str, method: str, path: str, options: dict[str, Any]) -> Any:
+    async def _ask_with_spare(self, node: str, spare: str, method: str, path: str, options: dict[str, Any]) -> Any:
+        """Asks `spare` as well if `node` stays silent. Files are too large to be sent twice at once."""
+        has_begun = asyncio.Event()
+        tasks = [first := asyncio.create_task(self._ask(node, method, path, options, has_begun))]
+        try:
+            await asyncio.wait(tasks, timeout=HEDGE_AFTER)
+            if not first.done() and not has_begun.is_set() and path.startswith("/api/"):
+                tasks.append(second := asyncio.create_task(self._ask(spare, method, path, options)))
+                await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+                if second.done() and not getattr(second.exception(), "retryable", False) and not first.done():
+                    return second.result()
+            return await first
+        finally:
+            for task in tasks:
+                task.cancel()
+
+    async def _ask(
+        self, node: str, method: str, path: str, options: dict[str, Any], has_begun: asyncio.Event | None = None
+    ) -> Any:
         if data := options.get("data"):
             # Written in pieces, so that a large file does not hold up the event loop.
             options = options | {"data": io.BytesIO(data)}
         try:
             async with self._client.request(method, node + path, **options) as answer:
+                if has_begun:
+                    has_begun.set()
+                if answer.status < 500:
+                    self._nodes.prefer(node)
                 if answer.ok:
                     return await (answer.json() if path.startswith("/api/") else answer.read())
                 raise await _refusal(answer)

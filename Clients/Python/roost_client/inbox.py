@@ -14,6 +14,7 @@ MAX_CONVERSATIONS = 16_384
 class _Progress:
     received: int = 0
     stored: int = 0
+    known: int = 0
 
 
 class Inbox:
@@ -27,6 +28,7 @@ class Inbox:
         """Deliveries of this session that cannot be acknowledged yet: `n`, conversation, `seq`."""
         self._ready = 0
         self._acknowledged = 0
+        self.window = 256
         self.due_at = math.inf
         """When to acknowledge what is ready."""
 
@@ -47,6 +49,20 @@ class Inbox:
             progress.stored = min(progress.stored, seq - 1)
         self._open.append((delivery["n"], conversation, seq))
         return is_new
+
+    def note(self, conversation: str, seq: int) -> None:
+        """The device has this seq from elsewhere: its own operation got it, or an HTTP response had it."""
+        progress = self._touch(conversation)
+        progress.known = max(progress.known, seq)
+
+    def last_seq(self, conversation: str) -> int:
+        progress = self._progress.get(conversation, _Progress())
+        return max(progress.received, progress.known)
+
+    @property
+    def is_crowded(self) -> bool:
+        """Whether so much is unacknowledged that a node may be holding `updated` frames back."""
+        return 2 * (len(self._open) + self._ready - self._acknowledged) >= self.window
 
     def receive_copy(self, n: int, conversation: str) -> None:
         """An `updated` frame is only kept in memory, so it waits for nothing but the deliveries before it."""

@@ -14,7 +14,7 @@ class Nodes:
     def __init__(self, urls: Iterable[str], random: Callable[[], float]) -> None:
         self._random = random
         self._urls: list[str] = []
-        self._current = 0
+        self._current = self._preferred = 0
         named = list(urls)
         if not named or not all(map(_address, named)):
             raise ValueError(f"addresses of nodes look like http://localhost:8001, and not so: {named}")
@@ -31,8 +31,19 @@ class Nodes:
         """All of them, the current one first."""
         return self._urls[self._current :] + self._urls[: self._current]
 
-    def next(self) -> None:
-        self._current = (self._current + 1) % len(self._urls)
+    @property
+    def for_requests(self) -> list[str]:
+        """All of them for an HTTP request, beginning with the one that has answered last."""
+        return self._urls[self._preferred :] + self._urls[: self._preferred]
+
+    def prefer(self, node: str) -> None:
+        self._preferred = self._urls.index(node)
+
+    def after(self, places: int) -> str:
+        return self._urls[(self._current + places) % len(self._urls)]
+
+    def next(self, places: int = 1) -> None:
+        self._preferred = self._current = (self._current + places) % len(self._urls)
 
     def learn(self, urls: Iterable[str]) -> None:
         new = {address for address in map(_address, urls) if address and address not in self._urls}

@@ -7,11 +7,14 @@ from typing import Any
 from .connection import Connection
 from .errors import Disconnected, RoostError
 from .frames import Frame, check_size, repaired
+from .outbox import without_seqs
 from .store import Store
 
 log = logging.getLogger("roost_client")
 
 MAX_PENDING = 1_024
+CHOICES = ("edit", "react", "vote", "pin")
+"""Of two such changes from different devices, the one that was chosen later counts."""
 ERASE_AFTER = 1.0
 """How long the text of an answered operation may stay on disk: less than the shortest `ttl`."""
 
@@ -40,6 +43,10 @@ class Operations:
             answer = self._answers.get(id)
             if answer is None:
                 operation = repaired({"op": op, "id": id, "conversation_id": conversation, **fields})
+                if op == "send":
+                    operation["read_seq"] = self._connection.session.inbox.last_seq(conversation)
+                elif op in CHOICES:
+                    operation["chosen_at"] = round(self._connection.now(), 3)
                 check_size(operation)
                 self._store.add(operation)
                 answer = self._perform(operation)
@@ -59,6 +66,13 @@ class Operations:
             answer.set_result(frame)
         else:
             answer.set_exception(RoostError(frame["code"], frame.get("detail", "")))
+
+    def restored(self) -> None:
+        """Stores the messages as the session has rewritten them."""
+        for send in [each for each in self._store.outbox if each["op"] == "send" and each["id"] in self._answers]:
+            plain = without_seqs(send)
+            self._answers[plain["id"]] = self._answers.pop(send["id"])
+            self._store.replace(send["id"], plain)
 
     def end(self, reason: Disconnected) -> None:
         """There will be no answers. What is in the store is sent the next time."""

@@ -1,7 +1,9 @@
 """What the application did and the cluster has not answered yet."""
 
 import math
+import uuid
 from dataclasses import dataclass
+from itertools import islice
 
 from .errors import RoostError
 from .frames import MAX_FRAME, Frame, check_size, repaired, too_large
@@ -17,6 +19,15 @@ CLOSED_FOR = {
 
 def is_slow_mode(error: Frame) -> bool:
     return error.get("code") == "rate_limited" and str(error.get("detail")).startswith("slow mode")
+
+
+def without_seqs(send: Frame) -> Frame:
+    """A message for a cluster that was restored, and gives known seqs to other messages. A reply becomes a plain one."""
+    plain = {key: value for key, value in send.items() if key not in ("reply_to", "thread", "also_in_main")}
+    # The id of an answer is a UUIDv5 of a seq, so the answer to another message may need it now.
+    if send["id"][14:15] == "5":
+        plain["id"] = str(uuid.uuid5(uuid.UUID(send["id"]), "restored"))
+    return plain | {"read_seq": 0}
 
 
 @dataclass(slots=True)
@@ -48,6 +59,8 @@ class Outbox:
         self._doubtful: set[str] = set()
         """One of these has made a node close the socket, so only one operation is under way at a time."""
         self._failed: list[Frame] = []
+        self.delivered_at = 0.0
+        """When the last message arrived. On a slow line, answers wait behind those."""
 
     def add(self, operation: Frame) -> None:
         try:
@@ -67,6 +80,13 @@ class Outbox:
     def changes(self) -> list[str]:
         """The ids of the operations that change a message, which they name by its `seq`."""
         return [id for id, entry in self._entries.items() if entry.operation["op"] != "send"]
+
+    def drop_seqs(self) -> None:
+        """The cluster was restored."""
+        for entry in self._entries.values():
+            entry.operation = without_seqs(entry.operation)
+        self._entries = {entry.operation["id"]: entry for entry in self._entries.values()}
+        self._doubtful.clear()
 
     def connected(self, max_frame: int) -> None:
         self.max_frame = min(max_frame, MAX_FRAME)
@@ -167,7 +187,14 @@ class Outbox:
     def answer_due_at(self) -> float:
         """When the connection counts as dead, because something was not answered."""
         written = (entry.written_at for entry in self._entries.values() if entry.written_at is not None)
-        return next(written, math.inf) + ANSWER_WITHIN
+        return max(next(written, math.inf), self.delivered_at) + ANSWER_WITHIN
+
+    @property
+    def waiting_since(self) -> float:
+        """When the operations under way have reached the node, even at 64 kbit/s."""
+        entries = ((each.written_at, each.size) for each in self._entries.values() if each.written_at is not None)
+        written = list(islice(entries, self._under_way))
+        return min((at for at, _ in written), default=math.inf) + sum(size for _, size in written) // 8_192
 
     def _is_under_way(self, conversation: str) -> bool:
         return any(

@@ -37,7 +37,7 @@ from .ids import answer_id, new_id
 from .invites import Invites
 from .nodes import Nodes
 from .operations import Operations
-from .outbox import is_slow_mode
+from .outbox import is_slow_mode, without_seqs
 from .people import People
 from .previews import preview_of
 from .read_marks import ReadMarks
@@ -132,12 +132,15 @@ class Roost:
     def __init__(
         self, nodes: Nodes, client: aiohttp.ClientSession, http: Http, sign_in: SignIn, store: Store, start: Start
     ) -> None:
-        self.api = Api(http, sign_in)
+        session = Session(nodes, random.random)
+        self.api = Api(http, sign_in, lambda conversation, seq: session.inbox.note(conversation, seq))
         self.account = Account(self.api, sign_in)
         self.files = Files(self.api, http)
         self.history = History(self.api)
         self._deliveries = Deliveries(self._handled)
-        self._copies = Copies(self.history, self._deliveries, lambda: self._clock.at(_uptime()))
+        self._copies = Copies(
+            self.history, self._deliveries, lambda: self._clock.at(_uptime()), lambda: session.inbox.is_crowded
+        )
         self.conversations = Conversations(self.api, self._copies.clear, self.stream)
         self.invites = Invites(self.api, nodes.home, self.stream)
         self.people = People(self.api)
@@ -154,8 +157,9 @@ class Roost:
         self._bookmark = Bookmark(start, is_known=store.get("cluster") is not None, since=since, newest=newest)
         self._watched: list[str] = []
         self._refused: list[str] = []
-        session = Session(nodes, random.random)
-        self._connection = Connection(session, client, sign_in, self._bookmark, self._received, self._status_changed)
+        self._connection = Connection(
+            session, client, sign_in, self._bookmark, self._received, self._status_changed, self.now
+        )
         self._operations = Operations(store, self._connection)
         self._streams = Streams(self._connection, lambda message, fields: self._change(message, "edit", **fields))
         session.cluster = store.get("cluster")
@@ -169,6 +173,11 @@ class Roost:
     def user_id(self) -> str:
         """The user's own id; empty before the first connection."""
         return self._sign_in.user_id
+
+    @property
+    def limited(self) -> bool:
+        """It is online, but its node reaches no majority of the cluster, and no other is better. Messages may wait."""
+        return self._connection.session.is_limited
 
     def now(self) -> float:
         """The cluster's time, to compare with `expires_at` and `muted_until`. This machine's until a node has told."""
@@ -260,6 +269,9 @@ class Roost:
         id = answer_id(message.conversation_id, message.seq, part)
         if message.thread and extras.get("thread", message.seq) == message.seq:
             extras["thread"] = message.thread
+        if await self._copies.is_lost(message):
+            id, extras["thread"] = answer_id(message.id, message.seq, part), None
+            extras.pop("reply_to", None)
         try:
             if isinstance(content, AsyncIterable):
                 return await self._stream_once(id, message.conversation_id, content, extras)
@@ -338,7 +350,10 @@ class Roost:
         if "thread" in fields or poll:
             await self.threads.require()
         fields = repaired(fields)
+        cluster = self._connection.session.cluster
         accepted = await self._operations.perform("send", id, conversation_id, fields)
+        if cluster not in (None, self._connection.session.cluster):
+            fields = without_seqs(fields | {"id": id})
         if "ttl" in extras:
             fields["expires_at"] = accepted["sent_at"] + extras["ttl"]
         sent = Message.of({**fields, **accepted, "sender_id": self.user_id})
@@ -402,6 +417,8 @@ class Roost:
         return await self._change(message, "edit", type=message.type, content=message.content, **extras)
 
     async def _change(self, message: Message, op: str, **fields: Any) -> Message:
+        if await self._copies.is_lost(message):
+            raise RoostError("unknown_message", "the cluster was restored from a backup")
         target = repaired({"seq": message.seq, **fields})
         accepted = await self._operations.perform(op, new_id(), message.conversation_id, target)
         return await self._copy_after(message, accepted)
@@ -427,6 +444,16 @@ class Roost:
         self._mark(message, None, **({"threads": True} if threads else {}))
 
     def _mark(self, message: Message, thread: int | None, **flags: bool) -> None:
+        async def unless_lost() -> None:
+            if not await self._copies.is_lost(message):
+                self._tell_mark(message, thread, **flags)
+
+        if self._copies.may_be_lost(message):
+            self._connection.start(unless_lost())
+        else:
+            self._tell_mark(message, thread, **flags)
+
+    def _tell_mark(self, message: Message, thread: int | None, **flags: bool) -> None:
         if seq := self._marks.after(message, self.user_id, self.now(), thread, **flags):
             if not thread:
                 self._news.read(message.conversation_id, seq)
@@ -487,6 +514,7 @@ class Roost:
                 self._operations.answered(frame)
                 self._keep_bookmark()
             case "restored":
+                self._operations.restored()
                 self._store.forget_handled()
                 self._deliveries.forget()
                 self._marks.seen.clear()

@@ -4,12 +4,26 @@ import math
 from collections.abc import Callable
 from typing import Literal
 
-from .actions import Action, Authorize, Deliver, Dial, HangUp, Renew, Report, Status, Write
+from .actions import (
+    Action,
+    Authorize,
+    Deliver,
+    Dial,
+    DialSpare,
+    DropSpare,
+    HangUp,
+    Renew,
+    Report,
+    Status,
+    UseSpare,
+    Write,
+)
 from .backoff import Backoff
 from .errors import RoostError
 from .frames import MAX_FRAME, Frame, check_size, repaired
 from .ids import new_id
 from .inbox import Inbox
+from .liveness import WELCOME_WITHIN, Liveness
 from .nodes import Nodes
 from .outbox import Outbox, is_slow_mode
 from .renewal import Renewal
@@ -18,8 +32,6 @@ LATER = 5.0
 """How long to stay away at least from a node that says "too many"; four times as long at most."""
 LASTING_AFTER = 5.0
 """A session that lasted so long ends the row of failures."""
-WELCOME_WITHIN = 10.0
-PONG_WITHIN = 5.0
 MAX_REFUSED_TOKENS = 3
 
 
@@ -38,15 +50,15 @@ class Session:
         self.renewal = Renewal()
         self.cluster: str | None = None
         """The `cluster_id` that all known seqs belong to."""
+        self.is_limited = False
+        """The node of the open session reaches no majority of its cluster."""
         self._backoff = Backoff(random)
         self._actions: list[Action] = []
         self._phase: Literal["idle", "authorizing", "dialing", "online", "waiting"] = "idle"
         self._online_since = 0.0
         self._until = math.inf
         """When the phase is over: the next attempt is due, or an answer is missing."""
-        self._heartbeat = 30.0
-        self._heard_at = 0.0
-        self._pinged_at: float | None = None
+        self._liveness = Liveness()
         self._refused_tokens = 0
         self._told_to_wait = 0.0
         self._kept: dict[str, Frame] = {}
@@ -56,9 +68,10 @@ class Session:
 
     @property
     def wake_at(self) -> float:
+        silent_at = self._liveness.due_at(self.outbox.waiting_since)
         if self._phase != "online":
-            return self._until
-        times = self._silent_at, self.inbox.due_at, self.outbox.release_at, self.outbox.answer_due_at
+            return min(self._until, silent_at if self._phase == "dialing" else math.inf)
+        times = silent_at, self.inbox.due_at, self.outbox.release_at, self.outbox.answer_due_at
         return min(*times, self.renewal.due_at, *self._kept_due.values())
 
     def act(self, now: float) -> list[Action]:
@@ -80,7 +93,7 @@ class Session:
             self._acknowledge(math.inf)
         if self._phase in ("online", "dialing"):
             self._actions.append(HangUp())
-        self._disconnected()
+        self._disconnected(0)
         self._end("idle")
 
     def authorized(self, now: float) -> None:
@@ -88,6 +101,7 @@ class Session:
         if self._phase == "authorizing":
             self._phase = "dialing"
             self._until = now + WELCOME_WITHIN
+            self._liveness.dialled(self._backoff.failures, now)
             self._actions.append(Dial(self.nodes.current))
 
     def signed_out(self) -> None:
@@ -117,7 +131,8 @@ class Session:
             self._refused_tokens = 0
         told_to_wait, self._told_to_wait = self._told_to_wait, 0.0
         is_explained = self.outbox.suspect_of_closing(code)
-        self._disconnected()
+        is_explained |= code == 4409 and self._liveness.may_have_replaced_itself(now)
+        self._disconnected(now)
         match None if is_explained else code:
             case 4401 if self._refused_tokens < MAX_REFUSED_TOKENS:
                 self._refused_tokens += 1
@@ -136,8 +151,10 @@ class Session:
         self._until = math.inf
         self._actions += [Report("connecting"), Authorize(refused)]
 
-    def _disconnected(self) -> None:
-        self._pinged_at = None
+    def _disconnected(self, now: float) -> None:
+        if self._liveness.reset(now):
+            self._actions.append(DropSpare())
+        self.is_limited = False
         self.inbox.disconnected()
         self.outbox.disconnected()
         self._kept_due.clear()
@@ -161,25 +178,35 @@ class Session:
 
     # Time
 
-    @property
-    def _silent_at(self) -> float:
-        """When to ask a silent node whether it is alive, and then when to give it up."""
-        return self._heard_at + self._heartbeat if self._pinged_at is None else self._pinged_at + PONG_WITHIN
-
     def wake(self, now: float) -> None:
         """`wake_at` is reached."""
         if now < self.wake_at:
             return
         if self._phase == "waiting":
             self._authorize(refused=False)
-        elif self._phase == "dialing" or now >= self.outbox.answer_due_at:
+        elif (self._phase == "dialing" and now >= self._until) or now >= self.outbox.answer_due_at:
             self._hang_up(now)
-        elif now >= self._silent_at:
-            if self._pinged_at is not None:
-                self._hang_up(now)
-            else:
-                self._pinged_at = now
-                self.tell({"op": "ping"})
+        else:
+            match self._liveness.step(self.outbox.waiting_since, now):
+                case "ping":
+                    self.tell({"op": "ping"})
+                case "dial_spare":
+                    self._actions.append(DialSpare(self.nodes.after(self._liveness.spares)))
+                case "drop_spare":
+                    self._actions.append(DropSpare())
+                case "hang_up":
+                    self._hang_up(now)
+
+    def spare_failed(self, now: float) -> None:
+        self._liveness.spare_failed(now)
+
+    def spare_welcomed(self, welcome: Frame, now: float) -> None:
+        """The application sees the same statuses as after any lost connection."""
+        self.nodes.next(self._liveness.spares)
+        self._liveness.moved(now)
+        self._disconnected(now)
+        self._actions += [UseSpare(), Report("offline", now), Report("connecting")]
+        self._welcomed(welcome, now)
 
     # Frames
 
@@ -212,8 +239,10 @@ class Session:
     def received(self, frame: Frame, now: float) -> None:
         if self._phase not in ("dialing", "online"):
             return
-        self._heard_at = now
-        self._pinged_at = None
+        if self._liveness.heard(now):
+            self._actions.append(DropSpare())
+        if "n" in frame:
+            self.outbox.delivered_at = now
         match frame.get("op"):
             case "welcome":
                 self._welcomed(frame, now)
@@ -243,6 +272,8 @@ class Session:
             case "error" if "id" not in frame and not frame.get("retryable") and self.outbox.suspect(frame, now):
                 pass
             case op:
+                if op == "accepted" and "conversation_id" in frame and "seq" in frame:
+                    self.inbox.note(frame["conversation_id"], frame["seq"])
                 if op in ("accepted", "error") and "id" in frame:
                     self.outbox.remove(frame["id"])
                 self._actions.append(Deliver(frame))
@@ -250,11 +281,14 @@ class Session:
     def _welcomed(self, welcome: Frame, now: float) -> None:
         self._phase = "online"
         self._online_since = now
-        self._heartbeat = max(1.0, welcome.get("heartbeat", 30))
+        self._liveness.heartbeat = max(1.0, welcome.get("heartbeat", 30))
         self.nodes.learn(welcome.get("nodes", []))
+        self.nodes.prefer(self.nodes.current)
+        self.is_limited = welcome.get("limited") is True
         if self.cluster and welcome.get("cluster_id") != self.cluster:
             self._restored()
         self.cluster = welcome.get("cluster_id")
+        self.inbox.window = welcome.get("window", self.inbox.window)
         self._actions += [Report("online"), Deliver(welcome)]
         self.outbox.connected(welcome.get("max_frame", MAX_FRAME))
         for frame in self._kept.values():
@@ -268,6 +302,7 @@ class Session:
             self.outbox.remove(id)
             detail = "the cluster was restored from a backup"
             self._actions.append(Deliver({"op": "error", "id": id, "code": "unknown_message", "detail": detail}))
+        self.outbox.drop_seqs()
 
     def _will_pass(self, error: Frame, now: float) -> bool:
         """Whether the refused frame is kept here and will be written again. Then nobody else needs to know."""

@@ -96,6 +96,10 @@ class Store:
         row = (operation["id"], encode(operation))
         self._database.execute("INSERT OR IGNORE INTO outbox (id, operation) VALUES (?, ?)", row)
 
+    def replace(self, id: str, operation: Frame) -> None:
+        statement = "UPDATE outbox SET id = ?, operation = ? WHERE id = ?"
+        self._write(f"rewritten {id}", statement, operation["id"], encode(operation), id)
+
     def remove(self, id: str) -> None:
         self._write(f"operation {id}", "DELETE FROM outbox WHERE id = ?", id)
 

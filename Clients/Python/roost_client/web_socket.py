@@ -32,7 +32,7 @@ class Socket:
         self._headers = {"Authorization": f"Bearer {token}"}
         self._on_frame = on_frame
         self._on_closed = on_closed
-        self._is_closed = False
+        self._is_open = self._is_closed = False
         self._queue: asyncio.Queue[Frame | None] = asyncio.Queue(MAX_QUEUED)
         self._running = asyncio.create_task(self._run())
 
@@ -43,7 +43,7 @@ class Socket:
         """Writes what is left, but does not wait for long."""
         self._is_closed = True
         self._put(None)
-        asyncio.get_running_loop().call_later(CLOSE_WITHIN, self._running.cancel)
+        asyncio.get_running_loop().call_later(CLOSE_WITHIN if self._is_open else 0, self._running.cancel)
 
     async def ended(self) -> None:
         await asyncio.wait([self._running])
@@ -73,6 +73,7 @@ class Socket:
         async with self._client.ws_connect(
             self._url, protocols=["roost.v1"], headers=self._headers, timeout=timeout
         ) as socket:
+            self._is_open = True
             writing = asyncio.create_task(self._write(socket))
             try:
                 async for message in socket:

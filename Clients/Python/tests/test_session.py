@@ -5,7 +5,19 @@ from typing import Any
 
 import pytest
 
-from roost_client.actions import Action, Authorize, Deliver, Dial, HangUp, Renew, Report, Write
+from roost_client.actions import (
+    Action,
+    Authorize,
+    Deliver,
+    Dial,
+    DialSpare,
+    DropSpare,
+    HangUp,
+    Renew,
+    Report,
+    UseSpare,
+    Write,
+)
 from roost_client.nodes import Nodes
 from roost_client.session import Session
 
@@ -41,6 +53,10 @@ class Harness:
                 session.signed_out()
             case {"token": _}:
                 session.authorized(now)
+            case {"spare": "failed"}:
+                session.spare_failed(now)
+            case {"spare": _}:
+                session.spare_welcomed({"op": "welcome"}, now)
             case {"perform": operation}:
                 session.perform(operation)
             case {"stored": {"conversation_id": conversation, "seq": seq}}:
@@ -75,6 +91,12 @@ class Harness:
             case Dial(node):
                 self.dialled.append(node)
                 return [{"dial": True}]
+            case DialSpare():
+                return [{"dialSpare": True}]
+            case DropSpare():
+                return [{"dropSpare": True}]
+            case UseSpare():
+                return [{"useSpare": True}]
             case HangUp():
                 return [{"hangUp": True}]
             case Write(frame):
@@ -102,7 +124,9 @@ def expected_of(done: dict[str, Any], expected: dict[str, Any]) -> dict[str, Any
 
 
 @pytest.mark.parametrize(
-    "case", vectors("connecting") + vectors("sending") + vectors("receiving"), ids=lambda it: it["name"]
+    "case",
+    vectors("connecting") + vectors("sending") + vectors("receiving") + vectors("leaving"),
+    ids=lambda it: it["name"],
 )
 def test_vector(case: dict[str, Any]) -> None:
     for seed in range(20):
@@ -127,7 +151,14 @@ def test_a_silent_node_is_asked_and_then_left() -> None:
     assert harness.wait(0.2) == [{"write": {"op": "ping"}}]
     harness.happens({"receive": {"op": "pong"}})
     assert harness.wait(30.1) == [{"write": {"op": "ping"}}]
-    assert [next(iter(did)) for did in harness.wait(5)][:2] == ["hangUp", "retry"]
+    assert [next(iter(did)) for did in harness.wait(5)][:6] == [
+        "dialSpare",
+        "dropSpare",
+        "dialSpare",
+        "hangUp",
+        "dropSpare",
+        "retry",
+    ]
 
 
 def test_each_attempt_goes_to_another_node() -> None:
@@ -150,8 +181,9 @@ def test_an_unanswered_operation_means_that_the_connection_is_dead() -> None:
     harness.happens({"start": True})
     harness.happens({"receive": WELCOME})
     harness.happens({"perform": {"op": "send", "id": "1", "conversation_id": "c"}})
-    harness.wait(29)
-    harness.happens({"receive": {"op": "pong"}})
+    for _ in range(29):
+        assert harness.wait(1) == []
+        harness.happens({"receive": {"op": "pong"}})
     assert [next(iter(did)) for did in harness.wait(1.1)][:2] == ["hangUp", "retry"]
 
 

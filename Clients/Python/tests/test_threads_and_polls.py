@@ -46,7 +46,9 @@ def test_a_reply_and_a_vote_outlast_a_restart(tmp_path: Path) -> None:
                     waiting.cancel()
             async with connect(node.url, get_token=token, store=tmp_path / "store"):
                 session = await node.session()
-                assert [await session.accept(), await session.accept()] == written
+                again = [await session.accept(), await session.accept()]
+                assert again[1].pop("age_ms") >= written[1].pop("age_ms") >= 0
+                assert again == written
             assert (written[0]["thread"], written[1]["options"]) == (1, [1])
 
     asyncio.run(test())

@@ -94,11 +94,12 @@ struct RestoreCommand: AsyncParsableCommand {
             let config = try config.load()
             let own = try config.localNodes(id: id)[0]
             let owner = PlaceOwner(of: own.dataDirectory)
-            try await restore.write(to: own, of: config)
+            let notes: [String] = try await restore.write(to: own, of: config)
             try owner?.take(own.dataDirectory)
             Console.out("restored \(name) to \(own.dataDirectory): start \(own.id) now")
             let others = config.nodes.filter { $0.id != own.id }.map(\.id.name).joined(separator: ", ")
             if !others.isEmpty { Console.out("start \(others) with empty data directories; do not restore there") }
+            for note in notes { Console.out(note) }
         }
     }
 }

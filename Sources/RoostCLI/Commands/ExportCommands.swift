@@ -15,10 +15,10 @@ struct ExportCommand: AsyncParsableCommand {
     @Option(help: "Only the conversation with this id.")
     var conversation: String?
 
-    @Option(help: "Save the attachments in this directory, each under its file_id.")
+    @Option(help: "Save attachments and photos in this directory, each under its file_id.")
     var files: String?
 
-    @Flag(help: "Include password hashes, so that users can log in after an import.")
+    @Flag(help: "Include the hashes of passwords and of agents' tokens, so that both work after an import.")
     var passwords = false
 
     @OptionGroup var options: DataOptions
@@ -35,6 +35,7 @@ struct ExportCommand: AsyncParsableCommand {
             try await export.write(scope)
             let counts = ["user", "conversation", "message"].map { "\($0)s: \(export.counts[$0] ?? 0)" }
             Console.note("exported " + counts.joined(separator: ", "))
+            if !export.omissions.isEmpty { Console.note("not exported: " + export.omissions.joined(separator: ", ")) }
             // A cluster that is being upgraded cannot answer this, and has no links.
             if let user, let linked = try? await Import.accountLinked(to: user, in: client) {
                 Console.note(

@@ -105,6 +105,9 @@ struct SessionTerminal {
                 wasConnected = true
                 await state.connected()
                 Console.note("connected to \(node)")
+                if await session.isLimited {
+                    Console.note("the service is limited: most nodes are out of reach, so messages may wait")
+                }
             case .caughtUp(let incomplete):
                 if !incomplete { await state.caughtUp() }
             case .disconnected(let reason, let delay):

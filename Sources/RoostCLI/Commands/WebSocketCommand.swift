@@ -63,6 +63,7 @@ struct WebSocketCommand: AsyncParsableCommand {
             let watched = try await watchedUsers(client, token: entry.token)
             let chat = try await chat(with: target, of: id, client, token: entry.token)
             var options = SessionOptions()
+            options.pingInterval = 5_000
             options.beginsWithFirstServer = true
             var observer: (@Sendable (ByteBuffer) -> Void)?
             if json { observer = { frame in Console.out(String(buffer: frame)) } }

@@ -29,7 +29,9 @@ package struct AdminClient {
         }
         let http = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
         let client = AdminClient(
-            transport: HTTPTransport(client: http, servers: addresses, timeoutSeconds: timeoutSeconds), token: token)
+            transport: HTTPTransport(
+                client: http, servers: addresses, timeoutSeconds: timeoutSeconds, hedges: addresses.count > 1),
+            token: token)
         return try await ensuring(http.shutdown) { try await reporting { try await body(client) } }
     }
 
@@ -50,7 +52,12 @@ package struct AdminClient {
     package func delete(_ target: String) async throws -> JSONValue { try await call("DELETE", target) }
 
     private func call(_ method: String, _ target: String, body: [UInt8]? = nil) async throws -> JSONValue {
-        let answer = try await transport.call(method, target, token: token, body: body, repeatable: method != "POST")
+        let isRepeatable: Bool = method != "POST"
+        // Such a request cannot be sent again, so a node is found first that is neither stopping nor frozen.
+        if !isRepeatable, transport.servers.count > 1 {
+            _ = try? await transport.call("GET", "/readyz", repeatable: true)
+        }
+        let answer = try await transport.call(method, target, token: token, body: body, repeatable: isRepeatable)
         guard answer.isSuccess else { throw Failure(APICoding.error(of: answer)) }
         return (try? JSONDecoder().decode(JSONValue.self, from: Data(answer.body))) ?? .null
     }

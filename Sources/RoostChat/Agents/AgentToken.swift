@@ -4,14 +4,6 @@ package import RoostModel
 enum AgentsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [AgentLabel.self] }
-
-    /// Like a missed call, the message is above its sender's read mark, and unread only for the others.
-    static func record(
-        _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
-    ) {
-        guard send.change == nil, send.details?.agent != nil, send.details?.thread == nil else { return }
-        output.changes.append(.write(CallMessageRow(row, isMissed: true)))
-    }
 }
 
 extension AgentLabel: WireRecord {

@@ -8,24 +8,49 @@ package struct ChangeBatch {
     package private(set) var changes: [SendCommand] = []
     /// The changes in `changes`, and every earlier change that they override.
     private var covered: OrderedDictionary<ChangeIdentity.Key, ChangeIdentity> = [:]
+    private let stored: [UserID: StoredChoiceTime]
+    /// When each user has made their last choice in `changes`.
+    private var times: OrderedDictionary<UserID, ChoiceTime> = [:]
 
-    package init() {}
+    /// - Parameter stored: when the users made their present choices.
+    package init(after stored: [UserID: StoredChoiceTime]) { self.stored = stored }
 
     /// Returns the change with this id that the batch has or overrides already, if there is one.
     package func covering(_ key: ChangeIdentity.Key) -> ChangeIdentity? { covered[key] }
 
     /// - Parameter isStored: whether a change that this one overrides is known to the partition already.
-    package mutating func add(_ change: SendCommand, isStored: (ChangeIdentity.Key) -> Bool) {
-        changes.append(change)
+    package mutating func add(_ change: SendCommand, arrivedAt time: Int64, isStored: (ChangeIdentity.Key) -> Bool) {
+        if takesEffect(change, arrivedAt: time) { changes.append(change) }
         let overridden: [ChangeIdentity] = (change.terms?.replaced ?? []).filter {
             covered[$0.key] == nil && !isStored($0.key)
         }
         for identity in overridden + [ChangeIdentity(of: change)] { covered[identity.key] = identity }
     }
 
-    /// The entry goes under the id of the last change, which no other has overridden, and names these beside it.
-    package var replaced: [ChangeIdentity] {
-        covered.values.filter { $0.key.id != changes.last?.id || $0.key.user != changes.last?.sender }
+    /// Notes when the change was chosen. Returns false if its user has chosen later on another device.
+    private mutating func takesEffect(_ change: SendCommand, arrivedAt time: Int64) -> Bool {
+        guard var choice = ChoiceTime(of: change, arrivedAt: time) else { return true }
+        if let present = times[choice.user] ?? stored[choice.user]?.time, choice.chosenAt < present.chosenAt {
+            guard choice.device == present.device || change.terms?.ageMilliseconds ?? 0 == 0 else { return false }
+            choice.chosenAt = present.chosenAt
+        }
+        times[choice.user] = choice
+        return true
+    }
+
+    /// The entry goes under the id of the last change, which no other has overridden, and names the others beside it.
+    package var terms: ChangeTerms {
+        var terms = ChangeTerms(
+            replaced: covered.values.filter { $0.key.id != changes.last?.id || $0.key.user != changes.last?.sender })
+        terms.times = Array(times.values)
+        return terms
+    }
+
+    /// The entry for a batch in which every change is older than its user's present choice. Nil for any other batch.
+    package var overriding: Command? {
+        guard changes.isEmpty else { return nil }
+        let event: ChangeEvent? = covered.keys.compactMap { stored[$0.user]?.event }.max { $0.seq < $1.seq }
+        return event.map { Command(OverrideChangesCommand(changes: Array(covered.values), event: $0)) }
     }
 }
 

@@ -10,6 +10,12 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
     package var replaced: [ChangeIdentity]
     /// The hash of the text that the user saw when they decided. The leader checks it, and leaves it out of the entry.
     package var seenText: UInt64?
+    /// How long ago the user decided. The leader puts it into `times`.
+    package var ageMilliseconds: UInt64?
+    /// When each user whose choice the entry holds has made it.
+    package var times: [ChoiceTime] = []
+    /// The totals of a poll before this change, which former members go on seeing.
+    package var formerTotals: [UInt32]?
 
     package init(replaced: [ChangeIdentity] = [], seenText: UInt64? = nil) {
         (self.replaced, self.seenText) = (replaced, seenText)
@@ -19,8 +25,33 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
         ContentHash.of(type: "", content: ByteBuffer(string: text))
     }
 
+    var neededVersion: UInt16 {
+        ageMilliseconds == nil && times.isEmpty && formerTotals == nil ? Self.since : ChoiceTime.since
+    }
+
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.replaced, $0.seenText.map(WireWord.init)) }) { Self(replaced: $0, seenText: $1?.value) }
+        FieldList({ ($0.replaced, Widened($0.seenText.map(WireWord.init), $0.additions)) }) {
+            var terms = Self(replaced: $0, seenText: $1.first?.value)
+            (terms.ageMilliseconds, terms.times) = ($1.second?.ageMilliseconds, $1.second?.times ?? [])
+            terms.formerTotals = $1.second?.formerTotals
+            return terms
+        }
+    }
+
+    private var additions: Additions? {
+        guard neededVersion > Self.since else { return nil }
+        return Additions(ageMilliseconds: ageMilliseconds, times: times, formerTotals: formerTotals)
+    }
+
+    /// The fields that need version 5 of the peer protocol.
+    fileprivate struct Additions: WireRecord {
+        var ageMilliseconds: UInt64?
+        var times: [ChoiceTime]
+        var formerTotals: [UInt32]?
+
+        static var fields: some WireFields<Self> {
+            FieldList({ ($0.ageMilliseconds, $0.times, $0.formerTotals) }, Self.init)
+        }
     }
 }
 
@@ -49,9 +80,18 @@ package struct ChangeIdentity: Sendable, Equatable, WireRecord {
     }
 }
 
+extension ChangeTerms.Additions {
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try Self.fields.read(from: &buffer)
+        guard ageMilliseconds != nil || !times.isEmpty || formerTotals != nil else { throw .invalid("terms") }
+    }
+}
+
 extension SendCommand {
-    /// Sets the changes that this one replaces, and leaves no empty terms behind.
-    package mutating func replace(_ others: [ChangeIdentity], seenText: UInt64?) {
-        terms = others.isEmpty && seenText == nil ? nil : ChangeTerms(replaced: others, seenText: seenText)
+    /// Changes the terms, and leaves no empty ones behind.
+    package mutating func changeTerms(_ change: (inout ChangeTerms) -> Void) {
+        var changed: ChangeTerms = terms ?? ChangeTerms()
+        change(&changed)
+        terms = changed == ChangeTerms() ? nil : changed
     }
 }

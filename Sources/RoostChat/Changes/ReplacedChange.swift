@@ -8,29 +8,60 @@ package struct ReplacedChange: TableRow {
         70, "replaced_changes", key: ["conversation", "target", "user", "id"],
         values: ["content_hash", "seq", "sent_at"])
 
-    private var conversation: ConversationID
-    private var target: UInt64
-    package private(set) var identity: ChangeIdentity
-    /// The seq and the time are those of the event that has replaced it.
-    private var seq: UInt64
-    private var sentAt: Int64
+    package let identity: ChangeIdentity
+    /// The event that has replaced it.
+    private let event: ChangeEvent
 
-    init(_ identity: ChangeIdentity, by event: MessageRow) {
-        (conversation, target, self.identity) = (event.conversation, event.target, identity)
-        (seq, sentAt) = (event.seq, event.sentAt)
-    }
+    init(_ identity: ChangeIdentity, by event: ChangeEvent) { (self.identity, self.event) = (identity, event) }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
         identity = try ChangeIdentity(user: UserID(row.uuid(2)), id: MessageID(row.uuid(3)), contentHash: row.bits(4))
-        (self.conversation, target, seq, sentAt) = try (conversation, row.bits(1), row.bits(5), row.integer(6))
+        event = try ChangeEvent(
+            conversation: conversation, target: row.bits(1), seq: row.bits(5), sentAt: row.integer(6))
     }
 
-    package var keyCells: [Cell] { [.id(conversation), .bits(target), .id(identity.key.user), .id(identity.key.id)] }
-    package var valueCells: [Cell] { [.bits(identity.contentHash), .bits(seq), .integer(sentAt)] }
+    package var keyCells: [Cell] {
+        [.id(event.conversation), .bits(event.target), .id(identity.key.user), .id(identity.key.id)]
+    }
+    package var valueCells: [Cell] { [.bits(identity.contentHash), .bits(event.seq), .integer(event.sentAt)] }
 
     /// The answer to a change that has this row's id.
     package func answer(to change: ChangeIdentity) -> CommandResult {
-        change == identity ? .sent(conversation: conversation, seq: seq, sentAt: sentAt) : .rejected(.idReused)
+        change == identity ? event.result : .rejected(.idReused)
+    }
+}
+
+/// An event that has changed the message `target`.
+struct ChangeEvent: Sendable, Equatable, WireRecord {
+    var conversation: ConversationID
+    var target: UInt64
+    var seq: UInt64
+    var sentAt: Int64
+
+    var result: CommandResult { .sent(conversation: conversation, seq: seq, sentAt: sentAt) }
+
+    static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.target, $0.seq, $0.sentAt) }, Self.init)
+    }
+}
+
+/// Accepts changes that an earlier event has overridden, so that they have no effect when they are repeated either.
+struct OverrideChangesCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    var changes: [ChangeIdentity]
+    var event: ChangeEvent
+
+    static let tag = CommandTag(101, "overrideChanges")
+    static var since: UInt16 { ChoiceTime.since }
+    var home: HomePartition { .of(event.conversation) }
+    var conversations: [ConversationID] { [event.conversation] }
+    static var fields: some WireFields<Self> { FieldList({ ($0.changes, $0.event) }, Self.init) }
+
+    func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.position(of: event.conversation) != nil else {
+            return .rejected(.noConversation(event.conversation))
+        }
+        for change in changes { output.changes.append(.write(ReplacedChange(change, by: event))) }
+        return event.result
     }
 }
 
@@ -39,19 +70,31 @@ package protocol ReplacedChangeStore {
     func replacedChanges(
         among keys: Set<ChangeIdentity.Key>, partition: PartitionID, conversation: ConversationID, target: UInt64
     ) throws(StoreError) -> [ChangeIdentity.Key: ReplacedChange]
+    /// Returns when these users made their present choices of this kind for the message.
+    func choiceTimes(
+        of users: Set<UserID>, kind: MessageChange.Kind, partition: PartitionID, conversation: ConversationID,
+        target: UInt64
+    ) throws(StoreError) -> [UserID: StoredChoiceTime]
 }
 
 enum ChangesFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [OverrideChangesCommand.self]
+    static let tables: [CheckedTable] = [StoredChoiceTime.table]
     static let rows: [any TableRow.Type] = [ReplacedChange.self]
     static let extensions: [any MessageExtension.Type] = [ReplacedChangesExtension.self, EditsExtension.self]
 }
 
 private enum ReplacedChangesExtension: MessageExtension {
-    static var tables: [(table: CheckedTable, column: String)] { [(ReplacedChange.table, "target")] }
+    static var tables: [(table: CheckedTable, column: String)] {
+        [(ReplacedChange.table, "target"), (StoredChoiceTime.table, "target")]
+    }
 
     static func record(
         _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
     ) {
-        for identity in send.terms?.replaced ?? [] { output.changes.append(.write(ReplacedChange(identity, by: row))) }
+        guard let terms = send.terms, let kind = send.change?.kind else { return }
+        let event = ChangeEvent(conversation: row.conversation, target: row.target, seq: row.seq, sentAt: row.sentAt)
+        for identity in terms.replaced { output.changes.append(.write(ReplacedChange(identity, by: event))) }
+        for time in terms.times { output.changes.append(.write(StoredChoiceTime(time, of: kind, in: event))) }
     }
 }

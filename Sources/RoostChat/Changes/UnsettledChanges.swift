@@ -28,7 +28,7 @@ package struct UnsettledChanges: Sendable {
         let identity = ChangeIdentity(of: command)
         let place: Int = changes.firstIndex { $0.identity.key == identity.key } ?? changes.endIndex
         let earlier: [ChangeIdentity] = changes[..<place].filter { $0.subject == subject }.map(\.identity)
-        command.replace(earlier.suffix(Self.maxNamed), seenText: command.terms?.seenText)
+        command.changeTerms { $0.replaced = earlier.suffix(Self.maxNamed) }
         guard place == changes.endIndex else { return }
         changes.append((subject, identity))
         if changes.count > Self.capacity { changes.removeFirst() }
@@ -41,7 +41,7 @@ package struct UnsettledChanges: Sendable {
 
 extension MessageChange.Kind {
     /// Whether it makes the same user's earlier changes of its kind void. The other kinds are final, in whatever order.
-    fileprivate var overridesEarlier: Bool {
+    var overridesEarlier: Bool {
         switch self {
         case .edit, .pin: true
         case .reactions, .extended: tally?.choices.isEmpty == false

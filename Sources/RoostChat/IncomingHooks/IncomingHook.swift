@@ -61,6 +61,8 @@ extension IncomingHook: SortedRow {
 }
 
 extension PartitionState {
+    package var incomingHooks: [IncomingHook] { resident[IncomingHook.self].rows }
+
     func hooks(of conversation: ConversationID) -> ArraySlice<IncomingHook> {
         let all: [IncomingHook] = resident[IncomingHook.self].rows
         return all[all.lowerBound { $0.conversation < conversation }...].prefix { $0.conversation == conversation }
@@ -109,6 +111,7 @@ package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 
     static var tag: UInt8 { 250 }
+    static var isExport: Bool { true }
     static var since: UInt16 { IncomingHook.since }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: viewer) }

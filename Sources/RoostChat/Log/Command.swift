@@ -24,7 +24,7 @@ package indirect enum Command: Sendable {
         case .send(let send):
             max(
                 send.change?.kind.traits.since ?? 1, send.details?.neededVersion ?? 1, send.isCapped ? 3 : 1,
-                send.terms == nil ? 1 : ChangeTerms.since)
+                send.terms?.neededVersion ?? 1, send.readSeq == nil ? 1 : AboveMark.since)
         case .other(let command): command.form.since
         }
     }
@@ -52,6 +52,11 @@ package indirect enum Command: Sendable {
     /// ones. Nil if it has to wait for the upgrade.
     package func spoken(in version: UInt16) -> Command? {
         guard since > version else { return self }
+        if var send = sending, send.readSeq != nil || send.terms?.neededVersion ?? 0 > ChangeTerms.since {
+            send.readSeq = nil
+            send.changeTerms { $0 = ChangeTerms(replaced: $0.replaced, seenText: $0.seenText) }
+            return Command.send(send).spoken(in: version)
+        }
         if var send = sending, send.isCapped || send.terms != nil {
             (send.yieldsToTimer, send.terms) = (false, nil)
             return Command.send(send).spoken(in: version)

@@ -148,20 +148,26 @@ extension PartitionState {
             conversations[position].lastMessageAt = sentAt
         }
         let number = conversations[position].lastNumber
-        let details = details(of: command, at: position)
+        var details = details(of: command, at: position)
         let expiresAt: Int64? = isMessage ? details?.ttl.map { sentAt + Int64($0) * 1_000_000 } : nil
         let result: CommandResult = .sent(
             conversation: command.conversation, seq: seq, sentAt: sentAt, expiresAt: expiresAt)
         pending.insert(
             .init(conversation: command.conversation, sender: command.sender, id: command.id),
             .init(index: index, seq: seq, sentAt: sentAt, contentHash: hash, expiresAt: expiresAt))
-        if isMessage, command.importedTime == nil { noteSending(command, seq, at: position, into: &output) }
+        let mark: UInt64 = command.readMark(at: seq, from: conversations[position].readMark(of: command.sender))
+        if isMessage, command.importedTime == nil { noteSending(command, mark: mark, at: position, into: &output) }
         let row = MessageRow(
             conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
             sender: command.sender, contentHash: hash, number: number, target: command.change?.target ?? 0,
             lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
             mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: expiresAt ?? 0)
         output.changes.append(.message(row))
+        if isMessage, mark < seq, details?.thread == nil {
+            output.changes.append(.write(AboveMarkRow(command, seq: seq)))
+            if command.readSeq != nil { output.aboveMarks.append((command.conversation, command.sender)) }
+            AboveMark.add(to: &details)
+        }
         if !isMessage || command.details != nil {
             for kind in Features.extensions { kind.record(command, as: row, in: &self, into: &output) }
         }
@@ -193,7 +199,7 @@ extension PartitionState {
 
     /// Sending a message in the main line moves the sender's read mark.
     private mutating func noteSending(
-        _ command: SendCommand, _ seq: UInt64, at position: Int, into output: inout ApplyOutput
+        _ command: SendCommand, mark seq: UInt64, at position: Int, into output: inout ApplyOutput
     ) {
         let sender: UserID = command.sender
         // An incoming hook is no member, and has no mark.
@@ -204,7 +210,7 @@ extension PartitionState {
         notePause(of: sender, at: position, into: &output)
         if limits.planted.contains(.ownUnread) { return }
         if command.details?.thread != nil, !limits.planted.contains(.replyMarksMainLine) { return }
-        if command.details?.movesReadMark == false { return }
+        guard seq > 0 else { return }
         let conversation = conversations[position].id
         conversations.reading(position) { $0.announceThreadCounts(to: sender, into: &output) }
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {

@@ -45,6 +45,8 @@ package struct SendCommand: Sendable, Equatable {
     package var importedTime: Int64?
     /// Whether the sender wants a shorter `ttl` of the conversation to replace the message's own.
     package var yieldsToTimer: Bool = false
+    /// The last seq that the sender had when they wrote this message. Nil stands for everything before it.
+    package var readSeq: UInt64?
     package init(
         conversation: ConversationID, peer: UserID?, sender: UserID, device: DeviceID, id: MessageID, type: String,
         content: ByteBuffer, order: SendOrder, details: MessageDetails? = nil, change: MessageChange? = nil,
@@ -88,6 +90,7 @@ extension SendCommand: WireValue {
         case importedSend = 56
         case cappedSend = 185
         case changeWithTerms = 240
+        case sendWithReadSeq = 100
     }
 
     var home: HomePartition { .of(conversation) }
@@ -118,11 +121,12 @@ extension SendCommand: WireValue {
             buffer.writeByte(Tag.importedSend.rawValue)
             return buffer.write(importedTime, removedHash != nil, self)
         }
-        if isCapped || terms != nil {
-            buffer.writeByte((isCapped ? Tag.cappedSend : .changeWithTerms).rawValue)
+        if readSeq != nil || isCapped || terms != nil {
+            let tag: Tag = readSeq != nil ? .sendWithReadSeq : isCapped ? .cappedSend : .changeWithTerms
+            buffer.writeByte(tag.rawValue)
             buffer.write(removedHash != nil, self, originalHash != nil)
             if let originalHash { buffer.writeInteger(originalHash) }
-            terms?.encode(into: &buffer)
+            if let readSeq { buffer.write(readSeq, isCapped) } else { terms?.encode(into: &buffer) }
             return
         }
         let whole: Tag = originalHash == nil ? .send : .replacedSend
@@ -133,7 +137,7 @@ extension SendCommand: WireValue {
 
     init(reading buffer: inout some WireSource, after tag: Tag) throws(PeerCodecError) {
         let time: Int64? = tag == .importedSend ? try buffer.readFixed() as Int64 : nil
-        let hasFlags: Bool = tag == .cappedSend || tag == .changeWithTerms
+        let hasFlags: Bool = tag == .cappedSend || tag == .changeWithTerms || tag == .sendWithReadSeq
         let isStripped = time == nil && !hasFlags ? tag == .strippedSend : try buffer.readFlag("stripped")
         try self.init(reading: &buffer, stripped: isStripped)
         importedTime = time
@@ -143,6 +147,9 @@ extension SendCommand: WireValue {
         if tag == .changeWithTerms {
             guard change != nil else { throw .invalid("terms") }
             terms = try ChangeTerms(reading: &buffer)
+        } else if tag == .sendWithReadSeq {
+            (readSeq, yieldsToTimer) = try (buffer.readVarint(), buffer.readFlag("capped"))
+            guard change == nil, isCapped == yieldsToTimer else { throw .invalid("read seq") }
         } else {
             yieldsToTimer = true
             guard isCapped else { throw .invalid("ttl") }
@@ -203,7 +210,9 @@ extension ClientChange {
             }
         var command = SendCommand(change, of: target, in: conversation, by: user, id: id)
         command.device = device
-        command.terms = question.map { ChangeTerms(seenText: ChangeTerms.hash(ofText: $0)) }
+        command.changeTerms {
+            ($0.seenText, $0.ageMilliseconds) = (question.map(ChangeTerms.hash(ofText:)), ageMilliseconds)
+        }
         command = command.withChoices { $0.map { Choice(of: user, $0.values) } } ?? command
         if case .edit(let type, let content) = kind {
             (command.type, command.content) = (type, content)

@@ -6,13 +6,21 @@ internal import RoostProtocol
 /// A poll is a message with options. Its votes are a `Tally`, and so is its end.
 enum PollsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [VotesRead.self, ArchivedVotesRead.self, OpenVotesRead.self]
-    static let tables: [CheckedTable] = [PollChange.table]
+    static let tables: [CheckedTable] = [PollChange.table, FrozenTotals.table]
     static let extensions: [any MessageExtension.Type] = [PollsExtension.self]
 }
 
 private enum PollsExtension: MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [Poll.self, PollChange.self] }
-    static var tables: [(table: CheckedTable, column: String)] { [(PollChange.table, "target")] }
+    static var tables: [(table: CheckedTable, column: String)] {
+        [(PollChange.table, "target"), (FrozenTotals.table, "target")]
+    }
+
+    static func record(
+        _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
+    ) {
+        if let totals = FrozenTotals(before: send, at: row, in: state) { output.changes.append(.merge(totals)) }
+    }
 
     static func isOwn(_ change: SendCommand) -> Bool { change.withdrawsVote }
 

@@ -10,6 +10,7 @@ extension StreamOutput {
             describe(conversation, toStatelessSessionsOf: [user])
             tell([user], that: .counts, in: conversation)
         }
+        for (conversation, user) in applied.aboveMarks { describe(conversation, toStatelessSessionsOf: [user]) }
         for (conversation, user, what) in applied.outdated { tell([user], that: what, in: conversation) }
         for place in applied.committed.indices where applied.committed[place].message.change != nil {
             tellWithheld(applied.committed[place].message, state)

@@ -83,7 +83,7 @@ package struct OwedUpdates: Sendable {
         guard message.details?.call == nil, message.details?.agent == nil, message.state?.isDeleted != true else {
             return false
         }
-        guard message.sender != user else { return true }
+        guard message.sender != user else { return message.details?.movesReadMark != false }
         return Attention(to: Attention.Subject(message, for: user), of: Attention.Member(user)) == .unread
     }
 

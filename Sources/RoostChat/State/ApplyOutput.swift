@@ -16,6 +16,8 @@ package struct ApplyOutput: Sendable {
     package var news: [(conversation: ConversationID, users: [UserID])] = []
     /// Members whose counts of unread replies may have changed.
     var threadNews: [(conversation: ConversationID, user: UserID)] = []
+    /// Members who have sent a message without having read all before it.
+    var aboveMarks: [(conversation: ConversationID, user: UserID)] = []
     /// What is out of date at a member's sessions with `features=state`.
     var outdated: [(conversation: ConversationID, user: UserID, what: Outdated)] = []
     /// Users whose name or avatar changed.
@@ -48,6 +50,7 @@ package struct ApplyOutput: Sendable {
         hasReceipts = false
         news = []
         threadNews = []
+        aboveMarks = []
         outdated = []
         profiles = []
         blockers = []

@@ -64,11 +64,13 @@ private enum ThreadsExtension: MessageExtension {
             let forgets: Bool = state.limits.planted.contains(.unfollowForgotten)
             note(forgets ? .follow(after: 0) : .followUnlessDecided, for: reply.rootFollowers ?? [])
             let isForAll: Bool = mentionsAll || isDirect && reply.isRevised
+            let mark: UInt64 = send.readMark(at: row.seq, from: 0)
+            if send.readSeq != nil { note(.follow(after: mark), for: [send.sender]) }
             note(.follow(after: row.seq - 1), for: isForAll ? Array(members.users) : reply.mentioned)
-            note(.follow(after: row.seq), for: [send.sender])
-            guard send.details?.agent == nil else { return }
-            note(.read(row.seq), for: [send.sender])
-            noteSighting(.seen(row.seq))
+            if send.readSeq == nil { note(.follow(after: row.seq), for: [send.sender]) }
+            guard mark > 0 else { return }
+            note(.read(mark), for: [send.sender])
+            noteSighting(.seen(mark))
         case .edit: note(.follow(after: row.target - 1), for: mentionsAll ? Array(members.users) : reply.mentioned)
         case .delete where !state.limits.planted.contains(.deletedReplyCounts):
             output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))

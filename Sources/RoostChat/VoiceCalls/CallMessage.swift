@@ -16,13 +16,11 @@ extension VoiceCall {
 
 enum CallMessageExtension: MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [CallSummary.self] }
-    static var tables: [(table: CheckedTable, column: String)] { [(CallMessageRow.table, "seq")] }
 
     static func record(
         _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
     ) {
         guard send.change == nil, let summary = send.details?.call else { return }
-        output.changes.append(.write(CallMessageRow(row, isMissed: summary.isMissed)))
         // A client that knows nothing of calls counts the message, until it is told the server's count.
         guard !summary.isMissed, let callee = send.peer, state.canRead(callee, send.conversation, row.seq) else {
             return
@@ -33,20 +31,6 @@ enum CallMessageExtension: MessageExtension {
     /// An edit could make the text say something else than what happened.
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
         change.change?.kind == .edit && message.details?.call != nil ? .notEditable : nil
-    }
-}
-
-/// Says for whom the message of a call is unread: never for its caller, and for the callee only if it was missed.
-package struct CallMessageRow: TableRow {
-    package static let table: CheckedTable = CheckedTable(
-        61, "call_messages", key: ["conversation", "seq"], values: ["caller", "is_missed"])
-
-    package let keyCells: [Cell]
-    package let valueCells: [Cell]
-
-    init(_ row: MessageRow, isMissed: Bool) {
-        keyCells = [.id(row.conversation), .bits(row.seq)]
-        valueCells = [.id(row.sender), .integer(isMissed ? 1 : 0)]
     }
 }
 

@@ -10,13 +10,24 @@ package struct CallNews: FrameItem, Sendable, Equatable, WireRecord {
     package var party: VoiceCall.Party?
     /// What `party` sends to the call's other device.
     package var signal: ByteBuffer?
+    /// Whether `party` has reached the other device.
+    package var isConnected: Bool = false
 
     package init(_ call: VoiceCall, from party: VoiceCall.Party? = nil, signal: ByteBuffer? = nil) {
         (self.call, self.party, self.signal) = (call, party, signal)
     }
 
     static var tag: UInt8 { 0x5a }
-    var since: UInt16 { 3 }
+    package static let connectedSince: UInt16 = 5
+    var since: UInt16 { isConnected ? Self.connectedSince : 3 }
     static func frame(_ items: [Self]) -> PeerFrame { .voiceCalls(items) }
-    package static var fields: some WireFields<Self> { FieldList({ ($0.call, $0.party, $0.signal) }, Self.init) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.call, $0.party, Widened($0.signal, $0.isConnected ? Connected() : nil)) }) {
+            var news = Self($0, from: $1, signal: $2.first)
+            news.isConnected = $2.second != nil
+            return news
+        }
+    }
+
+    private struct Connected: WireEmpty {}
 }

@@ -19,6 +19,8 @@ package struct KnownCalls: Sendable {
         var touchedAt: UInt64
         var confirmedAt: UInt64?
         var heardAt: [VoiceCall.Party: UInt64] = [:]
+        /// This node has seen the call ring, and has heard from neither device that it has reached the other.
+        var isUnconnected: Bool = false
     }
 
     private var entries: [VoiceCall.Key: Entry] = [:]
@@ -53,6 +55,7 @@ package struct KnownCalls: Sendable {
         var entry: Entry = entries[call.key] ?? Entry(call: call, changedAt: now, touchedAt: now)
         if isNewer { (entry.call, entry.changedAt) = (call, now) }
         entry.touchedAt = now
+        entry.isUnconnected = entry.call.state == .ringing || entry.isUnconnected && !news.isConnected
         if let party = news.party {
             entry.heardAt[party] = now
         } else if entry.call == call {
@@ -72,6 +75,12 @@ package struct KnownCalls: Sendable {
 
     package mutating func prune(now: UInt64) {
         for (key, entry) in entries where now >= entry.touchedAt + Self.lifetime { remove(key) }
+    }
+
+    /// The command that ends an answered call as failed, if its devices have never reached each other.
+    package func failure(of call: VoiceCall) -> ActOnCallCommand? {
+        guard call.state == .active, entries[call.key]?.isUnconnected == true else { return nil }
+        return ActOnCallCommand(.fail, call.key, by: call.caller)
     }
 
     /// The command that ends the call, if its time is up.

@@ -9,7 +9,6 @@ enum VoiceCallsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [VoiceCallRead.self]
     static let rows: [any TableRow.Type] = [VoiceCall.self]
-    static let tables: [CheckedTable] = [CallMessageRow.table]
     static let extensions: [any MessageExtension.Type] = [CallMessageExtension.self]
 }
 

@@ -158,7 +158,7 @@ public final class LiveChat: Identifiable {
 
     /// The app may hold a copy from before the message was accepted.
     func seq(of message: ChatMessage) -> UInt64? {
-        if let seq = message.seq { return seq }
+        if let seq = message.seq, !messenger.state.heldAtRestore.contains(message.id.message) { return seq }
         let loaded: [MessageRecord] = messenger.state.timelines[message.conversation]?.all ?? []
         return loaded.last { $0.id == message.id.message && $0.sender == message.id.sender }?.seq
     }
@@ -184,7 +184,7 @@ public final class LiveChat: Identifiable {
 
     /// Asks the sender of a message whose `stream` is `open` to end it.
     public func stop(_ message: ChatMessage) async {
-        if let seq = message.seq { await messenger.link.session?.stop(seq, in: message.conversation) }
+        if let seq = seq(of: message) { await messenger.link.session?.stop(seq, in: message.conversation) }
     }
 
     // MARK: Signals
@@ -193,6 +193,7 @@ public final class LiveChat: Identifiable {
     /// still being written, so that its end is unread unless this is called again.
     /// - Parameter includingThreads: marks the replies in all threads too, and not only the main line.
     public func markRead(upTo message: ChatMessage? = nil, includingThreads: Bool = false) async {
+        if let message, message.seq != nil, seq(of: message) == nil { return }
         await messenger.markRead(id, upTo: message?.seq, includingThreads: includingThreads)
     }
 

@@ -18,8 +18,8 @@ extension Messenger {
     private static let maxFileBytes = 256 << 20
 
     /// - Parameter target: the message that it changes or answers, if that has no seq yet.
-    func perform(_ operation: OperationRecord, files: [OutgoingFile] = [], target: MessageID? = nil) throws(RoostError)
-    {
+    func perform(_ given: OperationRecord, files: [OutgoingFile] = [], target: MessageID? = nil) throws(RoostError) {
+        var operation: OperationRecord = given
         guard account.user != nil else { throw RoostError(.unauthorized, "nobody is signed in") }
         let bytes = (state.pending.flatMap(\.uploads) + files).reduce(0) { $0 + $1.data.count }
         // Taking messages back is how the user makes room.
@@ -35,6 +35,7 @@ extension Messenger {
         var checked: OperationRecord = operation
         if !operation.isSend { checked.seq = operation.seq ?? 1 }
         _ = try Self.frame(of: checked)
+        if operation.isSend { operation.readSeq = state.conversations[operation.conversation]?.lastSeq ?? 0 }
         let place = (state.pending.last?.place ?? 0) + 1
         change {
             $0.keep(
@@ -138,12 +139,17 @@ extension Messenger {
             while !Task.isCancelled, let operation = messenger.nextToSubmit {
                 messenger.link.submitted.insert(operation.id)
                 let isUnsent: Bool = messenger.link.released.remove(operation.id) != nil
+                let madeAt: Double? = messenger.state.pendingRecord(operation.id)?.madeAt
+                let (chosenAt, cluster) = (
+                    madeAt.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }, messenger.account.cluster
+                )
                 do throws(RoostError) {
                     let isReplyOrPoll: Bool = operation.isSend && (operation.thread != nil || operation.poll != nil)
                     if isReplyOrPoll, messenger.state.conversations[operation.conversation]?.threadUnread == nil {
                         try await session.requireThreads()
                     }
-                    _ = await session.submitRaw(try Self.frame(of: operation), isUnsent: isUnsent)
+                    _ = await session.submitRaw(
+                        try Self.frame(of: operation), isUnsent: isUnsent, chosenAt: chosenAt, cluster: cluster)
                 } catch {
                     messenger.change { $0.refused(operation.id, error) }
                     messenger.link.submitted.remove(operation.id)

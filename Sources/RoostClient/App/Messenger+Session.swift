@@ -109,6 +109,7 @@ extension Messenger {
             jobs[job] = nil
         }
         link = Link(cursor: link.cursor)
+        isLimited = false
         become(status)
     }
 
@@ -134,6 +135,8 @@ extension Messenger {
             options.maxInFlight = 64
             options.knownCluster = account.cluster
             options.hasJournal = true
+            // A messenger is connected only while its app is in the foreground.
+            options.pingInterval = 5_000
             options.learnsNodes = true
             let identity = Identity(token: token) { [weak self] _ throws(RoostError) in
                 guard let self else { throw RoostError(.closed, "the messenger is gone") }
@@ -218,6 +221,7 @@ extension Messenger {
         if let refusal { lastError = refusal }
         for case .answer(let id, _, _) in batch.items { link.submitted.remove(id) }
         notices.forEach(take)
+        if isLimited != batch.isLimited { isLimited = batch.isLimited }
     }
 
     private func take(_ notice: SessionNotice) {

@@ -18,6 +18,8 @@ public final class Messenger {
     /// For calls that need nothing of the device's state, with `token()`.
     public let client: RoostClient
     public internal(set) var status = Status.signedOut
+    /// It is online, but at a node that reaches no majority of its cluster, so messages may wait.
+    public internal(set) var isLimited: Bool = false
     public internal(set) var me: ChatUser?
     /// Pinned ones first, then by their latest activity.
     public internal(set) var conversations: [ChatSummary] = []

@@ -3,6 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 package import RoostHTTP
+internal import Synchronization
 
 #if os(Linux)
 internal import RoostTLS
@@ -26,8 +27,15 @@ package struct HTTPTransport: Sendable {
     package var servers: [ServerAddress]
     /// For one request to one server.
     private var timeout: TimeAmount
+    /// Whether a repeatable request also goes to the next server if the first stays silent.
+    private var hedges: Bool
+    /// The server that is asked first. All copies of a transport share it.
+    private let preferred = Shared<ServerAddress?>(nil)
 
-    package init(client: HTTPClient, servers: [ServerAddress], timeoutSeconds: Int = 30) {
+    private static let hedgeAfter: Duration = .seconds(3)
+
+    package init(client: HTTPClient, servers: [ServerAddress], timeoutSeconds: Int = 30, hedges: Bool = false) {
+        self.hedges = hedges
         self.client = client
         self.servers = servers
         timeout = .seconds(Int64(timeoutSeconds))
@@ -35,10 +43,14 @@ package struct HTTPTransport: Sendable {
 
     package var perServer: [HTTPTransport] { servers.map { HTTPTransport(client: client, servers: [$0]) } }
 
+    /// Asks this server first from now on.
+    package func prefer(_ server: ServerAddress) { preferred.value.withLock { $0 = server } }
+
     /// With room and time for a file, at 16 KiB a second.
     package func forFile(of size: Int, type: String, onProgress: (@Sendable (Int) -> Void)? = nil) -> HTTPTransport {
         var transport = self
         transport.onProgress = onProgress
+        transport.hedges = false
         transport.maxBody = max(maxBody, size)
         transport.contentType = type
         transport.timeout += .seconds(Int64(size >> 14))
@@ -57,10 +69,15 @@ package struct HTTPTransport: Sendable {
         var headers = HTTPHeaders()
         if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
         if body != nil { headers.add(name: "Content-Type", value: contentType) }
-        for server in servers {
+        let first: Int = preferred.value.withLock { $0 }.flatMap(servers.firstIndex) ?? 0
+        for place in first..<first + servers.count {
+            let (server, next) = (servers[place % servers.count], servers[(place + 1) % servers.count])
             do {
-                let answer = try await send(
-                    method, server.description + target, headers: headers, body: body, repeatable: repeatable)
+                let answer = try await ask(server, or: hedges && repeatable ? next : nil) { [headers] server, onHead in
+                    try await send(
+                        method, server.description + target, headers: headers, body: body, repeatable: repeatable,
+                        onHead: onHead)
+                }
                 guard answer.status == 503 else { return answer }
                 refusal = answer
                 // After a 503 the outcome is unknown, so retry only idempotent requests.
@@ -76,12 +93,39 @@ package struct HTTPTransport: Sendable {
             .unreachable, "none of \(servers.count) servers was reached; the last: \(failure.detail)", retryable: true)
     }
 
-    private func send(_ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?, repeatable: Bool)
+    /// Asks `spare` as well if `server` has not begun to answer in time. Whichever serves the request is preferred.
+    private func ask(
+        _ server: ServerAddress, or spare: ServerAddress?,
+        _ send: @escaping @Sendable (ServerAddress, _ onHead: (@Sendable () -> Void)?) async throws -> APIResponse
+    ) async throws -> APIResponse {
+        guard let spare else { return try await send(server, nil) }
+        let hasBegun = Shared(false)
+        return try await withThrowingTaskGroup(of: (ServerAddress, APIResponse)?.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { (server, try await send(server) { hasBegun.value.withLock { $0 = true } }) }
+            group.addTask {
+                try await Task.sleep(for: Self.hedgeAfter)
+                guard !hasBegun.value.withLock({ $0 }), let answer = try? await send(spare, nil) else { return nil }
+                return answer.status < 500 ? (spare, answer) : nil
+            }
+            for try await case (let winner, let answer)? in group {
+                if answer.status < 500 { prefer(winner) }
+                return answer
+            }
+            throw CancellationError()
+        }
+    }
+
+    private func send(
+        _ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?, repeatable: Bool,
+        onHead: (@Sendable () -> Void)?
+    )
         async throws -> APIResponse
     {
         let response = try await client.send(
             HTTPMethod(rawValue: method), url, headers: headers, body: body.map { ByteBuffer(bytes: $0) },
-            timeout: timeout, maxResponseBytes: maxBody, isRepeatable: repeatable, onProgress: onProgress)
+            timeout: timeout, maxResponseBytes: maxBody, isRepeatable: repeatable, onHead: onHead,
+            onProgress: onProgress)
         let seconds = response.head.headers.retryAfterSeconds(now: Int(Date().timeIntervalSince1970))
         return APIResponse(
             status: response.status, body: Array(response.body.readableBytesView),
@@ -151,4 +195,11 @@ package enum APICoding {
             throw RoostError(.protocol, "can't be written as JSON: \(error)")
         }
     }
+}
+
+/// A mutex cannot be copied, so copies and tasks share it through this.
+private final class Shared<Value: Sendable>: Sendable {
+    let value: Mutex<Value>
+
+    init(_ first: Value) { value = Mutex(first) }
 }

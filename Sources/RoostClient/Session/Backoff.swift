@@ -50,6 +50,8 @@ struct ServerRotation: Sendable {
     }
 
     var current: Int { order[place] }
+    /// The server that comes so many places after the current one.
+    subscript(offset: Int) -> Int { order[(place + offset) % order.count] }
 
     /// Those that were learnt come last, because they may have addresses that can't be reached from here.
     mutating func grow(to count: Int, using random: inout any RandomNumberGenerator & Sendable) {

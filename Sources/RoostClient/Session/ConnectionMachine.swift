@@ -14,6 +14,8 @@ package struct ConnectionMachine: Sendable {
         case start
         case connected
         case dialFailed(DialError)
+        /// These answer `dialSpare`, unless `dropSpare` came first.
+        case spareConnected, spareFailed
         /// Any bytes arrived, even just a ping.
         case heard
         case received(ServerFrame)
@@ -50,6 +52,11 @@ package struct ConnectionMachine: Sendable {
 
     package enum Action: Sendable, Equatable {
         case dial(server: Int)
+        /// Dials a second connection, of which no frames are fed in until `useSpare`.
+        case dialSpare(server: Int)
+        case dropSpare
+        /// Closes the connection, and puts the spare in its place.
+        case useSpare
         case login
         /// Logs in again for the open session. If that fails for good, the session expires by itself.
         case renew
@@ -82,17 +89,17 @@ package struct ConnectionMachine: Sendable {
     let options: SessionOptions
     var phase = Phase.idle
     var random: any RandomNumberGenerator & Sendable
-    private var servers: ServerRotation
+    var servers: ServerRotation
     /// Reset by a session that lasts `stableMilliseconds`.
     private var backoff: Backoff
     private var logins = 0
-    private var heartbeatMilliseconds: UInt64 = 30_000
-    private var lastHeard: UInt64 = 0
+    var liveness: Liveness
     var inbox: Inbox
     var outbox: Outbox
+    private(set) var known: KnownSeqs
     var answers = OutgoingAnswers()
-    /// Since when a ping is unanswered.
-    private var pingedAt: UInt64?
+    /// The node of the open session reaches no majority of its cluster.
+    private(set) var isLimited: Bool = false
     var watched = PresenceSubscription()
     private var marks: ReadMarks
     private var renewal = Renewal()
@@ -110,7 +117,9 @@ package struct ConnectionMachine: Sendable {
         var random = random
         self.hasToken = hasToken
         inbox = Inbox(options)
+        liveness = Liveness(pingInterval: options.pingInterval.map { max(1_000, $0) })
         outbox = Outbox(options)
+        known = KnownSeqs(capacity: options.maxConversations)
         marks = ReadMarks(options)
         backoff = Backoff(min: options.minBackoff, max: options.maxBackoff)
         servers = ServerRotation(
@@ -136,10 +145,10 @@ package struct ConnectionMachine: Sendable {
         switch event {
         case .start:
             guard phase == .idle else { return }
-            if hasToken { dial(into: &actions) } else { login(into: &actions) }
+            if hasToken { dial(now: now, into: &actions) } else { login(into: &actions) }
         case .loggedIn:
             guard phase == .loggingIn else { return }
-            dial(into: &actions)
+            dial(now: now, into: &actions)
         case .loginFailed(let error):
             guard phase == .loggingIn else { return }
             if error.code == .unauthorized || !error.retryable {
@@ -158,11 +167,13 @@ package struct ConnectionMachine: Sendable {
         case .connected:
             guard phase == .dialing else { return }
             phase = .open(since: now, welcomed: false)
-            lastHeard = now
+            heard(now: now, into: &actions)
+        case .spareConnected: moveToSpare(now: now, into: &actions)
+        case .spareFailed: liveness.spareFailed(now: now)
         case .dialFailed(let error): dialFailed(error, now: now, into: &actions)
-        case .heard: (lastHeard, pingedAt) = (now, nil)
+        case .heard: heard(now: now, into: &actions)
         case .received(let frame):
-            lastHeard = now
+            heard(now: now, into: &actions)
             received(frame, now: now, into: &actions)
         case .receivedState(let frame):
             guard isOpen, case .updated(let n, _) = frame, inbox.journaled(n, sentAt: .max) == .full else { return }
@@ -185,12 +196,10 @@ package struct ConnectionMachine: Sendable {
         case .stored(let count):
             inbox.stored(upTo: count)
             if isOpen { inbox.acknowledge(now: now, into: &actions) }
-            if phase == .paused, inbox.mayConnect { dial(into: &actions) }
+            if phase == .paused, inbox.mayConnect { dial(now: now, into: &actions) }
         case .hurry:
-            if case .waiting = phase { return dial(into: &actions) }
-            guard isOpen, pingedAt == nil else { return }
-            pingedAt = now
-            actions.append(.write(ClientPing().text))
+            if case .waiting = phase { return dial(now: now, into: &actions) }
+            if isOpen, liveness.ping(isUrgent: true, now: now) { actions.append(.write(ClientPing().text)) }
         case .wake: wake(now: now, into: &actions)
         case .stop: stop(nil, into: &actions)
         }
@@ -200,7 +209,7 @@ package struct ConnectionMachine: Sendable {
     package mutating func take(now: UInt64, into actions: inout [Action]) -> Message? {
         let message = inbox.take(at: clock.time(now: now) ?? .min)
         if isOpen { inbox.acknowledge(now: now, into: &actions) }
-        if phase == .paused, inbox.mayConnect { dial(into: &actions) }
+        if phase == .paused, inbox.mayConnect { dial(now: now, into: &actions) }
         return message
     }
 
@@ -209,8 +218,7 @@ package struct ConnectionMachine: Sendable {
         var times: [UInt64] = []
         switch phase {
         case .open(let since, let welcomed):
-            times.append(
-                welcomed ? (pingedAt ?? lastHeard + 2 * heartbeatMilliseconds) + 5_000 : since + options.welcomeTimeout)
+            if !welcomed { times.append(since + options.welcomeTimeout) }
             if let due = inbox.ackDue { times.append(due) }
             if welcomed, let due = outbox.nextRelease { times.append(due) }
             if let due = outbox.nextBlame { times.append(due) }
@@ -221,13 +229,15 @@ package struct ConnectionMachine: Sendable {
         case .waiting(let until): times.append(until)
         case .idle, .loggingIn, .dialing, .paused, .stopped: break
         }
+        if let due = livenessDeadline { times.append(due) }
         if let due = outbox.nextTimeout { times.append(due) }
         return times.min()
     }
 
     // MARK: Connecting
 
-    private mutating func dial(into actions: inout [Action]) {
+    private mutating func dial(now: UInt64, into actions: inout [Action]) {
+        liveness.dialled(afterFailures: Int(backoff.failures), now: now)
         phase = .dialing
         actions.append(.notify(.connecting(server: servers.current)))
         actions.append(.dial(server: servers.current))
@@ -245,6 +255,7 @@ package struct ConnectionMachine: Sendable {
 
     private mutating func dialFailed(_ error: DialError, now: UInt64, into actions: inout [Action]) {
         guard phase == .dialing else { return }
+        if liveness.reset(now: now) { actions.append(.dropSpare) }
         switch error {
         case .unreachable(let reason): wait(reason, now: now, into: &actions)
         case .refused(401, _, _): login(into: &actions)
@@ -272,8 +283,10 @@ package struct ConnectionMachine: Sendable {
         let refusal = RoostError(code == 1009 ? .tooLarge : .invalidJSON, "the server could not take it: \(text)")
         let isExplained = (code == 1007 || code == 1009) && outbox.suspectOfClosing(refusal, into: &answers)
         defer { actions += answers }
+        let isByItself: Bool = code == 4409 && liveness.mayHaveReplacedItself(now: now)
+        if liveness.reset(now: now) { actions.append(.dropSpare) }
         leave()
-        switch isExplained ? nil : code {
+        switch isExplained || isByItself ? nil : code {
         case 4401: login(into: &actions)
         case 4409: stop(RoostError(.replaced, "a newer session of this device took over"), into: &actions)
         case 1007, 1009, 4429: waitLonger(text, atLeast: nil, now: now, into: &actions)
@@ -283,12 +296,12 @@ package struct ConnectionMachine: Sendable {
         }
     }
 
-    private mutating func leave() {
+    mutating func leave() {
         inbox.disconnected()
         outbox.disconnected()
         watched.disconnected()
         renewal = Renewal()
-        pingedAt = nil
+        isLimited = false
     }
 
     /// Another node, after a delay that grows and is drawn at random, so that a herd spreads.
@@ -317,6 +330,7 @@ package struct ConnectionMachine: Sendable {
             marks.flush(into: &actions)
         }
         phase = .stopped
+        if liveness.hasSpare { actions.append(.dropSpare) }
         if wasOpen { actions.append(.hangUp(code: 1000, reason: "")) }
         answers.haltAll(.closed, into: &actions)
         outbox.failAll(error ?? RoostError(.closed, "the session was closed"), into: &actions)
@@ -324,9 +338,10 @@ package struct ConnectionMachine: Sendable {
         actions.append(.finish(error))
     }
 
-    private mutating func hangUp(_ code: UInt16, _ reason: String, now: UInt64, into actions: inout [Action]) {
+    mutating func hangUp(_ code: UInt16, _ reason: String, now: UInt64, into actions: inout [Action]) {
         leave()
         actions.append(.hangUp(code: code, reason: reason))
+        if liveness.reset(now: now) { actions.append(.dropSpare) }
         wait(reason, now: now, into: &actions)
     }
 
@@ -337,17 +352,20 @@ package struct ConnectionMachine: Sendable {
         switch frame {
         case .welcome(let welcome):
             phase = .open(since: since, welcomed: true)
-            heartbeatMilliseconds = UInt64(max(1, min(welcome.heartbeat, 3_600))) * 1_000
+            liveness.welcomed(heartbeat: UInt64(max(1, min(welcome.heartbeat, 3_600))) * 1_000)
+            isLimited = welcome.isLimited
             if let known = inbox.clusterID, known != welcome.clusterID {
-                outbox.failChanges(into: &actions)
+                outbox.restored(into: &actions)
                 answers.haltAll(.restored, into: &actions)
                 marks = ReadMarks(options)
+                self.known = KnownSeqs(capacity: options.maxConversations)
             }
             inbox.connected(welcome)
             outbox.connected(maxFrame: welcome.maxFrame, into: &actions)
             watched.maxFrame = welcome.maxFrame
             bookmark.welcomed(at: welcome.time)
             if let time = welcome.time { clock.set(time, now: now) }
+            outbox.clock = clock
             actions.append(.notify(.connected(node: welcome.node, user: welcome.user)))
             outbox.pump(now: now, into: &actions)
             answers.connected(maxFrame: welcome.maxFrame)
@@ -365,13 +383,17 @@ package struct ConnectionMachine: Sendable {
             case .full: return hangUp(1000, "the consumer is too far behind", now: now, into: &actions)
             }
             clock.passed(message.sentAt, now: now)
+            known.note(message.seq, in: message.conversation)
             bookmark.arrived(sentAt: message.sentAt)
             outbox.follow(message, now: now, into: &actions)
             if let change = message.change, change.kind == .delete {
                 answers.halt(MessagePlace(message.conversation, change.target), .deleted, into: &actions)
             }
         case .accepted(let accepted):
-            if let send = outbox.accepted(accepted, into: &actions) { inbox.accepted(send, as: accepted) }
+            if let send = outbox.accepted(accepted, into: &actions) {
+                inbox.accepted(send, as: accepted)
+                known.note(accepted.seq, in: accepted.conversation, alias: send.target)
+            }
             clock.passed(accepted.sentAt, now: now)
             bookmark.saw(accepted.sentAt)
             outbox.pump(now: now, into: &actions)
@@ -417,14 +439,12 @@ package struct ConnectionMachine: Sendable {
 
     private mutating func wake(now: UInt64, into actions: inout [Action]) {
         outbox.expire(now: now, into: &actions)
+        checkLiveness(now: now, into: &actions)
         switch phase {
-        case .waiting(let until) where now >= until: dial(into: &actions)
+        case .waiting(let until) where now >= until: dial(now: now, into: &actions)
         case .open(let since, false) where now >= since + options.welcomeTimeout:
             hangUp(1000, "no welcome in time", now: now, into: &actions)
         case .open(_, true):
-            if now >= (pingedAt ?? lastHeard + 2 * heartbeatMilliseconds) + 5_000 {
-                return hangUp(1000, "nothing was heard from the server", now: now, into: &actions)
-            }
             if let due = inbox.ackDue, now >= due { inbox.flushAcknowledgement(into: &actions) }
             if let due = watched.retryAt, now >= due { watched.write(random: &random, into: &actions) }
             if renewal.take(now: now) { actions.append(.renew) }

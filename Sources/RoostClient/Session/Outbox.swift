@@ -12,6 +12,7 @@ struct Outbox: Sendable {
         var wasUnsent: Bool = false
         var refusals = 0
         var deadline: UInt64
+        var writtenAt: UInt64 = 0
     }
 
     static let withdrawn: RoostError = RoostError(.closed, "it was taken back before a node had it")
@@ -27,6 +28,7 @@ struct Outbox: Sendable {
     private(set) var slowed: [String: UInt64] = [:]
     /// Unknown before the first welcome.
     private var maxFrame = Int.max
+    var clock = ClusterClock()
     private var suspects = Suspects()
     /// One of these has made a node close the connection, so only one send is in flight at a time.
     private var doubtful: Set<MessageID> = []
@@ -43,6 +45,15 @@ struct Outbox: Sendable {
     /// When the next waiting target may send again. Targets with a send in flight are woken by its answer.
     var nextRelease: UInt64? {
         holds.filter { !hasInFlight($0.key) }.merging(slowed, uniquingKeysWith: min).values.min()
+    }
+
+    /// When the sends in flight have reached the node, even at 64 kbit/s. Nil if there are none.
+    var waitingSince: UInt64? {
+        entries.first(where: \.inFlight).map { $0.writtenAt + UInt64(bytesInFlight / 8_192) * 1_000 }
+    }
+
+    private var bytesInFlight: Int {
+        entries.lazy.filter(\.inFlight).prefix(inFlight).reduce(0) { $0 + $1.send.frame.readableBytes }
     }
 
     /// When a send fails for an error without an id.
@@ -90,6 +101,9 @@ struct Outbox: Sendable {
     mutating func disconnected() {
         suspects = Suspects()
         for index in entries.indices { (entries[index].inFlight, entries[index].wasUnsent) = (false, false) }
+        for index in entries.indices where entries[index].send.context == .read(nil) {
+            entries[index].send.context = .read(0)
+        }
         inFlight = 0
         slowed = [:]
     }
@@ -113,7 +127,10 @@ struct Outbox: Sendable {
             entries[index].wasUnsent = entries[index].send.isUnsent
             entries[index].send.isUnsent = false
             inFlight += 1
-            actions.append(.write(entries[index].send.frame))
+            entries[index].writtenAt = now
+            let waited: UInt64 = now + timeout - min(now + timeout, entries[index].deadline)
+            actions.append(
+                .write(entries[index].send.frame(after: waited, at: clock.time(now: now), maxBytes: maxFrame)))
         }
     }
 
@@ -210,11 +227,14 @@ struct Outbox: Sendable {
         }
     }
 
-    /// After a restore, their seqs may belong to other messages.
-    mutating func failChanges(into actions: inout [ConnectionMachine.Action]) {
-        for send in entries.map(\.send) where send.isChange {
-            fail(send.id, RoostError(.unknownMessage, "the cluster was restored"), into: &actions)
+    mutating func restored(into actions: inout [ConnectionMachine.Action]) {
+        var failures: [(id: MessageID, error: RoostError)] = []
+        for index in entries.indices {
+            do { entries[index].send = try entries[index].send.withoutSeqs() } catch {
+                failures.append((entries[index].send.id, error))
+            }
         }
+        for (id, error) in failures { fail(id, error, into: &actions) }
     }
 
     mutating func failAll(_ error: RoostError, into actions: inout [ConnectionMachine.Action]) {

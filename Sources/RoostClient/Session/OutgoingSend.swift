@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostModel
 internal import RoostProtocol
 
-/// A send on its way out: the frame is written again as it is until it is answered.
+/// A send on its way out: the frame is written again until it is answered.
 package struct OutgoingSend: Sendable, Equatable {
     package var id: MessageID
     /// The conversation or the user: sends to one target keep their order.
@@ -12,6 +12,45 @@ package struct OutgoingSend: Sendable, Equatable {
     package var isChange = false
     /// No node can have it.
     package var isUnsent: Bool = false
+    var context: Context?
+
+    /// What its user knew when they acted. It is added to the frame at each transmission.
+    enum Context: Sendable, Equatable {
+        /// The last seq that the device had. Nil says that it had everything, which holds only on its first connection.
+        case read(UInt64?)
+        /// When a change was chosen, in microseconds of the cluster's time. Nil stands for when it was submitted.
+        case chosen(at: Int64?)
+    }
+
+    /// - Parameters:
+    ///   - waited: the milliseconds since it was submitted.
+    ///   - time: the cluster's time.
+    func frame(after waited: UInt64, at time: Int64?, maxBytes: Int) -> ByteBuffer {
+        let field: String
+        switch context {
+        case nil, .read(nil): return frame
+        case .read(let seq?): field = #","read_seq":\#(seq)}"#
+        case .chosen(let chosenAt):
+            let age: UInt64? = time.flatMap { time in chosenAt.map { UInt64(clamping: (time &- $0) / 1_000) } }
+            field = #","age_ms":\#(age ?? waited)}"#
+        }
+        var whole: ByteBuffer = frame
+        whole.moveWriterIndex(to: whole.writerIndex - 1)
+        whole.writeString(field)
+        return whole.readableBytes <= maxBytes ? whole : frame
+    }
+
+    /// The send for a cluster that was restored, and gives known seqs to other messages. A reply becomes a plain message.
+    func withoutSeqs() throws(RoostError) -> OutgoingSend {
+        guard !isChange else { throw RoostError(.unknownMessage, "the cluster was restored") }
+        guard case .send(var send)? = try? ClientFrame(parsing: frame, contentLimit: .max) else { return self }
+        send.details?.replyTo = nil
+        send.details?.thread = nil
+        send.readSeq = nil
+        var plain: OutgoingSend = self
+        (plain.frame, plain.context) = (send.text, .read(0))
+        return plain
+    }
 }
 
 /// These repair what a node could not read, or throw the error that it would have.
@@ -35,6 +74,9 @@ extension OutgoingSend {
         case .delete, .pin, .extended: break
         }
         self.init(id: id, target: change.conversation.description, frame: change.text, isChange: true)
+        if change.ageMilliseconds == nil, ["edit", "react", "vote", "pin"].contains(change.op) {
+            context = .chosen(at: nil)
+        }
         try JSONRepair.check(frame)
     }
 }

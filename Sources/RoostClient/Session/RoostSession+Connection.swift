@@ -5,11 +5,14 @@ internal import RoostProtocol
 /// Opens a socket, and tells the machine what happens to it.
 extension RoostSession {
     func dial(_ server: ServerAddress) {
-        guard let token else {
-            feed(.dialFailed(.refused(status: 401, body: "", retryAfterSeconds: nil)))
-            return
-        }
         doubted = Set(machine.inbox.waitingConversations)
+        connection = open(server)
+        if connection == nil { feed(.dialFailed(.refused(status: 401, body: "", retryAfterSeconds: nil))) }
+    }
+
+    /// Nil without a token.
+    func open(_ server: ServerAddress) -> SessionConnection? {
+        guard let token else { return nil }
         // Only a consumer that keeps messages and conversations has a use for new copies.
         let features: String = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
         let query = "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
@@ -19,14 +22,18 @@ extension RoostSession {
             server: server, tls: client.tls, target: target, protocols: "roost.v1, \(token.token)",
             maxMessage: 4 * 1_048_576, timeout: dialTimeout)
         let connection = SessionConnection(session: self)
-        self.connection = connection
-        WebSocketDialer.dial(request, on: eventLoop, delegate: connection).whenComplete { result in
-            self.assumeIsolated { $0.dialled(connection, result) }
+        // A dial may fail at once, and the caller must have stored the connection by then.
+        eventLoop.execute { [eventLoop] in
+            WebSocketDialer.dial(request, on: eventLoop, delegate: connection).whenComplete { result in
+                self.assumeIsolated { $0.dialled(connection, result) }
+            }
         }
+        return connection
     }
 
     private func dialled(_ connection: SessionConnection, _ result: Result<any Channel, any Error>) {
-        guard self.connection === connection else {
+        let isSpare: Bool = spare === connection
+        guard isSpare || self.connection === connection else {
             // Given up meanwhile.
             if case .success(let channel) = result { channel.close(promise: nil) }
             return
@@ -34,8 +41,11 @@ extension RoostSession {
         switch result {
         case .success(let channel):
             connection.channel = channel
-            feed(.connected)
+            feed(isSpare ? .spareConnected : .connected)
             connection.deliverEarly()
+        case .failure where isSpare:
+            spare = nil
+            feed(.spareFailed)
         case .failure(let error):
             self.connection = nil
             feed(.dialFailed(error as? DialError ?? .unreachable("\(error)")))

@@ -46,7 +46,7 @@ extension RoostSession {
             journal = SessionJournal(operations: waiting.operations, handed: machine.inbox.journaledCount)
             return SessionJournal.Batch(
                 items: waiting.items, resumePoint: machine.start, cluster: machine.inbox.clusterID,
-                clusterTime: clusterTime, nodes: waiting.nodes)
+                clusterTime: clusterTime, nodes: waiting.nodes, isLimited: isLimited)
         }
     }
 

@@ -39,7 +39,17 @@ extension RoostSession {
         case .user(let user): send.toUser = user.description
         case .username(let name): send.toUser = name
         }
-        return submit(id) { () throws(RoostError) in try OutgoingSend(send, id: id) }
+        return submit(id) { () throws(RoostError) in try outgoing(send, id: id) }
+    }
+
+    private func outgoing(_ send: ClientSend, id: MessageID) throws(RoostError) -> OutgoingSend {
+        var outgoing: OutgoingSend = try OutgoingSend(send, id: id)
+        guard send.readSeq == nil else { return outgoing }
+        let direct: ConversationID? = send.toUser.flatMap { UserID($0) }.flatMap { peer in
+            token.map { ConversationID(direct: $0.userID, peer) }
+        }
+        outgoing.context = .read(machine.known[direct?.description ?? outgoing.target] ?? (machine.isOpen ? nil : 0))
+        return outgoing
     }
 
     /// Queues an edit, deletion, reaction, pin or vote. Like a message, it is resent until it is answered.
@@ -79,17 +89,26 @@ extension RoostSession {
 
     /// A frame as a user typed it. A message or a change is taken over as by `submit`; anything else goes out as it is,
     /// once, if there is a connection.
-    /// - Parameter isUnsent: it is a message that no node can have yet, so it can be withdrawn until it is written.
-    package func submitRaw(_ text: ByteBuffer, isUnsent: Bool = false) -> SendTicket? {
+    /// - Parameters:
+    ///   - isUnsent: it is a message that no node can have yet, so it can be withdrawn until it is written.
+    ///   - chosenAt: when the user made a change, in microseconds of the cluster's time.
+    ///   - cluster: the cluster to which its seqs belong.
+    package func submitRaw(_ text: ByteBuffer, isUnsent: Bool = false, chosenAt: Int64? = nil, cluster: String? = nil)
+        -> SendTicket?
+    {
+        func completed(_ given: OutgoingSend) throws(RoostError) -> OutgoingSend {
+            var send: OutgoingSend = given
+            send.isUnsent = isUnsent && !send.isChange
+            if send.context == .chosen(at: nil) { send.context = .chosen(at: chosenAt) }
+            return cluster == nil || cluster == machine.inbox.clusterID ? send : try send.withoutSeqs()
+        }
         switch try? ClientFrame(parsing: text, contentLimit: 16_777_216) {
         case .send(let send)?:
             let id = send.id ?? ClientIDs.message()
-            return submit(id) { () throws(RoostError) in
-                var outgoing: OutgoingSend = try OutgoingSend(send, id: id)
-                outgoing.isUnsent = isUnsent
-                return outgoing
-            }
-        case .change(let change)?: return submit(change)
+            return submit(id) { () throws(RoostError) in try completed(outgoing(send, id: id)) }
+        case .change(let change)?:
+            let id = change.id ?? ClientIDs.message()
+            return submit(id) { () throws(RoostError) in try completed(OutgoingSend(change, id: id)) }
         default:
             connection?.write([text])
             return nil

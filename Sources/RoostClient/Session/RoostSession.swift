@@ -20,6 +20,8 @@ public actor RoostSession {
     var doubted: Set<ConversationID> = []
     private var askingWhatIsGone: Task<Void, Never>?
     var connection: SessionConnection?
+    /// It is being dialled beside a connection that has fallen silent.
+    var spare: SessionConnection?
     var promises: [MessageID: EventLoopPromise<Accepted>] = [:]
     var journal: SessionJournal?
     var halts: [MessagePlace: AsyncStream<Void>.Continuation] = [:]
@@ -119,6 +121,10 @@ public actor RoostSession {
     /// off. Nil until a node has told it.
     public var clusterTime: Int64? { machine.clock.time(now: now) }
 
+    /// Whether the session's node reaches no majority of its cluster, and no better node was found. Messages may wait
+    /// meanwhile. It changes only with a `connected` or `disconnected` notice.
+    public var isLimited: Bool { machine.isLimited }
+
     /// How long slow mode still holds back the messages to this conversation, if it does. A `serverError` notice with
     /// `rate_limited` tells when that begins.
     public func slowModeWait(in conversation: ConversationID) -> Duration? {
@@ -160,6 +166,11 @@ public actor RoostSession {
             switch action {
             case .write: break
             case .dial(let server): dial(client.servers[server])
+            case .dialSpare(let server): spare = open(client.servers[server])
+            case .dropSpare: spare.take()?.abandon(code: 1000, reason: "")
+            case .useSpare:
+                exchange(&connection, with: spare.take())?.abandon(code: 1000, reason: "")
+                doubted = Set(machine.inbox.waitingConversations)
             case .login: login()
             case .renew: renew()
             case .hangUp(let code, let reason):
@@ -177,6 +188,7 @@ public actor RoostSession {
                 case .failure(let error): promise.fail(error)
                 }
             case .notify(let notice):
+                if case .connected = notice { client.transport.prefer(client.servers[machine.servers.current]) }
                 if journal == nil { askWhatIsGone(after: notice) }
                 journal?.items.append(.notice(notice))
                 noticeSink.yield(notice)

@@ -22,6 +22,7 @@ struct SessionJournal: Sendable {
         var cluster: String?
         var clusterTime: Int64?
         var nodes: [String]?
+        var isLimited: Bool = false
     }
 
     /// With so many waiting, the connection is closed. Signals have no window, so nothing else would bound them.

@@ -24,6 +24,9 @@ public struct SessionOptions: Sendable, Equatable {
     public var stableMilliseconds: UInt64 = 5_000
     /// From the upgrade to the welcome, in milliseconds.
     public var welcomeTimeout: UInt64 = 10_000
+    /// A silent connection is pinged after so many milliseconds, but at least 1,000. Set it to 5,000 while a person is
+    /// looking. With nil, a dead node is noticed only when its heartbeat is missing or a send is unanswered.
+    public var pingInterval: UInt64?
     /// Logins in a row that did not lead to a lasting session; then it stops.
     public var maxLogins = 3
 

@@ -43,6 +43,8 @@ struct ChatState: Sendable {
     /// Counts the reloads of each conversation. A page that was asked for before the last one is out of date.
     private(set) var reloads: [ConversationID: Int] = [:]
     private var remembered = RememberedCopies()
+    /// The application may still hold these messages with seqs from before a restore.
+    private(set) var heldAtRestore: Set<MessageID> = []
     /// The copies that say that the user has left a conversation which this device does not know yet.
     private var leftUnknown: [ConversationID: ConversationRecord] = [:]
 
@@ -101,7 +103,10 @@ struct ChatState: Sendable {
         if isAcceptance, !message.isPlain { return }
         // If they have overtaken it, no frame will say what it has left unread.
         if isAcceptance, message.seq > known.readSeq, message.seq <= known.lastSeq { effects.toFetch.insert(id) }
-        update(id) { [me] in $0.count(message, me: me) }
+        update(id) { [me] in
+            $0.count(message, me: me)
+            $0.watchExpiry(of: message, me: me)
+        }
     }
 
     /// Replaces the older copies of a message wherever they are held. Returns the newest, unless it is cleared.
@@ -123,7 +128,11 @@ struct ChatState: Sendable {
         effects.changed.insert(id)
         for copy in copies {
             timelines[id]?.update(copy.seq) { $0.newer(copy) }
-            update(id) { $0.update(copy.seq) { $0.newer(copy) } }
+            update(id) { [me, now] in
+                $0.update(copy.seq) { $0.newer(copy) }
+                $0.uncountExpired(at: now)
+                $0.watchExpiry(of: copy, me: me)
+            }
             if copy.streaming != true { endStream(at: copy.place) }
         }
     }
@@ -151,6 +160,7 @@ struct ChatState: Sendable {
         guard known != nil || told.type != nil else { return leftUnknown[id] = told }
         for member in told.members ?? [] { learn(member) }
         var next: ConversationRecord = known ?? told
+        next.uncountExpired(at: now)
         next.take(told)
         if let left = leftUnknown.removeValue(forKey: id), left.revision ?? 0 > told.revision ?? 0 { next.take(left) }
         next.lastMessage = next.lastMessage.flatMap { upToDate([$0]).first }
@@ -158,6 +168,7 @@ struct ChatState: Sendable {
             next.count(message.erased(at: now), me: me)
         }
         next.lastSeq = max(next.lastSeq, known?.lastSeq ?? 0)
+        if let last = next.lastMessage { next.watchExpiry(of: last, me: me) }
         if known == nil { conversations[id] = ConversationRecord(id: id) }
         update(id) { $0 = next }
         if next.clearedTo > known?.clearedTo ?? 0 { remove(0...next.clearedTo, in: id) }
@@ -204,6 +215,9 @@ struct ChatState: Sendable {
 
     mutating func expire() {
         remembered.expire(at: now)
+        for known in conversations.values where known.nextExpiry ?? .infinity <= now {
+            update(known.id) { [now] in $0.uncountExpired(at: now) }
+        }
         let held: [MessageRecord] = timelines.values.flatMap(\.all) + conversations.values.compactMap(\.lastMessage)
         for message in held where !message.isDeleted && message.hasExpired(at: now) {
             replace(with: [message.erased(at: now)], in: message.conversation)
@@ -215,10 +229,17 @@ struct ChatState: Sendable {
         effects.changed.formUnion(conversations.keys)
         effects.toReload.formUnion(timelines.keys)
         effects.writes.append(.forgetConversations)
+        heldAtRestore = Set(
+            (timelines.values.flatMap(\.all) + conversations.values.compactMap(\.lastMessage)).map(\.id))
         (conversations, remembered, growing) = ([:], RememberedCopies(), GrowingTexts())
         (leftUnknown, outdated) = ([:], [:])
         timelines = timelines.mapValues(\.emptied)
         for each in pending where each.operation.seq != nil { forget(each.operation.id) }
+        for var each in pending where each.operation.isSend {
+            (each.operation.replyTo, each.operation.thread, each.operation.alsoInMain) = (nil, nil, nil)
+            each.operation.readSeq = 0
+            keep(each)
+        }
         for id in people.keys { people[id]?.revision = nil }
         effects.writes += people.values.map(StoreWrite.person)
     }
@@ -281,7 +302,10 @@ struct ChatState: Sendable {
         }
         if let copy = remembered[place] { remembered.remember(show(copy)) }
         timelines[id]?.update(place.seq, show)
-        update(id) { $0.update(place.seq, show) }
+        update(id) {
+            $0.update(place.seq, show)
+            if seq == $0.lastSeq + 1 { $0.lastSeq = seq }
+        }
         if operation.op == "edit" || operation.op == "delete" { endStream(at: place) }
         effects.writes.append(.accepted(operation, of: place, seq: seq, sentAt: sentAt, hasRevisions: hasRevisions))
         effects.changed.insert(id)

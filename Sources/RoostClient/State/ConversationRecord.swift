@@ -73,6 +73,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     /// How far the user has read, also where the read mark had to stay behind.
     @OrZero var seenTo: UInt64 = 0
     var threadMarks: [WaitingMark]?
+    /// The unread messages that the device knows to expire.
+    var expiring: [ExpiringMessage]?
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
@@ -82,11 +84,14 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", activeAt = "active_at"
         case threadUnread = "thread_unread", threadMentions = "thread_mentions", totalUnread = "total_unread"
         case revision, membersRevision = "members_revision", ownMark = "own_mark", seenTo = "seen_to"
-        case threadMarks = "thread_marks"
+        case threadMarks = "thread_marks", expiring
     }
 
     var hasLeft: Bool { left == true }
-    var nextExpiry: Double? { lastMessage.flatMap { $0.isDeleted ? nil : $0.expiresAt } }
+    var nextExpiry: Double? {
+        ((expiring ?? []).map(\.at) + [lastMessage.flatMap { $0.isDeleted ? nil : $0.expiresAt }].compactMap { $0 })
+            .min()
+    }
 
     /// Keeps the copy with the higher revision, or else the later one. A copy without a revision is always taken.
     mutating func take(_ told: Self) {
@@ -102,7 +107,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         (mutedUntil, archived, pinned, left) = (told.mutedUntil, told.archived, told.pinned, told.left)
         guard told.type != nil else { return }
         (type, name, avatar, description, ttl) = (told.type, told.name, told.avatar, told.description, told.ttl)
-        (visibility, history, slowSeconds) = (told.visibility, told.history, told.slowSeconds)
+        (visibility, history) = (told.visibility, told.history)
+        (slowSeconds, membersAdd) = (told.slowSeconds, told.membersAdd)
         (createdAt, memberCount, silencedUntil) = (told.createdAt, told.memberCount, told.silencedUntil)
         guard told.unread != nil else { return }
         (lastSeq, lastMessage, activeAt, readSeq) = (told.lastSeq, told.lastMessage, told.activeAt, told.readSeq)

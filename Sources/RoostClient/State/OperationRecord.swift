@@ -32,12 +32,15 @@ struct OperationRecord: Codable, Equatable, Sendable {
     /// In an edit, `preview` then counts even if it is nil.
     var setsPreview: Bool?
     var button: String?, revision: UInt64?
+    /// The last seq that the device had when the message was written.
+    var readSeq: UInt64?
 
     private enum CodingKeys: String, CodingKey {
         case op, id, conversation = "conversation_id", seq, type, content, replyTo = "reply_to", mentions
         case attachments, meta, ttl, ttlIsMax = "ttl_is_max", silent, forwarded, streaming, done, interrupted, emoji,
             pinned
         case thread, alsoInMain = "also_in_main", poll, options, question, preview, setsPreview, button, revision
+        case readSeq = "read_seq"
     }
 
     var isSend: Bool { op == "send" }

@@ -115,7 +115,9 @@ extension ChatState {
         let replies: ChatReplies? = root == nil ? view(status?.repliesRecord) : root?.replies
         let marks: [WaitingMark] = conversations[id]?.threadMarks?.filter { $0.root ?? seq == seq } ?? []
         let written: UInt64 = self[id, seq]?.messages.last { $0.sender == me }?.seq ?? 0
-        let readSeq: UInt64 = marks.map(\.seq).reduce(max(status?.readSeq ?? 0, written), max)
+        // A reply counts as reading until a node has told whether it did.
+        let assumed: UInt64 = written > status?.replies?.lastSeq ?? 0 ? written : 0
+        let readSeq: UInt64 = marks.map(\.seq).reduce(max(status?.readSeq ?? 0, assumed), max)
         let isRead: Bool = readSeq >= replies?.lastSeq ?? 0 || conversations[id]?.hasLeft == true
         return ChatThread(
             id: ChatThread.ID(conversation: id, seq: seq), root: root, replies: replies,

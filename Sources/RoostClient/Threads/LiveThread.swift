@@ -18,6 +18,8 @@ public final class LiveThread: Identifiable {
     let history: HistoryLoader
     /// Counts the calls about the thread, so that a late answer does not replace a newer one.
     @ObservationIgnored private var calls: Int = 0
+    /// The id of the root, as it was first shown.
+    @ObservationIgnored private var rootID: MessageID?
     private var messenger: Messenger { chat.messenger }
 
     init(_ root: UInt64, in chat: LiveChat) {
@@ -26,7 +28,15 @@ public final class LiveThread: Identifiable {
         history = HistoryLoader(chat.id, root: root, messenger: chat.messenger)
     }
 
+    /// After a restore, the root's seq may belong to another message. Replies then become plain messages.
+    private func hasRoot(in state: ChatState) -> Bool {
+        guard let rootID, state.heldAtRestore.contains(rootID) else { return true }
+        return state.timelines[chat.id]?.lookUp(id.seq)?.id == rootID
+    }
+
     func show(_ state: ChatState) {
+        rootID = rootID ?? state.timelines[chat.id]?.lookUp(id.seq)?.id
+        guard hasRoot(in: state) else { return messages = [] }
         summary = state.thread(id.seq, in: chat.id)
         messages = state.entries(in: chat.id, thread: id.seq).compactMap(\.message)
         hasOlder = state[chat.id, id.seq]?.hasOlder ?? false
@@ -53,12 +63,14 @@ public final class LiveThread: Identifiable {
         alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
     ) throws(RoostError) -> ChatMessage.ID {
         try chat.send(
-            text, replyTo: replyTo, mentions: mentions, files: files, thread: id.seq, alsoInMain: alsoInMain,
+            text, replyTo: replyTo, mentions: mentions, files: files,
+            thread: hasRoot(in: messenger.state) ? id.seq : nil, alsoInMain: alsoInMain,
             poll: poll, preview: preview)
     }
 
     /// Marks the thread as read up to this reply, or all of it. The main line's mark does not move.
     public func markRead(upTo message: ChatMessage? = nil) async {
+        guard hasRoot(in: messenger.state) else { return }
         let read: ClientRead? = messenger.change { $0.see(thread: id.seq, in: chat.id, upTo: message?.seq) }
         if let read { await messenger.link.session?.write(read) }
     }

@@ -4,7 +4,7 @@ internal import RoostProtocol
 /// Receives a WebSocket's events, on the channel's event loop.
 package protocol WebSocketDelegate: AnyObject {
     /// All that one read of the socket brought; the payload of each is one text message. Empty if it was only a
-    /// ping.
+    /// ping, or a part of a message.
     func webSocketReceived(_ messages: [ByteBuffer])
     /// The connection is gone, and nothing more follows. `code` is nil if the peer said none (RFC 6455: 1006).
     func webSocketClosed(code: UInt16?, reason: String)
@@ -52,13 +52,14 @@ package final class WebSocketHandler: ChannelDuplexHandler {
     private var mask: UInt32 { randomMask ? UInt32.random(in: 1...UInt32.max) : 0 }
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        // A part of a long frame is a sign of life too.
+        heard = true
         var events: [WebSocketReader.Event] = []
         reader.read(unwrapInboundIn(data), into: &events)
         for event in events { take(event, context) }
     }
 
     private func take(_ input: WebSocketReader.Event, _ context: ChannelHandlerContext) {
-        heard = true
         switch input {
         case .text(let text): batch.append(text)
         case .failed(let code, let reason): close(context, code: code, reason: reason)

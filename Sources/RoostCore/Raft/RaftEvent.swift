@@ -27,7 +27,7 @@ extension RaftGroup {
         case storageFull
         case storageAvailable
         /// Whether the disk hangs or is very slow. A leader then hands over, if enough other voters are quicker.
-        case storageSlow(Bool)
+        case storageSlow(Bool, isWaiting: Bool)
         /// Whether this peer's log and state are complete. An unfit peer hands over leadership and lets others campaign
         /// first.
         case fitness(Bool)

@@ -68,6 +68,8 @@ package struct RaftGroup: Sendable {
     var isStorageSlow: Bool = false
     /// The first entry that this leader has appended since its disk became slow.
     var pacingIndex: UInt64?
+    /// For how many ticks the disk has gone on waiting since the other voters confirmed that entry.
+    var outpacedTicks: Int = 0
     /// See `RaftGroup+Abstaining.swift`.
     package internal(set) var isAbstaining: Bool = false
     /// See `setFitness`.
@@ -183,7 +185,7 @@ package struct RaftGroup: Sendable {
         case .wake: wake(now, &actions)
         case .storageFull: storageFilled(now, &actions)
         case .storageAvailable: isStorageFull = false
-        case .storageSlow(let isSlow): setStorageSlow(isSlow, now, &actions)
+        case .storageSlow(let isSlow, let isWaiting): setStorageSlow(isSlow, isWaiting: isWaiting, now, &actions)
         case .draining(let node): startDraining(node)
         case .drainingEnded(let node): draining.removeAll { $0 == node }
         case .applying(let isOn): isApplying = isOn

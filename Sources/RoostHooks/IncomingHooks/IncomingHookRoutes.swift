@@ -8,7 +8,8 @@ internal import RoostProtocol
 package import RoostServer
 
 extension ServerFeature {
-    package static let incomingHooks = ServerFeature(parts: [IncomingHookRoutes.self, HookPostRoute.self])
+    package static let incomingHooks = ServerFeature(
+        parts: [IncomingHookRoutes.self, HookPostRoute.self], imports: { $0.as(IncomingHook.self) != nil })
 }
 
 /// A group's owner and admins make, list and end its incoming hooks. An operator can list and end all.

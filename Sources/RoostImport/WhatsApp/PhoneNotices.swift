@@ -8,6 +8,17 @@ struct PhoneNotices {
     private static let rightToLeft: Unicode.Scalar = "\u{200f}"
     /// The stems of "encrypted" in Arabic, Hebrew, Persian and Urdu.
     private static let encrypted: [String] = ["مشفر", "تشفير", "מוצפ", "הצפנ", "رمزگذاری", "رمزنگاری", "کرپٹ", "مرموز"]
+    /// The words for "left" and "joined" in those languages. A notice has nothing else beside the name.
+    private static let movements: Set<String> = [
+        "غادر", "غادرت", "انضم", "انضمت", "עזב", "עזבה", "עזב/ה", "יצא/ה", "הצטרף", "הצטרפה", "הצטרף/ה", "خارج شد",
+        "ترک کرد", "چھوڑ گئے", "نے چھوڑ دیا",
+    ]
+    /// Phrases that only the app writes: about an invite link, a security code, a contact or disappearing messages.
+    private static let phrases: [String] = [
+        "رابط الدعوة", "رمز الأمان", "ضمن جهات الاتصال", "ذاتية الاختفاء", "קישור ההזמנה", "קוד האבטחה",
+        "אנשי הקשר שלך",
+        "הודעות זמניות", "ההודעות הזמניות", "צירף/ה", "הסיר/ה", "پیوند دعوت", "کد امنیتی", "دعوتی لنک", "سیکیورٹی کوڈ",
+    ]
 
     /// The names with marked words, and their mark. A name that has both keeps `rightToLeft`.
     private var marks: [String: Unicode.Scalar] = [:]
@@ -49,10 +60,18 @@ struct PhoneNotices {
         let text: String = body.visible
         if text.hasPrefix("<") || text.contains("://") { return false }
         guard mark == Self.leftToRight else {
-            // Short names are often part of other words.
-            return first?.mark == mark && (isFirst || " \(text) ".replacing(".", with: " ").contains(" \(sender) "))
+            return first?.mark == mark && (isFirst || Self.isNotice(text, about: sender))
         }
         return text.contains(sender) || text.count > 24 || text.split(separator: " ").count > 2 || text.hasSuffix(".")
+    }
+
+    /// People write their own names too. So a text is kept as a message unless it has the words of a notice.
+    private static func isNotice(_ text: String, about sender: String) -> Bool {
+        // Short names are often part of other words.
+        let spaced: String = " \(text) ".replacing(". ", with: " ")
+        guard spaced.contains(" \(sender) ") else { return false }
+        let rest: String = spaced.replacing(" \(sender) ", with: " ").trimmed
+        return movements.contains(rest) || phrases.contains { rest.contains($0) }
     }
 
     private static func speaksOfEncryption(_ line: String) -> Bool {

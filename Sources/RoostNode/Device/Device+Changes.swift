@@ -32,7 +32,16 @@ extension Device {
         guard result == .rejected(.notAllowed) else {
             return tell(result, id: command.id, given: given, isChange: true)
         }
-        refuse(.notAllowed, "seq: this message is not yours to change", id: given)
+        // A block is not revealed, but it is the only cause for which a direct conversation refuses a reaction.
+        let needsAuthor: Bool = command.change?.kind == .edit || command.change?.kind == .delete
+        let closed: String = "this conversation takes no changes to this message from you at the moment"
+        let detail: String =
+            switch (command.conversation.isDerived, needsAuthor) {
+            case (false, _): "this message is not yours to change"
+            case (true, true): "either you did not send it, or \(closed)"
+            case (true, false): closed
+            }
+        refuse(.notAllowed, "seq: \(detail)", id: given)
     }
 
     /// Returns true if an extension has caused the refusal, and tells the client why.

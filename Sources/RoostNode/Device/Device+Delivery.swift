@@ -56,6 +56,7 @@ extension Device {
     /// Subscribes to those that are new. Their leaders say what is unread, so it misses nothing that was sent before.
     func follow(_ partitions: PartitionSet) {
         let new = node.onCore { $0.streams.join(self, to: partitions) }
+        for partition in new { self.partitions[partition] = true }
         if request.signals || wantsState, request.describe != nil { news.expect(new) }
     }
 

@@ -66,7 +66,7 @@ extension Device {
         var command = SendCommand(
             conversation: conversation, peer: peer, sender: request.user, device: request.device,
             id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
-        command.yieldsToTimer = send.yieldsToTimer
+        (command.yieldsToTimer, command.readSeq) = (send.yieldsToTimer, send.readSeq)
         if send.id == nil { beginTrace(send.trace, of: command.id) }
         let isBehind = held[conversation] != nil
         guard isBehind || mustKnock(at: peer, in: conversation) else { return submit(command, given: send.id) }

@@ -12,9 +12,10 @@ actor Device: CoreActor {
     nonisolated let user: User
     nonisolated let slot: UInt32
     nonisolated let session: SessionID
-    nonisolated let generation: Generation
+    nonisolated let grant: SessionGrant
     nonisolated let request: SessionRequest
-    nonisolated let startAt: Int64
+    /// It was opened while the node reached no majority.
+    nonisolated let isLimited: Bool
     /// It has named `features=state`, and the cluster offers that.
     nonisolated let wantsState: Bool
     /// Nanoseconds of the node's clock.
@@ -25,6 +26,8 @@ actor Device: CoreActor {
     var flow = SocketFlow()
     var window: DeliveryWindow
     var windowActions: [DeliveryWindow.Action] = []
+    /// The partitions that it subscribes to.
+    var partitions: PartitionSet
     /// Partitions whose leaders have not said yet what is unread.
     var unanswered: PartitionSet
 
@@ -68,7 +71,7 @@ actor Device: CoreActor {
     init(_ admitted: AdmittedSession, of user: User, on socket: any SessionSocket) {
         (self.user, self.socket, node, context) = (user, socket, admitted.node, user.context)
         (slot, session, request) = (admitted.slot, admitted.session, admitted.request)
-        (generation, startAt) = (admitted.grant.generation, admitted.grant.startAt)
+        (grant, partitions, isLimited) = (admitted.grant, admitted.partitions, admitted.isLimited)
         let spoken: UInt16 = admitted.node.onCore { $0.links.spoken }
         wantsState = spoken >= Revisions.since && admitted.request.features.contains("state")
         openedAt = user.context.clock.now()
@@ -81,6 +84,8 @@ actor Device: CoreActor {
     }
 
     nonisolated var id: DeviceID { request.device }
+    nonisolated var generation: Generation { grant.generation }
+    nonisolated var startAt: Int64 { grant.startAt }
 
     nonisolated var subscription: SubscribedSession {
         SubscribedSession(
@@ -97,6 +102,7 @@ actor Device: CoreActor {
                 nodes: node.onCore { $0.ring.clientURLs },
                 clusterID: node.onCore { $0.ring.record?.clusterID.description }, time: node.onCore { $0.clock.time })
             welcome.features = SessionRequest.features(offeredIn: node.onCore { $0.links.spoken })
+            welcome.isLimited = isLimited
             write(welcome)
         }
         scheduleTokenTimer()
@@ -188,6 +194,8 @@ actor Device: CoreActor {
     func sendElsewhere() { close(code: 1012, reason: "this node is draining: connect to another") }
 
     func replace() {
+        // Its generation may be that of an earlier session, so the other one need not be newer.
+        if isLimited { return endLimitedSession() }
         context.counters.sessionsReplaced.increment()
         close(code: 4409, reason: "replaced by a newer session of this device")
     }

@@ -34,6 +34,7 @@ final class Entrance: NodePart {
     /// Gets a generation from the user's leader, and commits the device if it is new, before the client is answered.
     func admit(_ request: SessionRequest, to node: isolated Node) async -> Result<any PendingSession, SessionRefusal> {
         if let refusal = refusalNow { return .failure(refusal) }
+        if node.isolation.refuses(request) { return .failure(.isolated) }
         let delay = admission.delay(of: request.user, now: now)
         if delay > 0, let refusal = await wait(at: node, { id in schedule(after: delay) { $0.wake(id) } }) {
             return .failure(refusal)
@@ -45,18 +46,16 @@ final class Entrance: NodePart {
             context.counters.sessionsPutOff.increment()
             return .failure(.tooMany(afterMilliseconds: milliseconds))
         }
+        if let former = node.isolation.formerSession(for: request) {
+            return .success(session(for: request, former.grant, in: former.partitions, at: node))
+        }
         for _ in 0..<5 {
             let read = SessionRead(user: request.user, device: request.device, token: request.token)
             switch await node.readHome(read, .waits).map({ ($0.value, $0.footprint) }) {
             case .success((let grant?, var partitions)):
                 partitions[context.partition(of: request.user)] = true
                 guard life.phase == .serving else { return .failure(.draining) }
-                let slot = users.takeSlot()
-                let session = SessionID(life.generator.next())
-                return .success(
-                    AdmittedSession(
-                        node: node, request: request, grant: grant, partitions: partitions, slot: slot, session: session
-                    ))
+                return .success(session(for: request, grant, in: partitions, at: node))
             case .success((nil, _)):
                 let command = RegisterDeviceCommand(
                     user: request.user, device: request.device, startAt: startAt(request.start), token: request.token)
@@ -74,6 +73,14 @@ final class Entrance: NodePart {
             }
         }
         return .failure(.unavailable)
+    }
+
+    private func session(
+        for request: SessionRequest, _ grant: SessionGrant, in partitions: PartitionSet, at node: isolated Node
+    ) -> AdmittedSession {
+        AdmittedSession(
+            node: node, request: request, grant: grant, partitions: partitions, slot: users.takeSlot(),
+            session: SessionID(life.generator.next()), isLimited: node.isolation.isIsolated)
     }
 
     /// Evicts the device that has been away longest. If all are connected, the oldest is signed out.
@@ -153,6 +160,8 @@ struct AdmittedSession: PendingSession {
     let partitions: PartitionSet
     let slot: UInt32
     let session: SessionID
+    /// The node reached no majority when it admitted the session.
+    let isLimited: Bool
 
     func attach(_ socket: any SessionSocket) -> any SessionEvents {
         node.onCore { $0.attach(self, socket) }

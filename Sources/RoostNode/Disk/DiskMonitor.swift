@@ -32,7 +32,8 @@ final class DiskMonitor: NodePart {
         if detector.isStalled != wasStalled { announce() }
         // It is repeated, because replicas start and lose their leadership during a stall.
         guard detector.isStalled || wasStalled else { return }
-        for partition in replicas.all { partition.onCore { [isStalled] in $0.storageStalled(isStalled) } }
+        let (isStalled, isWaiting): (Bool, Bool) = (isStalled, detector.isWaiting)
+        for partition in replicas.all { partition.onCore { $0.storageStalled(isStalled, isWaiting: isWaiting) } }
     }
 
     private func probe() {

@@ -30,6 +30,9 @@ struct StallDetector: Sendable {
     private var probeTicks: Int = 0
     private var quickTicks: Int = 0
 
+    /// Whether a write or a probe is late right now.
+    var isWaiting: Bool { quickTicks == 0 }
+
     /// A disk has as long to answer as a leader has to be heard.
     init(electionMilliseconds: Int) { timeout = max(6, electionMilliseconds / 100) }
 

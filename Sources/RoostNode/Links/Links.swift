@@ -46,6 +46,11 @@ final class Links: NodePart {
     var count: Int { peers.count }
     /// Of all nodes, counting this one and those behind a relay.
     var reachesMajority: Bool { 2 * peers.values.count { $0.onCore { $0.isReachable } } > peers.count }
+    /// Likewise, without the nodes whose link has fallen silent and has no detour.
+    var hearsMajority: Bool {
+        2 * peers.values.count { $0.onCore { $0.isReachable && (!$0.watch.isOverdue || $0.relay != nil) } }
+            > peers.count
+    }
 
     func knows(_ node: NodeID) -> Bool { peers[node] != nil }
     func isUp(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp } ?? false }

@@ -11,6 +11,8 @@ extension Node {
         context.counters.sessionsOpened.increment()
         if life.phase != .serving {
             device.onCore { $0.sendElsewhere() }
+        } else if device.isLimited, !isolation.isIsolated {
+            device.onCore { $0.endLimitedSession() }
         } else if gossip.presence.newerSession(user: user.id, device: device.id, than: device.generation) != nil {
             device.onCore { $0.replace() }
         } else if user.onCore({ $0.admit(device) }) {
@@ -38,6 +40,7 @@ extension Node {
     /// Called when an applied entry disables an account.
     func signOut(_ user: UserID, everywhere: Bool) {
         features.witness.heard(ofRevoked: user, generation: nil)
+        isolation.forget(user)
         users.connected(user)?.onCore { $0.signOut() }
         if everywhere { links.broadcast(stream: .revoked(RevokedUsers([user]))) }
     }
@@ -45,6 +48,7 @@ extension Node {
     /// Called when an applied entry revokes some of a user's tokens.
     func revoke(_ revoked: UserRevocations, everywhere: Bool) {
         features.witness.heard(ofRevoked: revoked.user, generation: revoked.revocations.generation)
+        isolation.forget(revoked.user)
         users.connected(revoked.user)?.onCore { $0.judge(revoked.revocations) }
         if everywhere { links.broadcast(stream: .tokensRevoked([revoked])) }
     }

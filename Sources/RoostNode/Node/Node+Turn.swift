@@ -48,6 +48,7 @@ extension Node {
         streams.tick()
         leaders.retry()
         users.tick()
+        isolation.tick()
         if ticks % 5 == 0 { streams.reopen() }
         // Nodes without a replica learn of a new leader only by its status.
         let isStatusDue: Bool = ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0

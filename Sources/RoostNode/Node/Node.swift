@@ -35,6 +35,7 @@ package actor Node: CoreActor {
     // Users and their devices.
     let users: Users
     let entrance: Entrance
+    let isolation: Isolation
     let streams: IncomingStreams
     let acks: Acknowledgements
     let watchers: Watchers
@@ -84,6 +85,7 @@ package actor Node: CoreActor {
         startup = Startup(life, links, streams, replicas)
         gossip = Gossip(life, links, replicas, users, seeds: members)
         entrance = Entrance(life, users, gossip, clock)
+        isolation = Isolation(life, links, users)
         watchers = Watchers(life, users, gossip, leaders)
         signing = SigningKeys(life, links, leaders, replicas, gossip)
         ring = RingKeeper(life, links, gossip, leaders, replicas)

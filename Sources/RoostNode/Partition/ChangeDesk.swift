@@ -14,6 +14,8 @@ struct ChangeDesk: Sendable {
         var command: SendCommand
         var change: MessageChange
         var origin: ProposalOrigin
+        /// The age of the change counts from this time, in microseconds since 1970.
+        var arrivedAt: Int64 = 0
     }
 
     enum Step: Sendable {

@@ -8,7 +8,9 @@ extension Partition {
     func change(_ command: SendCommand, _ change: MessageChange, from origin: ProposalOrigin) {
         let target = ChangeDesk.Target(conversation: command.conversation, seq: change.target)
         proposals.begin(origin)
-        guard desk.add(.init(command: command, change: change, origin: origin), to: target) else {
+        let job = ChangeDesk.Job(
+            command: command, change: change, origin: origin, arrivedAt: max(clusterTime, state.lastStamp))
+        guard desk.add(job, to: target) else {
             return reply(.rejected(.rateLimited), to: origin)
         }
         decideNext(target)
@@ -33,6 +35,7 @@ extension Partition {
         var message: Message?
         var choices: [Choice] = []
         var replaced: [ChangeIdentity.Key: ReplacedChange]
+        var times: [UserID: StoredChoiceTime]
     }
 
     /// Called once leadership is confirmed and everything that earlier leaders committed is applied.
@@ -52,7 +55,10 @@ extension Partition {
                 var stored = try Stored(
                     message: store.page(query).messages.first?.message,
                     replaced: store.replacedChanges(
-                        among: keys, partition: partition, conversation: target.conversation, target: target.seq))
+                        among: keys, partition: partition, conversation: target.conversation, target: target.seq),
+                    times: store.choiceTimes(
+                        of: Set(keys.map(\.user)), kind: first.change.kind, partition: partition,
+                        conversation: target.conversation, target: target.seq))
                 guard let table else { return stored }
                 stored.choices = try store.choices(
                     in: table, partition: partition, conversation: target.conversation, target: target.seq)
@@ -75,7 +81,7 @@ extension Partition {
     private func decide(_ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found stored: Stored) {
         guard isLeader, !abandonsDistrusted() else { return giveUp(jobs, of: target) }
         var accepted: [ChangeDesk.Job] = []
-        var batch = ChangeBatch()
+        var batch = ChangeBatch(after: stored.times)
         let (now, message) = (clusterTime, stored.message)
         let readable = message.flatMap { ($0.expiresAt ?? .max) > now ? $0 : nil }
         for job in jobs {
@@ -95,26 +101,32 @@ extension Partition {
                 reply(.rejected(.rateLimited), to: job.origin)
             } else {
                 accepted.append(job)
-                batch.add(job.command) {
+                batch.add(job.command, arrivedAt: job.arrivedAt) {
                     stored.replaced[$0] != nil || state.hasEvent($0, in: target.conversation, known: filter)
                 }
             }
         }
         if abandonsDistrusted() { return giveUp(accepted, of: target) }
-        guard let last = batch.changes.last, let origin = accepted.last?.origin, let message else {
-            return settle(target)
-        }
-        var command = last.completed(for: message, hasExpired: readable == nil)
+        guard let origin = accepted.last?.origin, let entry = entry(for: batch, stored, hasExpired: readable == nil)
+        else { return settle(target) }
+        let command: Command = entry.spoken(in: node.onCore { $0.links.spoken }) ?? entry
+        desk.began(target, origin, with: accepted.dropLast().map(\.origin))
+        proposals.end(origin)
+        append(ProposedCommand(command).encoded, command, origin: origin)
+    }
+
+    private func entry(for batch: ChangeBatch, _ stored: Stored, hasExpired: Bool) -> Command? {
+        guard let last = batch.changes.last, let message = stored.message else { return batch.overriding }
+        var command = last.completed(for: message, hasExpired: hasExpired)
         command.change?.author = message.sender
-        command.replace(node.onCore { $0.links.spoken } >= ChangeTerms.since ? batch.replaced : [], seenText: nil)
+        command.changeTerms { $0 = batch.terms }
+        command.noteTotals(of: message)
         if let tally = last.change?.kind.tally {
             var asked: [Choice] = batch.changes.flatMap { $0.change?.kind.tally?.choices ?? [] }
             if isPlanted(.reactionsAdded) { asked = adding(asked, to: stored.choices) }
             command.change?.kind = tally.gathering(asked, with: stored.choices, for: message).kind
         }
-        desk.began(target, origin, with: accepted.dropLast().map(\.origin))
-        proposals.end(origin)
-        append(ProposedCommand(.send(command)).encoded, .send(command), origin: origin)
+        return .send(command)
     }
 
     /// Answers the proposals merged into this one, then starts the message's next change.

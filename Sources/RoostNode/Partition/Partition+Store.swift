@@ -28,8 +28,8 @@ extension Partition {
     }
 
     /// While the disk hangs, a follower fails its users' reads, so that they go to the leader.
-    func storageStalled(_ isStalled: Bool) {
-        receive(.storageSlow(isStalled))
+    func storageStalled(_ isStalled: Bool, isWaiting: Bool) {
+        receive(.storageSlow(isStalled, isWaiting: isWaiting))
         guard isStalled, !isLeader else { return }
         for waiter in rows.takeWaiters(where: { $0.failed != nil }) { waiter.failed?(self) }
         for failed in openReads.takeAll() { failed(self) }

@@ -217,6 +217,8 @@ package enum SessionRefusal: Error, Sendable, Equatable {
     case unavailable
     /// 503
     case draining
+    /// 503: the node reaches no majority.
+    case isolated
     /// 503: too many sessions are opening. Retry after this delay.
     case tooMany(afterMilliseconds: UInt64)
 }

@@ -41,7 +41,7 @@ actor User: CoreActor {
     /// A device has one session at most. Of two, the older is closed; returns false if that is this one.
     func admit(_ device: Device) -> Bool {
         let other = devices.first { $0.id == device.id }
-        let isNewer = other.map { $0.generation < device.generation } ?? true
+        let isNewer = other.map { $0.generation < device.generation || $0.isLimited } ?? true
         if isNewer { devices.append(device) }
         (isNewer ? other : device)?.onCore { $0.replace() }
         return isNewer

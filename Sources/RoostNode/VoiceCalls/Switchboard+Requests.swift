@@ -22,7 +22,7 @@ extension Switchboard {
         case .decline(let key, let isBusy): act(isBusy ? .declineAsBusy : .decline, on: key, from: device)
         case .end(let key, let hasFailed):
             act(hasFailed && parts.leaders.spoken >= 4 ? .fail : .hangUp, on: key, from: device)
-        case .alive(let key): confirm(key, to: device)
+        case .alive(let key, let isConnecting): confirm(key, to: device, isConnected: !isConnecting)
         case .signal(let key, let data): relay(data, in: key, from: device)
         }
     }
@@ -81,8 +81,8 @@ extension Switchboard {
     }
 
     /// The device counts as alive even while the call's partition has no leader.
-    private func confirm(_ key: VoiceCall.Key, to device: Device) {
-        if let call = known[key] { noteAlive(device.party, in: call) }
+    private func confirm(_ key: VoiceCall.Key, to device: Device, isConnected: Bool) {
+        if let call = known[key] { noteAlive(device.party, in: call, isConnected: isConnected) }
         guard let call = known.trusted(key, now: now), call.audience.contains(device.request.user) else {
             return lookUp(key, for: device) {}
         }

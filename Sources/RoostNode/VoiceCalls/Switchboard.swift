@@ -41,8 +41,10 @@ final class Switchboard: NodeFeature {
         switch errand {
         case .announce(let calls): broadcast(calls.map { CallNews($0) })
         case .check(let calls):
-            for command in calls.compactMap({ known.timeOut(of: $0, now: now, time: parts.clock.time) }) {
-                parts.leaders.call(.propose(Command(command))) { _ in }
+            for call in calls {
+                guard let timeOut = known.timeOut(of: call, now: now, time: parts.clock.time) else { continue }
+                let failure: ActOnCallCommand? = knowsConnections ? known.failure(of: call) : nil
+                parts.leaders.call(.propose(failure.map(Command.init) ?? Command(timeOut))) { _ in }
             }
         case .ring(let call): notifier.send(UrgentNotice(ringing: call, isWithdrawn: false))
         case .stopRinging(let call): notifier.send(UrgentNotice(ringing: call, isWithdrawn: true))
@@ -56,8 +58,13 @@ final class Switchboard: NodeFeature {
         for node in parts.links.nodes { parts.links.send(signal: .voiceCalls(news), to: node) }
     }
 
-    func noteAlive(_ party: VoiceCall.Party, in call: VoiceCall) {
-        if call.state != .ended, call.parties.contains(party) { heartbeats.append(CallNews(call, from: party)) }
+    private var knowsConnections: Bool { parts.leaders.spoken >= CallNews.connectedSince }
+
+    func noteAlive(_ party: VoiceCall.Party, in call: VoiceCall, isConnected: Bool = false) {
+        guard call.state != .ended, call.parties.contains(party) else { return }
+        var news = CallNews(call, from: party)
+        news.isConnected = isConnected && call.state == .active && knowsConnections
+        heartbeats.append(news)
     }
 
     func take(_ news: CallNews) {

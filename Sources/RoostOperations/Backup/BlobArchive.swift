@@ -19,10 +19,10 @@ protocol BlobArchive: Sendable {
         _ replay: LogReplay, of partitions: Int, from: BackupStore, objects: [String: [ObjectName]], in: String
     ) async throws
 
-    func export(of message: Message, from client: DataClient, to directory: String, unreadable: inout Set<String>)
+    func export(_ files: [FileID], from client: DataClient, to directory: String, unreadable: inout Set<String>)
         async throws
     /// Before the message itself.
-    func `import`(_ files: [Attachment], of send: SendCommand, line: Int, in job: Import) async throws
+    func `import`(_ files: [Attachment], for use: FileUse, by owner: UserID, line: Int, in job: Import) async throws
 }
 
 struct SavedBlob: Sendable, Equatable, WireRecord {

@@ -27,7 +27,9 @@ package struct Restore {
     /// Reads every object of the backup.
     package func check() async throws { try await contents.check() }
 
-    package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws {
+    /// Returns what the operator must know about the credentials in the backup.
+    @discardableResult
+    package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws -> [String] {
         guard config.partitions == manifest.cluster.partitions else {
             throw NodeRunError(
                 .configuration,
@@ -47,9 +49,10 @@ package struct Restore {
             DataDirectory.condemn(directory, reason: DataDirectory.unfinishedRestore)
             let database = try SQLiteStore(directory: directory)
             do {
-                try await fill(database, own, config)
+                let notes: [String] = try await fill(database, own, config)
                 try database.close()
                 try DataDirectory.pardon(directory)
+                return notes
             } catch {
                 try? database.close()
                 Self.clear(directory)
@@ -62,7 +65,9 @@ package struct Restore {
         }
     }
 
-    private func fill(_ database: SQLiteStore, _ own: ClusterConfig.Node, _ config: ClusterConfig) async throws {
+    private func fill(_ database: SQLiteStore, _ own: ClusterConfig.Node, _ config: ClusterConfig) async throws
+        -> [String]
+    {
         var generator = SystemRandomNumberGenerator()
         let facts = NodeFacts(
             restoring: UUID128(manifest.cluster.id) ?? .zero, at: UInt64(max(0, Date().timeIntervalSince1970 * 1_000)),
@@ -71,18 +76,21 @@ package struct Restore {
         let me = RaftPeer(node: own.id, store: facts.store)
         try database.saveFacts(facts)
 
+        var credentials = RestoredCredentials()
         for partition in manifest.cluster.partitionIDs {
             try await contents.install(partition, into: database, voter: me)
             var replay = try LogReplay(
                 partition, of: config.partitions, into: database, cacheBytes: config.durability.cacheBytes)
             let objects = try await contents.complete(&replay)
             if let ring = facts.ring, partition == 0 { try replay.apply([Command(ring)]) }
+            try credentials.review(&replay)
             try replay.end(voter: me)
             for archive in blobArchives {
                 try await archive.restore(
                     replay, of: config.partitions, from: store, objects: objects, in: own.dataDirectory)
             }
         }
+        return credentials.notes
     }
 
     // MARK: The data directory

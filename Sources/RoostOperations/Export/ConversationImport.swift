@@ -70,7 +70,10 @@ struct ConversationImport {
             part.members = $0
             return Command(part)
         }
-        try await job.apply(parts, subject)
+        let hooks: [IncomingHook] = present?.members.isEmpty ?? true ? try plan.given.hooks(of: plan.head) : []
+        try await job.add(hooks, andMembers: parts, of: plan, subject)
+        let avatar: String? = (present ?? plan.head).avatar
+        try await job.addPhoto(avatar, of: .conversation(plan.head.id), by: plan.head.creator, line: plan.line)
         noteSeqs()
         noteLimits(of: cluster)
         if job.role == .lastPart {
@@ -104,7 +107,10 @@ struct ConversationImport {
             job.note(.replies, line: place.line, "reply_to \(target) is left out, as that message is")
         }
         let files: [Attachment] = item.message.attachments + item.pictures
-        for archive in blobArchives { try await archive.import(files, of: send, line: place.line, in: job) }
+        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
+        for archive in blobArchives {
+            try await archive.import(files, for: use, by: send.sender, line: place.line, in: job)
+        }
         if !isStored { try await add(send, place, at: event.time) }
         guard let end = place.end else { return }
         (send.type, send.content) = ("", ByteBuffer())

@@ -16,6 +16,9 @@ package struct Export {
         case conversation(ConversationID)
     }
 
+    /// The version of the peer protocol from which nodes let an export read incoming webhooks.
+    private static let hooksVersion: UInt16 = 5
+
     private let client: DataClient
     private let withPasswords: Bool
     private let filesDirectory: String?
@@ -25,6 +28,8 @@ package struct Export {
     private var hasAccess = true
     /// False until a cluster is upgraded from 1.1, which has no message extensions.
     private var hasExtensions: Bool = false
+    /// The incoming webhooks of the partition that is being written.
+    private var hooks: [ConversationID: [IncomingHook]] = [:]
     private var writtenUsers: Set<UserID> = []
     /// The number of lines of each kind.
     package private(set) var counts: [String: Int] = [:]
@@ -33,6 +38,8 @@ package struct Export {
     package private(set) var unreadable: Set<String> = []
     /// What the cluster itself has lost to damage, and so could not give.
     package private(set) var losses: [String] = []
+    /// What a new cluster would lack after importing this export of a whole one.
+    package private(set) var omissions: [String] = []
 
     /// - Parameter filesDirectory: where to save attachments, if at all.
     package init(
@@ -57,18 +64,24 @@ package struct Export {
         hasExtensions = try await client.isUpgraded(to: DataClient.extendedVersion)
         switch scope {
         case .cluster:
+            let hasHooks: Bool = try await client.isUpgraded(to: Self.hooksVersion)
+            noteOmissions(hasHooks: hasHooks)
             for partition in partitions { try await writeAccounts(of: partition) }
             for invite in try await client.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator)) {
                 try write(line: InviteLine(invite))
             }
             for partition in partitions {
+                let read = IncomingHooksRead(of: nil, for: ChangeMembersCommand.theOperator)
+                if hasHooks {
+                    hooks = Dictionary(grouping: try await client.ask(read, of: partition), by: \.conversation)
+                }
                 for id in try await conversations(in: partition) { try await write(id, for: nil) }
             }
         case .user(let user):
             guard let account = try await client.ask(AccountRead(user)) else {
                 throw NodeRunError(.noInput, "there is no such user")
             }
-            try write(account)
+            try await write(account)
             for partition in partitions {
                 for id in try await conversations(of: user, in: partition) { try await write(id, for: user) }
             }
@@ -80,25 +93,44 @@ package struct Export {
         if case .conversation(let id) = scope { losses.removeAll { !$0.contains("\(id)") } }
     }
 
+    private mutating func noteOmissions(hasHooks: Bool) {
+        if filesDirectory == nil { omissions.append("attachments and photos (add --files)") }
+        if !withPasswords { omissions.append("passwords and agents' tokens (add --passwords)") }
+        if !hasHooks { omissions.append("incoming webhooks (upgrade all nodes first)") }
+        omissions += [
+            "logins", "devices", "push subscriptions", "API keys", "reports", "past changes of members and names",
+        ]
+    }
+
     // MARK: Users
 
     private mutating func writeAccounts(of partition: PartitionID) async throws {
         var page: [AccountRecord] = []
         repeat {
             page = try await client.ask(AccountsRead(after: page.last?.user, limit: 250), of: partition)
-            for account in page { try write(account) }
+            // A list of accounts lacks their tokens.
+            let accounts: [AccountRecord] =
+                withPasswords
+                ? try await concurrently(page) { [client] in try await client.ask(AccountRead($0.user)) ?? $0 } : page
+            for account in accounts { try await write(account) }
         } while !page.isEmpty
     }
 
-    private mutating func write(_ account: AccountRecord) throws {
+    private mutating func write(_ account: AccountRecord) async throws {
         writtenUsers.insert(account.user)
-        try write(line: UserLine(account, withPassword: withPasswords))
+        var line = UserLine(account, withPassword: withPasswords)
+        line.avatarFile = try await savePhoto(account.profile.avatar)
+        let tokens: [AgentToken] = account.agentTokens(validAt: Date().microseconds)
+        if withPasswords, !tokens.isEmpty { line.agentTokens = tokens.map(AgentTokenItem.init) }
+        try write(line: line)
     }
 
     /// Every member and sender gets a line with their name, before their id is used.
     private mutating func introduce(_ user: UserID) async throws {
         guard writtenUsers.insert(user).inserted, let account = try await client.ask(AccountRead(user)) else { return }
-        try write(line: UserLine(naming: account))
+        var line = UserLine(naming: account)
+        line.avatarFile = try await savePhoto(account.profile.avatar)
+        try write(line: line)
     }
 
     // MARK: Conversations
@@ -140,6 +172,8 @@ package struct Export {
             let access = try await client.ask(ArchivedAccessRead(of: id))
             line.add(reader == nil ? access : ArchivedAccess(of: id, rules: access.rules))
         }
+        line.avatarFile = try await savePhoto(conversation.avatar)
+        line.add(hooks[id] ?? [])
         try write(line: line)
         var extended: [[UserID: JSONText]] = []
         for part in lineExtensions where hasExtensions {
@@ -175,9 +209,21 @@ package struct Export {
         }
         // Content is stored as it was sent, which may be with line breaks between its values.
         try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 }, and: extended)
+        try await save(Array(item.message.usedFiles))
+    }
+
+    // MARK: Files
+
+    private mutating func savePhoto(_ avatar: String?) async throws -> MessageLine.File? {
+        guard filesDirectory != nil, let file = FileID(avatar: avatar) else { return nil }
+        try await save([file])
+        return try await client.photo(of: avatar)
+    }
+
+    private mutating func save(_ files: [FileID]) async throws {
         guard let filesDirectory else { return }
         for archive in blobArchives {
-            try await archive.export(of: item.message, from: client, to: filesDirectory, unreadable: &unreadable)
+            try await archive.export(files, from: client, to: filesDirectory, unreadable: &unreadable)
         }
     }
 

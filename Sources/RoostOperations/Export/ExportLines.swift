@@ -19,6 +19,7 @@ struct UserLine: ExportLine, Equatable {
     var username: String
     var name: String?
     var avatar: String?
+    var avatarFile: MessageLine.File?
     var about: String?
     var bot: Bool?
     var meta: String?
@@ -38,6 +39,7 @@ struct UserLine: ExportLine, Equatable {
     var replaced: Bool?
     var reachableBy: String?
     var blocked: [String]?
+    var agentTokens: [AgentTokenItem]?
 
     /// What other users can see.
     init(naming account: AccountRecord) {
@@ -98,6 +100,8 @@ struct UserLine: ExportLine, Equatable {
         account.profile.status = try status.flatMap(QuietSettings.checked)
         account.quiet = QuietRule(until: quietUntil, hours: try quietHours.map(QuietSettings.checked))
         account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject, isReplaced: replaced == true)
+        account.agentTokens = try (agentTokens ?? []).map { try $0.token() }
+        try require(account.agentTokens.count <= AgentToken.maxOfUser, "agent_tokens is too long")
         return account
     }
 }
@@ -109,6 +113,7 @@ struct ConversationLine: ExportLine {
     var type: String
     var name: String?
     var avatar: String?
+    var avatarFile: MessageLine.File?
     var description: String?
     var ttl: UInt32?
     var createdAt: Double?
@@ -118,6 +123,7 @@ struct ConversationLine: ExportLine {
     var membersAdd: Bool?
     var invites: [InviteLine]?
     var restrictions: [RestrictionItem]?
+    var incomingHooks: [HookItem]?
 
     init(_ conversation: ArchivedConversation) {
         (id, type, createdAt) = (
@@ -205,7 +211,7 @@ struct MemberLine: ExportLine {
 
 /// What an import reads of a message. An export writes messages as the client API does.
 struct MessageLine: ExportLine {
-    struct File: LineFields, Encodable {
+    struct File: LineFields, Encodable, Equatable {
         var fileId: String
         var name: String
         var type: String

@@ -110,6 +110,10 @@ package struct Import: Sendable {
                     "\(subject) is merged with the cluster's \(ImportReport.quoted(present.username)), "
                         + "whose password and profile stay")
             }
+            if !account.agentTokens.allSatisfy(present.agentTokens.contains) {
+                note(.presentUsers, line: mention.line, "\(subject) exists, so the tokens of their agents are left out")
+            }
+            try await addPhoto(present.profile.avatar, of: .user(present.user), by: present.user, line: mention.line)
             if let identity = present.signOn.linkedTo.flatMap(UsernameRules.userID(of:)) {
                 try await apply([Command(IdentityLink(from: identity, to: present.user))], subject)
             }

@@ -28,6 +28,8 @@ package struct ImportFile: Sendable {
     private(set) var accounts: [UserID: (record: AccountRecord, mention: Mention)] = [:]
     private(set) var conversations: [ConversationPlan] = []
     private(set) var signUpInvites: [Invite] = []
+    /// The uploaded photos of people and groups.
+    private(set) var photos: [FileID: Attachment] = [:]
     /// Members and senders.
     private(set) var users: [UserID: Mention] = [:]
     /// Whether any line needs a message extension, or anything else that version 1.1 lacks.
@@ -175,6 +177,7 @@ package struct ImportFile: Sendable {
                 "user \(name) is merged with \(other)" + (isSame ? "" : ", whose password and profile count"))
         }
         accounts[account.user] = (account, (line, given.username))
+        try takePhoto(given.avatar, given.avatarFile, of: "user \(name)", line: line)
         if account.profile.neededVersion > 1 { hasExtensions = true }
         noteChange(.usernames, "username", from: given.username, to: account.username, line: line)
         noteChange(.names, "name", from: given.name, to: account.profile.name, line: line)
@@ -195,7 +198,19 @@ package struct ImportFile: Sendable {
             return report.note(.repeated, line: line, "\(first.subject) is merged with that in line \(first.line)")
         }
         drafts[head.id] = ConversationPlan(line: line, given: given, head: head, access: access)
+        try takePhoto(given.avatar, given.avatarFile, of: "conversation \(head.id)", line: line)
+        for hook in try given.hooks(of: head) { users[hook.user] = users[hook.user] ?? (line, hook.user.description) }
         noteChange(.names, "name", from: given.name, to: head.name, line: line)
+    }
+
+    private mutating func takePhoto(_ avatar: String?, _ file: MessageLine.File?, of subject: String, line: Int) throws
+    {
+        guard let id = FileID(avatar: avatar) else { return }
+        guard let photo = try file?.attachment(in: "avatar_file"), photo.file == id, bytes(of: photo) != nil else {
+            return report.note(
+                .attachments, line: line, "the photo of \(subject) is left out: export and import with --files")
+        }
+        photos[id] = photo
     }
 
     private mutating func take(_ given: InviteLine, line: Int) throws {

@@ -110,10 +110,10 @@ struct FileArchive: BlobArchive {
 
     // MARK: Exports
 
-    func export(of message: Message, from client: DataClient, to directory: String, unreadable: inout Set<String>)
+    func export(_ files: [FileID], from client: DataClient, to directory: String, unreadable: inout Set<String>)
         async throws
     {
-        for file in message.usedFiles {
+        for file in files {
             let path = "\(directory)/\(file)"
             var bytes = ByteBuffer()
             guard !FileManager.default.fileExists(atPath: path), !unreadable.contains(file.description),
@@ -131,17 +131,16 @@ struct FileArchive: BlobArchive {
         }
     }
 
-    func `import`(_ files: [Attachment], of send: SendCommand, line: Int, in job: Import) async throws {
+    func `import`(_ files: [Attachment], for use: FileUse, by owner: UserID, line: Int, in job: Import) async throws {
         for attachment in files {
             let (id, subject) = (attachment.file, "attachment \(ImportReport.quoted(attachment.name))")
             guard let bytes = job.file.bytes(of: attachment) else { continue }
-            try await job.apply([Command(FileCommand(id, .announce(attachment, owner: send.sender, cost: 0)))], subject)
+            try await job.apply([Command(FileCommand(id, .announce(attachment, owner: owner, cost: 0)))], subject)
             guard let stage = try await job.client.ask(FilesRead(among: [id])).first?.stage, stage != .removed else {
                 job.note(.attachments, line: line, "\(subject) is left out: the cluster has removed it")
                 continue
             }
             if stage != .stored { _ = try await job.client.call("PUT", "uploads/\(id)", Array(bytes)) }
-            let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
             let results = try await job.apply([Command(FileCommand(id, .use(use)))], allowing: .limitExceeded, subject)
             if results.first == .rejected(.limitExceeded) {
                 job.note(.attachments, line: line, "\(subject) is left out: too many messages have the same file")

@@ -17,8 +17,9 @@ struct OpenedStore {
         failed: @escaping @Sendable (String) -> Void, isStopping: @Sendable () -> Bool
     ) async throws(NodeRunError) -> OpenedStore? {
         let directory = own.dataDirectory
+        let reminder = OpeningReminder(directory: directory, logger: logger)
         // Starting blank would found an empty cluster.
-        guard !DataDirectory.hasUnfinishedRestore(in: directory) else {
+        guard !reminder.during({ DataDirectory.hasUnfinishedRestore(in: directory) }) else {
             throw NodeRunError(
                 .configuration,
                 "data_dir \(directory): roost restore has not finished; if it was interrupted, run it again")
@@ -28,7 +29,7 @@ struct OpenedStore {
         var isToldGone = false
         while !isStopping() {
             // A disk may be unmounted for repair. Do not start a blank node in the empty mount point.
-            let isUsed = DataDirectory.isUsed(directory)
+            let isUsed = reminder.during { DataDirectory.isUsed(directory) }
             if wasUsed && !isUsed {
                 if !isToldGone {
                     logger.error(
@@ -39,9 +40,11 @@ struct OpenedStore {
                 }
                 isToldGone = true
             } else {
-                let opened = try open(config: config, own: own, logger: logger, failed: failed) { reason in
-                    if !isToldFull { logger.error("\(reason); this node starts when there is space") }
-                    isToldFull = true
+                let opened = try reminder.during { () throws(NodeRunError) in
+                    try open(config: config, own: own, logger: logger, failed: failed) { reason in
+                        if !isToldFull { logger.error("\(reason); this node starts when there is space") }
+                        isToldFull = true
+                    }
                 }
                 if let opened { return opened }
             }

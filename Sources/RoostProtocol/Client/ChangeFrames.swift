@@ -24,6 +24,8 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
     public var stream: StreamStage?
     /// In a vote, the poll's question as the user saw it. If it has been edited since, the vote is refused.
     public var question: String?
+    /// How long ago the user chose this. A later choice on another of their devices overrides it.
+    public var ageMilliseconds: UInt64?
     public var trace: TraceParent?
     package var edited = EditedExtensions()
     public init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind, mentions: [UserID]? = nil) {
@@ -64,6 +66,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         default: kind = .extended(try ExtensionChange(asked: json, op: input.op))
         }
         if input.op == "vote" { question = try json.optional("question") }
+        ageMilliseconds = try json.optional("age_ms")
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -84,6 +87,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case .extended(let change): change.json?.writeAskedFields(to: &json)
         }
         json.field("question", ifPresent: question)
+        json.field("age_ms", ifPresent: ageMilliseconds)
     }
 
 }

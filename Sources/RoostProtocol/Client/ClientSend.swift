@@ -16,6 +16,8 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
     public var trace: TraceParent?
     /// Whether the `ttl` in `details` gives way to a shorter one of the conversation.
     public var yieldsToTimer: Bool = false
+    /// The last seq that the sender had when they wrote the message. Their read mark moves only that far.
+    public var readSeq: UInt64?
     public init(
         id: MessageID?, conversation: ConversationID?, toUser: String? = nil, type: String = "text",
         content: ByteBuffer, details: MessageDetails? = nil
@@ -57,6 +59,7 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
         content = try input.content(in: json)
         details = try input.details(in: json)
         yieldsToTimer = try json.optional("ttl_is_max") ?? false
+        readSeq = try json.optional("read_seq")
         guard details?.stream != nil else { return }
         guard input.needsTarget else { throw .invalid("streaming", "sent in a session, not over HTTP") }
         guard content == ByteBuffer(staticString: "\"\""), details?.attachments.isEmpty == true else {
@@ -74,6 +77,7 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
         details?.writeFields(in: .send, to: &json)
         json.field("ttl", ifPresent: details?.ttl)
         if yieldsToTimer { json.field("ttl_is_max", true) }
+        json.field("read_seq", ifPresent: readSeq)
     }
 
 }

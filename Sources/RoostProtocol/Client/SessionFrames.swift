@@ -21,6 +21,8 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var time: Int64?
     /// The features of sessions that all nodes offer. Nodes before version 1.3 name none.
     public var features: [String] = []
+    /// The node reaches no majority of its cluster, so messages may wait. The session ends when that changes.
+    public var isLimited: Bool = false
     public init(
         session: SessionID, node: NodeID, user: UserID, device: DeviceID, heartbeat: Int, maxFrame: Int, window: Int,
         nodes: [String], clusterID: String? = nil, time: Int64? = nil
@@ -51,6 +53,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         clusterID = try json.optional("cluster_id")
         time = try json.optional("time", "a time", \.microseconds)
         features = try json.optional("features") ?? []
+        isLimited = try json.optional("limited") ?? false
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -65,6 +68,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         json.field("cluster_id", ifPresent: clusterID)
         if let time { json.field("time", microseconds: time) }
         if !features.isEmpty { json.field("features", features) }
+        if isLimited { json.field("limited", true) }
     }
 }
 

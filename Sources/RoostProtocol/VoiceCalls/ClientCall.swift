@@ -10,7 +10,7 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
         case decline(VoiceCall.Key, isBusy: Bool)
         case end(VoiceCall.Key, hasFailed: Bool = false)
         /// The device is still there, and wants to know the call's state.
-        case alive(VoiceCall.Key)
+        case alive(VoiceCall.Key, isConnecting: Bool = false)
         /// Any JSON value for the call's other device.
         case signal(VoiceCall.Key, ByteBuffer)
     }
@@ -27,7 +27,8 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
     package var id: MessageID {
         switch kind {
         case .start(let id, _, _): id
-        case .answer(let key, _), .decline(let key, _), .end(let key, _), .alive(let key), .signal(let key, _): key.id
+        case .answer(let key, _), .decline(let key, _), .end(let key, _), .alive(let key, _), .signal(let key, _):
+            key.id
         }
     }
 
@@ -53,7 +54,7 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
         case "call.answer": kind = try .answer(VoiceCall.Key(json), id: json.optional("answer_id"))
         case "call.decline": kind = try .decline(VoiceCall.Key(json), isBusy: json.optional("busy") ?? false)
         case "call.end": kind = try .end(VoiceCall.Key(json), hasFailed: json.optional("failed") ?? false)
-        case "call.alive": kind = .alive(try VoiceCall.Key(json))
+        case "call.alive": kind = try .alive(VoiceCall.Key(json), isConnecting: json.optional("connecting") ?? false)
         default:
             let data: ByteBuffer = try json.required("data")
             guard data.readableBytes <= Self.maxSignalBytes else {
@@ -78,7 +79,9 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
         case .end(let key, let hasFailed):
             key.writeFields(to: &json)
             if hasFailed { json.field("failed", true) }
-        case .alive(let key): key.writeFields(to: &json)
+        case .alive(let key, let isConnecting):
+            key.writeFields(to: &json)
+            if isConnecting { json.field("connecting", true) }
         case .signal(let key, let data):
             key.writeFields(to: &json)
             json.field("data", data)

@@ -27,7 +27,7 @@ extension NodeService {
         var command = SendCommand(
             conversation: conversation, peer: peer, sender: sender, device: .server, id: id, type: message.type,
             content: message.content, order: order, details: message.details)
-        command.yieldsToTimer = message.yieldsToTimer
+        (command.yieldsToTimer, command.readSeq) = (message.yieldsToTimer, message.readSeq)
         let result = try await TraceParent.$current.withValue(message.trace ?? TraceParent.current) {
             try await apply(.send(command))
         }

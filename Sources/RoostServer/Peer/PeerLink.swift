@@ -4,6 +4,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import RoostChat
 internal import RoostCore
+internal import RoostHTTP
 internal import RoostNode
 
 /// The link to one node. It is up while both lanes are connected to the same process, and ends if either does.
@@ -214,17 +215,30 @@ final class PeerLink {
             return dialLater()
         }
         round += 1
-        for lane in PeerLane.allCases { dial(lane, host, port, round: round) }
+        // The first lane may fail at once, which ends the round.
+        let current: Int = round
+        for lane in PeerLane.allCases { dial(lane, host, port, round: current) }
     }
 
     /// - Parameter round: nil for a membership query, whose failure is ignored.
     private func dial(_ lane: PeerLane, _ host: String, _ port: Int, round: Int?) {
+        links.resolver.addresses(of: host, port: port).assumeIsolated().whenComplete { result in
+            guard round == nil || round == self.round, !self.isStopped else { return }
+            switch result {
+            case .success(let addresses): self.connect(lane, host, port, at: addresses, round: round)
+            case .failure(let error): self.failed("\(error)", round: round)
+            }
+        }
+    }
+
+    private func connect(_ lane: PeerLane, _ host: String, _ port: Int, at addresses: [SocketAddress], round: Int?) {
         let bound = NIOLoopBound((link: self, links: links), eventLoop: links.loop)
         let node = node
         let introduces: Bool = exchange(&isUnknownThere, with: false)
         ClientBootstrap(group: links.loop)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.recvAllocator, value: PeerLinks.recvAllocator)
+            .resolver(NameLookup(known: addresses, on: links.loop))
             .connectTimeout(links.limits.connect)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {

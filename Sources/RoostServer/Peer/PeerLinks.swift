@@ -20,6 +20,7 @@ final class PeerLinks {
     private var generator: SeededGenerator
     var refusals = RefusalBook()
     private var logGate = LogGate()
+    private(set) lazy var resolver = PeerResolver(on: loop) { [weak self] in self?.warn($0, $1) }
     private var listener: (any Channel)?
     private var ticker: RepeatedTask?
     private var lastTick = NIODeadline.now()

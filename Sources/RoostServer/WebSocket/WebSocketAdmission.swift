@@ -158,6 +158,8 @@ extension Problem {
         case .disabled: self = .unauthorized("the account is disabled")
         case .revoked: self = .unauthorized("the token is revoked")
         case .unavailable: self = .unavailable("the user's partition has no leader at the moment")
+        // It names no delay, because the client should try another node at once.
+        case .isolated: self.init(.serviceUnavailable, "unavailable", SessionRefusal.isolation)
         case .tooMany(let milliseconds):
             self.init(
                 .serviceUnavailable, "busy", "too many sessions are being opened at this node",

@@ -8,7 +8,8 @@ enum WebSocketRefusal {
     static func reply(_ problem: Problem, _ headers: HTTPHeaders) -> Response {
         let wait = problem.retryAfterSeconds.map { UInt32(clamping: $0 * 1_000) }
         let error = ServerError(
-            codeText: problem.code, detail: problem.detail, retryable: wait != nil, retryAfterMilliseconds: wait)
+            codeText: problem.code, detail: problem.detail,
+            retryable: wait != nil || problem.status == .serviceUnavailable, retryAfterMilliseconds: wait)
         var frames = ByteBuffer()
         WebSocketFrames.write(.text, error.text, into: &frames)
         WebSocketFrames.writeClose(code: closeCode(problem.status), reason: problem.detail, into: &frames)

@@ -1,10 +1,13 @@
 internal import RoostCore
 internal import RoostNode
+internal import RoostProtocol
 
 /// Checks that every send is answered in bounded time, and that no fault pauses sends or leaves a partition without a
 /// leader for more than 2 s while a majority is healthy. All times are virtual nanoseconds.
 struct AvailabilityWatch {
     private static let longestPause: UInt64 = 2_000_000_000
+    /// A device that follows the rules of the SDKs leaves a paused or cut-off node within this time.
+    private static let longestStay: UInt64 = 8_000_000_000
 
     private let cluster: SimulationCluster
     /// The longest wait for any answer, in nanoseconds that the node was running: the proposal timeout, and a margin for a
@@ -40,6 +43,12 @@ struct AvailabilityWatch {
                 found.append(Breach(.available, "\(who): \(text)"))
             }
             guard let oldest = device.outbox.first else { continue }
+            if device.followsSDKRules, device.reconnects, session.welcome?.isLimited != true,
+                cluster.isPaused(home) || harm.cutOff.contains(home),
+                now > max(oldest.at, session.openedAt, since) + Self.longestStay
+            {
+                found.append(Breach(.available, "\(who): it stays at a node that cannot serve it"))
+            }
             let pause: UInt64 = now - max(oldest.at, session.openedAt, since, absentAt[home] ?? 0)
             guard pause > Self.longestPause else { continue }
             let text = "\(oldest.id) has waited \(pause / 1_000_000) ms for a healthy majority"

@@ -6,8 +6,19 @@ import RoostProtocol
 struct ChangeOutbox {
     private(set) var waiting: [ClientChange] = []
     private(set) var accepted: [ClientChange] = []
+    /// When each was chosen, in virtual nanoseconds.
+    private var chosenAt: [MessageID?: UInt64] = [:]
 
-    mutating func add(_ change: ClientChange) { waiting.append(change) }
+    mutating func add(_ change: ClientChange, at time: UInt64) {
+        waiting.append(change)
+        chosenAt[change.id] = time
+    }
+
+    func aged(_ change: ClientChange, now: UInt64) -> ClientChange {
+        var aged: ClientChange = change
+        aged.ageMilliseconds = chosenAt[change.id].map { (now - $0) / 1_000_000 }
+        return aged
+    }
 
     /// Nil if the answer is to something else.
     mutating func take(_ answer: AcceptedFrame) -> ClientChange? {

@@ -43,6 +43,9 @@ package final class SimulationDevice: @unchecked Sendable {
     package var acknowledgeAfter: ClosedRange<UInt64>? = 100_000...3_000_000
     /// Connects again by itself, anywhere, when a session ends.
     package var reconnects = true
+    /// Like the SDKs, it tells what it had read and when it chose, and leaves a node that is silent or sends it away.
+    package var followsSDKRules: Bool = false
+    private var isWatchingSession: Bool = false
     package private(set) var session: SimulationSession?
     package private(set) var sessions: [SimulationSession] = []
     package private(set) var home: NodeID?
@@ -170,6 +173,7 @@ package final class SimulationDevice: @unchecked Sendable {
             attempt = nil
             guard case .success(let pending) = result else {
                 refusals += 1
+                if followsSDKRules { wanted = nil }
                 again()
                 return
             }
@@ -222,6 +226,7 @@ package final class SimulationDevice: @unchecked Sendable {
             guard let self, let session, self.session === session else { return }
             self.session = nil
             self.closes.append(code)
+            if self.followsSDKRules, code == 1013 { self.wanted = self.nodeAfterHome }
             if self.reconnects { self.again() }
         }
         cluster.register(session, at: node)
@@ -236,6 +241,24 @@ package final class SimulationDevice: @unchecked Sendable {
         cluster.executor.schedule(after: cluster.executor.random(50_000_000...400_000_000)) { [weak self] in
             guard let self, self.session == nil, self.reconnects else { return }
             self.connect(to: self.wanted)
+        }
+    }
+
+    private var nodeAfterHome: NodeID? {
+        let others: [NodeID] = cluster.nodeIDs.filter { cluster.running[$0] != nil && $0 != home }
+        return others.first { $0 > home ?? $0 } ?? others.first
+    }
+
+    /// Pings a session that leaves a send unanswered for 1.5 s, and dials another node if it stays silent as long again.
+    private func watchSession(hasPinged: Bool = false) {
+        guard followsSDKRules, reconnects, !outbox.isEmpty, !isWatchingSession, let watched = session else { return }
+        isWatchingSession = true
+        cluster.executor.schedule(after: 1_500_000_000) { [weak self, heard = watched.frames.count] in
+            guard let self else { return }
+            isWatchingSession = false
+            let isSilent: Bool = session === watched && watched.frames.count == heard
+            if isSilent { hasPinged ? connect(to: nodeAfterHome) : watched.sendPing() }
+            watchSession(hasPinged: isSilent)
         }
     }
 
@@ -303,6 +326,9 @@ package final class SimulationDevice: @unchecked Sendable {
         let id = MessageID(.version4(using: &ids))
         var send = send
         send.id = id
+        if followsSDKRules, send.details?.thread == nil, let conversation = send.conversation {
+            send.readSeq = send.readSeq ?? received[conversation]?.last?.seq ?? 0
+        }
         let item = Sent(send: send, id: id, at: cluster.executor.now)
         outbox.append(item)
         sent.append(item)
@@ -332,7 +358,7 @@ package final class SimulationDevice: @unchecked Sendable {
         let id: MessageID = MessageID(.version4(using: &ids))
         var change = ClientChange(id: id, conversation: conversation, target: target, kind: kind, mentions: mentions)
         change.question = question
-        changes.add(change)
+        changes.add(change, at: cluster.executor.now)
         attempt(change)
         return id
     }
@@ -346,7 +372,7 @@ package final class SimulationDevice: @unchecked Sendable {
     private func attempt(_ change: ClientChange) {
         guard let session, let id = change.id else { return }
         attempted[id, default: 0] += 1
-        session.change(change)
+        session.change(followsSDKRules ? changes.aged(change, now: cluster.executor.now) : change)
     }
 
     /// Everything not answered again, in order.
@@ -363,6 +389,7 @@ package final class SimulationDevice: @unchecked Sendable {
             cluster.note("\(user) \(device) sends \(item.id) to partition \(cluster.partition(of: conversation))")
         }
         session.send(list.map(\.send))
+        watchSession()
     }
 
     private func take(_ frame: ServerFrame) {

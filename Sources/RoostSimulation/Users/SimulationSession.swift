@@ -227,6 +227,8 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
         executor.perform { sendFrames(buffers) }
     }
 
+    func sendPing() { executor.perform { sendFrames([ClientPing().text]) } }
+
     package func send(id: MessageID, to conversation: ConversationID, text: String) {
         send([ClientSend(id: id, conversation: conversation, content: ByteBuffer(string: "\"\(text)\""))])
     }

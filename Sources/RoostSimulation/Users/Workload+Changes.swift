@@ -155,14 +155,32 @@ extension Workload {
             .map(\.breach)
     }
 
+    /// A message moves its sender's mark to its `read_seq`, or past itself if nothing before it is left unread. That may
+    /// depend on whether a `read` has come before it.
+    private func possibleMarks(of user: UserID, in group: ConversationID, _ log: [Node.LedMessage]) -> ClosedRange<
+        UInt64
+    > {
+        let sent: [SimulationDevice.Sent] = devices.filter { $0.user == user }.flatMap(\.sent)
+        let told: [MessageID: UInt64] = Dictionary(sent.map { ($0.id, $0.send.readSeq ?? .max) }) { $1 }
+        let asked: UInt64 = changes.askedMark(of: user, in: group)
+        var (lowest, highest): (UInt64, UInt64) = (0, asked)
+        for message in log.compactMap(\.message) where message.sender == user && message.details?.thread == nil {
+            func moved(_ mark: UInt64) -> UInt64 {
+                let read: UInt64 = max(mark, told[message.id] ?? .max)
+                return read >= message.seq - 1 ? max(mark, message.seq) : read
+            }
+            (lowest, highest) = (moved(lowest), moved(highest))
+        }
+        return max(lowest, asked)...highest
+    }
+
     /// Unread messages are other people's messages in the main line above the read mark. Reading moves the mark, and so
     /// does sending, except to a thread. Deleted ones do not count.
     private func breach(
         of group: ConversationSnapshot, to device: SimulationDevice, _ log: [Node.LedMessage]
     ) -> Breach? {
         guard let reading = group.reading else { return nil }
-        let own = log.last { $0.message?.sender == device.user && $0.message?.details?.thread == nil }?.seq ?? 0
-        let mark = max(own, changes.askedMark(of: device.user, in: group.id))
+        let marks: ClosedRange<UInt64> = possibleMarks(of: device.user, in: group.id, log)
         // What was removed, or came while they were out, counts as read.
         let isWhole = log.first?.message != nil && log.allSatisfy { $0.readers.contains(device.user) }
         let unread = log.compactMap(\.message).filter {
@@ -170,13 +188,16 @@ extension Workload {
         }
         // `ThreadWatch` judges the replies among them, which may have been read in their threads.
         let counts: ClosedRange<Int> = unread.count { $0.details?.thread == nil }...unread.count
-        if reading.readSeq >= mark, !isWhole || reading.readSeq == mark, counts.contains(Int(reading.unread)) {
+        if reading.readSeq >= marks.lowerBound, !isWhole || marks.contains(reading.readSeq),
+            counts.contains(Int(reading.unread))
+        {
             return nil
         }
         let told = "\(reading.unread) unread above \(reading.readSeq)"
         return Breach(
             .unread,
-            "\(group.id), \(device.user) \(device.device): \(told), there are \(unread.count), and the mark is \(mark)")
+            "\(group.id), \(device.user) \(device.device): \(told), there are \(unread.count), and the mark is \(marks)"
+        )
     }
 
     private func breachesOfReactions(_ log: [Node.LedMessage]) -> [Breach] {

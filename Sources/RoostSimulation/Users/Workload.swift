@@ -104,6 +104,8 @@ package final class Workload {
             history.accepted(sent, answer, by: device)
         }
         watchChanges(by: device)
+        // Every third device stands for a client of an earlier version.
+        device.followsSDKRules = devices.count % 3 != 2
         device.wantsSignals = random(0...1) == 0
         device.onRefused = { [history, needsProof] device, sent, code in
             history.refused(sent, of: device.user, as: code)

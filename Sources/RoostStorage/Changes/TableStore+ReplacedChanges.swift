@@ -19,4 +19,21 @@ extension TableStore {
             return found
         }
     }
+
+    package func choiceTimes(
+        of users: Set<UserID>, kind: MessageChange.Kind, partition: PartitionID, conversation: ConversationID,
+        target: UInt64
+    ) throws(StoreError) -> [UserID: StoredChoiceTime] {
+        try readState(of: partition) { reader in
+            let id = ConversationKey(partition: partition, id: conversation)
+            guard let stored = try ConversationKeys.select(id, reader.db) else { return [:] }
+            var found: [UserID: StoredChoiceTime] = [:]
+            for user in users {
+                let row: Row? = try reader.db.row(
+                    StoredChoiceTime.table, of: partition, key: stored, target, user, Int64(kind.traits.tag.rawValue))
+                found[user] = try row.map { try StoredChoiceTime(columns: $0, in: conversation) }
+            }
+            return found
+        }
+    }
 }

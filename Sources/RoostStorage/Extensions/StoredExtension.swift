@@ -22,7 +22,7 @@ protocol StoredExtension: SendableMetatype {
 }
 
 enum StoredExtensions {
-    private static let all: [any StoredExtension.Type] = [ReplyRows.self, CallMessageRows.self]
+    private static let all: [any StoredExtension.Type] = [ReplyRows.self, AboveMarkRows.self]
 
     static func loss(ofRowIn table: String) -> String? { all.lazy.compactMap { $0.losses[table] }.first }
 

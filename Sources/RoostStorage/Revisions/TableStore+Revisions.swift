@@ -18,7 +18,7 @@ extension TableStore {
             SELECT 1 WHERE EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1 AND user = ?2 AND seq > ?3)
             OR EXISTS (SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2)
             OR EXISTS (SELECT 1 FROM thread_sightings WHERE conversation = ?1 AND user = ?2)
-            OR EXISTS (SELECT 1 FROM call_messages WHERE conversation = ?1 AND seq > ?3 AND caller = ?2)
+            OR EXISTS (SELECT 1 FROM messages_above_marks WHERE conversation = ?1 AND seq > ?3 AND sender = ?2)
             """
         return try users(among: readers) { messages in
             { try messages.db.firstInteger(sql, messages.key, $0.user, $0.read) != nil }

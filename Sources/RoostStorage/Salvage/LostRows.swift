@@ -11,7 +11,10 @@ import RoostModel
 struct LostRows {
     /// Without a row of these, something is delivered or done again, or nothing happens at all.
     private static let harmless: Set<String> = Set(
-        ["calls", "cursors", "footprint_stages", "mentions", "removals", "replaced_changes", "send_orders"]
+        [
+            "calls", "choice_times", "cursors", "footprint_stages", "frozen_totals", "mentions", "removals",
+            "replaced_changes", "send_orders",
+        ]
             + StateReader.deviceRows.map { $0.kind.table.name })
     /// What goes with a row of the tables that need no replacement.
     private static let meanings: [String: String] = [

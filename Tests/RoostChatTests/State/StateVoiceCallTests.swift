@@ -87,6 +87,16 @@ import Testing
         #expect(known[key] == nil)
     }
 
+    @Test func aCallThatNeverConnectedHasFailed() throws {
+        var (known, restarted, call) = try (KnownCalls(), KnownCalls(), active())
+        var alive = CallNews(call, from: Self.phone)
+        for news in [CallNews(ringing), CallNews(call), alive] { _ = known.take(news, now: 0) }
+        #expect(known.failure(of: call) == ActOnCallCommand(.fail, key, by: Self.caller))
+        alive.isConnected = true
+        _ = (known.take(alive, now: 0), restarted.take(CallNews(call), now: 0))
+        #expect(known.failure(of: call) == nil && restarted.failure(of: call) == nil)
+    }
+
     @Test func aSilentCallLastedUntilItsDeviceWasLastHeard() throws {
         var known: KnownCalls = KnownCalls()
         let call: VoiceCall = try active()

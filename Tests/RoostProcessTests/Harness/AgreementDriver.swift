@@ -155,7 +155,8 @@ extension ChatSummary {
         let roles: [(String, JSONValue)] = members.map { ("\($0.id)", .string($0.role.name)) }
         return .object([
             "name": type == .direct ? .null : .string(title), "ttl": number(ttl),
-            "history": .string(rules.history.name),
+            "history": .string(rules.history.name), "membersAdd": .bool(rules.membersAdd),
+            "visibility": .string(rules.visibility.name),
             "unread": number(unread), "mentions": number(mentions), "clearedTo": number(clearedTo),
             "threadUnread": number(threadUnread), "threadMentions": number(threadMentions),
             "totalUnread": number(totalUnread),
@@ -175,7 +176,8 @@ extension ChatMessage {
             "mentionsMe": .bool(mentionsMe), "state": .string("\(delivery)"),
             "reactions": .object(Dictionary(uniqueKeysWithValues: counts)),
             "thread": number(thread), "alsoInMain": .bool(isAlsoInMain), "replies": replies?.shown ?? .null,
-            "poll": poll?.shown ?? .null,
+            "poll": poll?.shown ?? .null, "pinned": .bool(isPinned),
+            "myReactions": .array(reactions.filter(\.isMine).map { .string($0.emoji) }),
         ])
     }
 }

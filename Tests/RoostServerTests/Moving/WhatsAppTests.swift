@@ -239,7 +239,10 @@ struct WhatsAppTests {
         #expect(found.history.people.map(\.name) == ["Ann", "Bo"] && found.texts == ["مرحبا", "hi"])
     }
 
-    @Test(arguments: [("\u{200f}", "علي", "السلام عليكم"), ("\u{200e}", "אמא", "אמא אוהבת אותך")])
+    @Test(arguments: [
+        ("\u{200f}", "علي", "السلام عليكم"), ("\u{200e}", "אמא", "אמא אוהבת אותך"),
+        ("\u{200f}", "אמא", "אמא אוהבת אותך"), ("\u{200f}", "علي", "أنا علي وهذا رقمي."),
+    ])
     func aMessageMayContainItsSendersName(mark: String, name: String, text: String) throws {
         let found = try chat(
             "[14.08.2024, 21:01:00] G: \(mark)مشفّرة\n[14.08.2024, 21:02:00] \(name): \u{200f}\(text)")
@@ -267,6 +270,16 @@ struct WhatsAppTests {
             [14.08.2024, 21:03:00] نادي أمل: \u{200f}غادرت
             """
         #expect(try Converted(.whatsapp, ["WhatsApp Chat - نادي أمل.txt": file]).texts == ["مرحبا", "hi"])
+    }
+
+    @Test func aNoticeFromRightToLeftMayStandUnderAPersonsName() throws {
+        let found = try chat(
+            """
+            [14.08.2024, 21:01:00] G: \u{200f}مشفرة
+            [14.08.2024, 21:02:00] علي: \u{200f}غادر علي المكتب
+            [14.08.2024, 21:03:00] علي: \u{200f}غادر علي
+            """)
+        #expect(found.texts == ["غادر علي المكتب"])
     }
 
     @Test func noticesAreReported() throws {

@@ -7,12 +7,13 @@ const PATIENCE_MS = 2000
 
 const NOTICES = {
   offline: [t('No connection. What you write is sent as soon as there is one.'), t('Try now'), () => roost.retryNow()],
+  limited: [t('The service is limited right now. Messages may be delayed.')],
   replaced: [t('Roost is open in another window.'), t('Use it here'), () => roost.connect()],
 }
 
 /**
- * Says so where there is no connection, or nothing can be saved. A short gap is nobody's business: it would only
- * flicker.
+ * Says so where there is no connection, the service is limited, or nothing can be saved. A short gap is nobody's
+ * business: it would only flicker.
  */
 export class ConnectionNotice extends Follower {
   #timer = null
@@ -33,7 +34,7 @@ export class ConnectionNotice extends Follower {
     if (status === 'online' || status === 'replaced') {
       clearTimeout(this.#timer)
       this.#timer = null
-      this.#show(NOTICES[status])
+      this.#show(NOTICES[roost.limited ? 'limited' : status])
     } else {
       // The attempts in between change nothing for those who read it.
       this.#timer ??= setTimeout(() => this.#show(NOTICES.offline), PATIENCE_MS)
@@ -47,7 +48,8 @@ export class ConnectionNotice extends Follower {
     this.replaceChildren()
     if (!notice) return
     const [text, action, run] = notice
-    this.append(element('p', {}, text), element('button', { type: 'button', className: 'link', onclick: run }, action))
+    this.append(element('p', {}, text))
+    if (action) this.append(element('button', { type: 'button', className: 'link', onclick: run }, action))
   }
 }
 

@@ -65,7 +65,7 @@ export class CallMachine {
       case 'welcomed': return this.#welcomed(now)
       case 'signal': return this.#isIn(...WITH_MEDIA) && this.#sendSignals(this.#signals.add(event.signal))
       case 'signalled': return event.id === this.call?.id && this.#isIn(...WITH_MEDIA) && this.#signalled(event.data)
-      case 'connected': return this.#isIn(...WITH_MEDIA) && this.#enter('connected', now)
+      case 'connected': return this.#isIn(...WITH_MEDIA) && this.#connected(now)
       case 'interrupted': return this.#interrupted(now)
       case 'networkChanged': return this.#isIn(...WITH_MEDIA) && this.#restart(now)
       case 'peerLeft': return this.#isIn(...WITH_MEDIA) && this.#hangUp('hung_up', now)
@@ -210,7 +210,7 @@ export class CallMachine {
     // Hang-ups go first, because a node refuses a start while the two still have a call.
     this.#repeat(now)
     if (this.#isIn('starting')) this.#askToStart()
-    else if (this.call && !this.#isIn('ended')) this.#send('call.alive')
+    else if (this.call && !this.#isIn('ended')) this.#sayAlive()
   }
 
   // ------------------------------------------------------------------------------------------------------- media
@@ -225,6 +225,13 @@ export class CallMachine {
   /** @param {import('./types').Packet | null} data */
   #sendSignals(data) {
     if (data) this.#send('call.signal', { data })
+  }
+
+  /** @param {number} now */
+  #connected(now) {
+    const isFirst = this.#isIn('connecting')
+    this.#enter('connected', now)
+    if (isFirst) this.#sayAlive()
   }
 
   /** @param {number} now */
@@ -249,7 +256,12 @@ export class CallMachine {
     if (now >= this.#timers.repeatAt) this.#repeat(now)
     if (now < this.#timers.aliveAt) return
     this.#timers.planAlive(now)
-    this.#send('call.alive')
+    this.#sayAlive()
+  }
+
+  /** Nodes store a call as failed if it times out before either side has said this without `connecting`. */
+  #sayAlive() {
+    this.#send('call.alive', this.#isIn('connected', 'reconnecting') ? {} : { connecting: true })
   }
 
   /** @param {number} now */

@@ -1,0 +1,20 @@
+// A person with the JavaScript SDK. Like `roost ws`, it sends the lines of its input and prints what arrives.
+
+import process from 'node:process'
+import { createInterface } from 'node:readline'
+
+const [checkout, username, password, conversation, ...nodes] = process.argv.slice(2)
+const { Roost } = await import(`${checkout}/Clients/JavaScript/client/roost.js`)
+const { environment } = await import(`${checkout}/Clients/JavaScript/client/environment.js`)
+
+const roost = new Roost({ nodes }, { ...environment(), isVisible: () => true })
+roost.on('status', () => roost.status === 'online' && console.log('connected to a node', roost.limited ? 'limited' : ''))
+roost.on('message', (/** @type {{ text: string }} */ { text }) => console.log(text))
+await roost.login(username, password)
+await roost.connect()
+const chat = await roost.open(conversation)
+console.log('has loaded')
+for await (const line of createInterface(process.stdin)) {
+  if (line.startsWith('/search')) chat.pinned().then(() => console.log('needle'), console.log)
+  else chat.send(line)
+}

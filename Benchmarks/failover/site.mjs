@@ -1,0 +1,137 @@
+import { execFileSync, spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import process from 'node:process'
+import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { Relay } from './relay.mjs'
+
+export const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url))
+export const ROOST = resolve(process.env.ROOST ?? join(REPOSITORY, '.build/release/roost'))
+export const PASSWORD = 'correct horse battery'
+/** The proxy or the line listens here, and the nodes on the ports after it. */
+const PORT = 19_600
+
+/**
+ * Resolves with the seconds until the condition holds, or with Infinity after `limit`.
+ * @param {() => unknown} condition
+ */
+export async function secondsUntil(condition, limit = 45) {
+  for (const start = performance.now(); performance.now() < start + limit * 1_000; await pause(25)) {
+    if (await Promise.resolve(condition()).catch(() => false)) return (performance.now() - start) / 1_000
+  }
+  return Infinity
+}
+
+/** Three nodes and what stands before them. The other nodes reach node-3 through a relay, unless they use names. */
+export class Site {
+  directory = mkdtempSync(join(tmpdir(), 'roost-failover-'))
+  peers = new Relay()
+  line = new Relay()
+  /** @type {import('node:child_process').ChildProcess[]} */
+  nodes = []
+  /** @type {import('node:child_process').ChildProcess[]} */
+  #children = []
+
+  /** @param {string} route `direct`, `names`, `line`, `nginx` or `caddy` */
+  constructor(route) {
+    this.route = route
+    this.direct = [1, 4, 7].map(offset => `http://127.0.0.1:${PORT + offset}`)
+    /** The addresses that people use. */
+    this.urls = ['direct', 'names'].includes(route) ? this.direct : [`http://127.0.0.1:${PORT}`]
+  }
+
+  async start() {
+    const nodes = [0, 1, 2].map(index => ({
+      id: `node-${index + 1}`, data_dir: `node-${index + 1}`, listen_host: '127.0.0.1',
+      host: this.route === 'names' ? `node-${index + 1}.test` : `127.0.0.${index === 2 ? 2 : 1}`,
+      client_port: PORT + 3 * index + 1, peer_port: PORT + 3 * index + 2, admin_port: PORT + 3 * index + 3,
+      client_url: this.urls[index] ?? this.urls[0],
+    }))
+    const security = { scrypt_log_n: 10, trusted_proxies: ['127.0.0.1'], cluster_secret_file: 'secret' }
+    this.write('secret', randomUUID())
+    this.write('cluster.json', JSON.stringify({ cluster: 'failover', replication: 3, security, nodes }))
+    const faults = fileURLToPath(new URL('faults.c', import.meta.url))
+    execFileSync('clang', ['-shared', '-fPIC', '-o', join(this.directory, 'faults.so'), faults])
+    await this.peers.listen('127.0.0.2', PORT + 8, PORT + 8)
+    for (const index of [0, 1, 2]) this.startNode(index)
+    for (const index of [0, 1, 2]) await this.#require(() => this.admin('/readyz', index))
+    if (this.route === 'line') await this.line.listen('127.0.0.1', PORT, PORT + 7)
+    if (this.route === 'nginx') this.#startNginx()
+    if (this.route === 'caddy') this.#startCaddy()
+    await this.#require(async () => (await fetch(`${this.urls[0]}/api/auth`)).ok)
+  }
+
+  async stop() {
+    for (const relay of [this.peers, this.line]) relay.stop()
+    await Promise.all(this.#children.map(child => child.kill('SIGKILL') && once(child, 'exit')))
+    rmSync(this.directory, { recursive: true })
+  }
+
+  /** @param {number} index */
+  startNode(index) {
+    this.nodes[index] = this.spawn(ROOST, ['node', '--id', `node-${index + 1}`], { LD_PRELOAD: './faults.so' }, true)
+  }
+
+  /** @param {string} program @param {string[]} parameters */
+  spawn(program, parameters, variables = {}, isLogged = false) {
+    const output = isLogged ? openSync(join(this.directory, 'log'), 'a') : 'pipe'
+    const env = { ...process.env, no_proxy: '*', XDG_CONFIG_HOME: this.directory, ...variables }
+    const child = spawn(program, parameters, { cwd: this.directory, env, stdio: ['pipe', output, output] })
+    this.#children.push(child)
+    return child
+  }
+
+  /** @param {string} name */
+  write(name, text = '') { writeFileSync(join(this.directory, name), text, { mode: 0o600 }) }
+
+  /** @param {string} name */
+  remove(name) { rmSync(join(this.directory, name)) }
+
+  get log() { return readFileSync(join(this.directory, 'log'), 'utf8') }
+
+  /** @param {string} path @returns {Promise<any>} */
+  async admin(path, index = 0) {
+    const response = await fetch(`http://127.0.0.1:${PORT + 3 * index + 3}${path}`)
+    return response.ok && response.json()
+  }
+
+  /** @param {string} path @param {object} body @returns {Promise<any>} */
+  async post(path, body, token = '') {
+    const headers = { ...(token && { authorization: `Bearer ${token}` }) }
+    const response = await fetch(`${this.direct[0]}/api${path}`, { method: 'POST', headers, body: JSON.stringify(body) })
+    if (!response.ok) throw new Error(`${path}: ${await response.text()}`)
+    return response.json()
+  }
+
+  /** @param {() => unknown} condition */
+  async #require(condition) {
+    if (await secondsUntil(condition) === Infinity) throw new Error(`the site does not start:\n${this.log}`)
+  }
+
+  /**
+   * A shipped configuration, with these nodes and without TLS.
+   * @param {string} name
+   */
+  #shipped(name) {
+    return String(readFileSync(join(REPOSITORY, 'deploy/proxy', name))).replace(/^\s*(ssl_|tls ).*$/gm, '')
+      .replace(/10\.0\.0\.(\d):8001/g, (_, number) => new URL(this.direct[number - 1]).host)
+  }
+
+  #startNginx() {
+    const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(kind => `${kind}_temp_path ${kind};`)
+    const http = `access_log off; ${paths.join('')}\n${this.#shipped('nginx.conf')}`
+    const main = `daemon off; master_process off; pid nginx.pid; events {} http { ${http} }`
+    this.write('nginx.conf', main.replace(/listen 443[^;]*/, `listen 127.0.0.1:${PORT}`))
+    this.spawn('nginx', ['-e', 'stderr', '-p', this.directory, '-c', 'nginx.conf'], {}, true)
+  }
+
+  #startCaddy() {
+    const server = this.#shipped('Caddyfile').replace('chat.example.com:443 {', `${this.urls[0]} {\nbind 127.0.0.1`)
+    this.write('Caddyfile', `{\nadmin off\n}\n${server}`)
+    this.spawn('caddy', ['run', '--config', 'Caddyfile'], { HOME: this.directory }, true)
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Decides when a silent connection is pinged, when a spare one is dialled beside it, and when it is given up. See rule
+ * 2.5 of docs/internals/sdk-behaviour.md. Times are milliseconds.
+ */
+export class Liveness {
+  hasSpare = false
+  /** How many spares were dialled since the connection fell silent. */
+  spares = 0
+  /** @type {number | null} null until the welcome */
+  heartbeat = null
+  #heardAt = 0
+  /** @type {number | null} */
+  #pingedAt = null
+  #hangUpAt = Infinity
+  #patience
+  /** When the next spare is dialled, or the present one is dropped. */
+  #spareDueAt = Infinity
+  #movedAt = -Infinity
+  #abandonedAt = -Infinity
+
+  /** @param {import('./timing.js').Timing} timing */
+  constructor({ liveness, welcomeWithin }) {
+    this.timing = { ...liveness, welcomeWithin }
+    this.#patience = liveness.patience.least
+  }
+
+  /**
+   * A dial counts like an operation and the ping after it.
+   * @param {number} failures in a row, so far @param {number} now
+   */
+  dialled(failures, now) {
+    this.heartbeat = null
+    this.#pingedAt = now + this.timing.pingAfter
+    this.#spareDueAt = failures > this.timing.maxFailures ? Infinity : this.#pingedAt + this.#patience
+  }
+
+  /** @param {number} now @returns {boolean} whether a spare must be dropped */
+  heard(now) {
+    if (this.#pingedAt !== null) this.#setPatience(Math.max(this.#patience / 2, 2 * (now - this.#pingedAt)))
+    return this.reset(now)
+  }
+
+  /**
+   * The connection has ended, or has answered.
+   * @param {number} now @returns {boolean} whether a spare must be dropped
+   */
+  reset(now) {
+    const { hasSpare } = this
+    if (hasSpare) this.#abandonedAt = now
+    this.hasSpare = false
+    this.spares = 0
+    this.#heardAt = now
+    this.#pingedAt = null
+    this.#hangUpAt = this.#spareDueAt = Infinity
+    return hasSpare
+  }
+
+  /**
+   * The spare has taken the connection's place.
+   * @param {number} now
+   */
+  moved(now) {
+    if (now < this.#movedAt + this.timing.calmAfter) this.#setPatience(2 * this.#patience)
+    if (this.heartbeat === null) this.#abandonedAt = now
+    this.#movedAt = now
+    this.hasSpare = false
+    this.reset(now)
+  }
+
+  /** @param {number} now */
+  spareFailed(now) {
+    this.hasSpare = false
+    this.#spareDueAt = this.heartbeat === null ? Infinity : now + 125 * 2 ** this.spares
+  }
+
+  /**
+   * Whether a dial that this client has given up may have replaced its session.
+   * @param {number} now
+   */
+  mayHaveReplacedItself(now) {
+    return this.hasSpare || now < this.#abandonedAt + this.timing.welcomeWithin
+  }
+
+  /** @param {'usual' | 'urgent'} kind @param {number} now @returns {boolean} whether a ping must be written */
+  ping(kind, now) {
+    this.#hangUpAt = Math.min(this.#hangUpAt, now + this.timing.pongWithin[kind])
+    if (this.#pingedAt !== null) return false
+    this.#pingedAt = now
+    this.#spareDueAt = now + this.#patience
+    return true
+  }
+
+  /** @param {number} now @returns {boolean} whether a page that somebody looks at must write a ping */
+  looked(now) {
+    return now >= this.#heardAt + this.timing.pingWhileVisible && this.ping('usual', now)
+  }
+
+  /** @param {number} waitingSince when the oldest unanswered operation was written */
+  dueAt(waitingSince) {
+    if (this.#pingedAt !== null || this.heartbeat === null) return Math.min(this.#hangUpAt, this.#spareDueAt)
+    return Math.min(this.#heardAt + this.heartbeat, Math.max(waitingSince, this.#heardAt) + this.timing.pingAfter)
+  }
+
+  /** @param {number} waitingSince @param {number} now */
+  step(waitingSince, now) {
+    if (now < this.dueAt(waitingSince)) return null
+    if (now >= this.#hangUpAt) return 'hangUp'
+    const isOverdue = now >= this.#heardAt + (this.heartbeat ?? 0)
+    if (this.#pingedAt === null && this.ping(isOverdue ? 'urgent' : 'usual', now)) return 'ping'
+    if (this.hasSpare) {
+      this.#abandonedAt = now
+      this.spareFailed(now)
+      return 'dropSpare'
+    }
+    this.hasSpare = true
+    this.#spareDueAt = now + Math.min(this.timing.welcomeWithin, this.#patience * 2 ** ++this.spares)
+    return 'dialSpare'
+  }
+
+  /** @param {number} wanted */
+  #setPatience(wanted) {
+    const { least, most } = this.timing.patience
+    this.#patience = Math.min(Math.max(wanted, least), most)
+  }
+}

@@ -1,0 +1,56 @@
+import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// When a user chose an edit, reaction, vote or pin, and on which device. See
+/// docs/internals/decisions/0064-what-was-done-offline.md.
+package struct ChoiceTime: Sendable, Equatable, WireRecord {
+    static let since: UInt16 = 5
+
+    var user: UserID
+    /// A hash of the device's name, because the name itself is erased with its account.
+    var device: UInt64
+    /// Microseconds since 1970, by the leader's clock.
+    var chosenAt: Int64
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, WireWord($0.device), $0.chosenAt) }) { Self(user: $0, device: $1.value, chosenAt: $2) }
+    }
+}
+
+extension ChoiceTime {
+    /// Nil for a change that is final in any order, and for one that the server makes in the user's name.
+    init?(of change: SendCommand, arrivedAt time: Int64) {
+        guard change.change?.kind.overridesEarlier == true, change.device != .reader else { return nil }
+        let age: Int64 = min(Int64(clamping: change.terms?.ageMilliseconds ?? 0), max(0, time / 1_000))
+        self.init(user: change.sender, device: StableHash.of(change.device.text.utf8), chosenAt: time - age * 1_000)
+    }
+}
+
+/// The time of a user's present choice of one kind for a message. The row is deleted with the message.
+package struct StoredChoiceTime: TableRow {
+    package static let table = CheckedTable(
+        74, "choice_times", key: ["conversation", "target", "user", "kind"],
+        values: ["device", "chosen_at", "seq", "sent_at"])
+
+    let time: ChoiceTime
+    /// The event that holds the choice.
+    let event: ChangeEvent
+    private let kind: Int64
+
+    init(_ time: ChoiceTime, of kind: MessageChange.Kind, in event: ChangeEvent) {
+        (self.time, self.event, self.kind) = (time, event, Int64(kind.traits.tag.rawValue))
+    }
+
+    package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
+        kind = try row.integer(3)
+        time = try ChoiceTime(user: UserID(row.uuid(2)), device: row.bits(4), chosenAt: row.integer(5))
+        event = try ChangeEvent(
+            conversation: conversation, target: row.bits(1), seq: row.bits(6), sentAt: row.integer(7))
+    }
+
+    package var keyCells: [Cell] { [.id(event.conversation), .bits(event.target), .id(time.user), .integer(kind)] }
+    package var valueCells: [Cell] {
+        [.bits(time.device), .integer(time.chosenAt), .bits(event.seq), .integer(event.sentAt)]
+    }
+}

@@ -1,0 +1,113 @@
+/// Decides when a silent connection is pinged, when a spare one is dialled beside it, and when it is given up. Rule 2.5 of
+/// docs/internals/sdk-behaviour.md has the times, which are milliseconds.
+struct Liveness: Sendable {
+    enum Step {
+        case ping
+        /// Dial the node that comes so many places after the present one.
+        case dialSpare(offset: Int)
+        case dropSpare
+        case hangUp
+    }
+
+    /// An operation may be unanswered for this long before a ping follows it.
+    private static let pingAfter: UInt64 = 1_500
+    private static let patienceBounds: ClosedRange<UInt64> = 1_500...10_000
+    /// A connection is given up so long after a ping. The shorter time is for one that was doubtful before the ping.
+    private static let pongWithin: (usual: UInt64, urgent: UInt64) = (20_000, 5_000)
+    /// A node's own pings are a sign of life, and may be this late.
+    private static let heartbeatMargin: UInt64 = 2_000
+    /// A second move within this time suggests that the line is slow, rather than the nodes.
+    private static let calmAfter: UInt64 = 15_000
+    private static let maxFailures: Int = 4
+    private static let maxDialTime: UInt64 = 10_000
+
+    private let pingInterval: UInt64?
+    /// It is nil until the welcome.
+    private var heartbeat: UInt64?
+    private var heardAt: UInt64 = 0
+    private var pingedAt: UInt64?
+    private var hangUpAt: UInt64 = .max
+    /// How long a ping may be unanswered before a spare is dialled. It grows on a slow line.
+    private var patience: UInt64 = Self.patienceBounds.lowerBound
+    /// When the next spare is dialled, or the present one is dropped.
+    private var spareDueAt: UInt64 = .max
+    private(set) var hasSpare: Bool = false
+    /// How many spares were dialled since the connection fell silent.
+    private(set) var spares: Int = 0
+    private var movedAt: UInt64?
+    private var abandonedAt: UInt64?
+
+    init(pingInterval: UInt64?) { self.pingInterval = pingInterval }
+
+    /// A dial counts like an operation and the ping after it. After many failures in a row, a spare would only add load.
+    mutating func dialled(afterFailures failures: Int, now: UInt64) {
+        (heartbeat, pingedAt) = (nil, now + Self.pingAfter)
+        spareDueAt = failures > Self.maxFailures ? .max : now + Self.pingAfter + patience
+    }
+
+    mutating func welcomed(heartbeat: UInt64) { self.heartbeat = heartbeat }
+
+    /// Returns whether a spare must be dropped.
+    mutating func heard(now: UInt64) -> Bool {
+        if let pingedAt { setPatience(max(patience / 2, 2 * (now - min(now, pingedAt)))) }
+        return reset(now: now)
+    }
+
+    /// The connection has ended, or has answered. Returns whether a spare must be dropped.
+    mutating func reset(now: UInt64) -> Bool {
+        if hasSpare { abandonedAt = now }
+        defer { hasSpare = false }
+        (heardAt, pingedAt, hangUpAt, spareDueAt, spares) = (now, nil, .max, .max, 0)
+        return hasSpare
+    }
+
+    /// The spare has taken the connection's place.
+    mutating func moved(now: UInt64) {
+        if let movedAt, now < movedAt + Self.calmAfter { setPatience(2 * patience) }
+        if heartbeat == nil { abandonedAt = now }
+        (movedAt, hasSpare) = (now, false)
+        _ = reset(now: now)
+    }
+
+    mutating func spareFailed(now: UInt64) {
+        (hasSpare, spareDueAt) = (false, heartbeat == nil ? .max : now + (125 << min(spares, 6)))
+    }
+
+    /// Whether a dial that this client has given up may have replaced its session.
+    func mayHaveReplacedItself(now: UInt64) -> Bool {
+        hasSpare || abandonedAt.map { now < $0 + Self.maxDialTime } ?? false
+    }
+
+    /// Returns whether a ping must be written.
+    mutating func ping(isUrgent: Bool, now: UInt64) -> Bool {
+        hangUpAt = min(hangUpAt, now + (isUrgent ? Self.pongWithin.urgent : Self.pongWithin.usual))
+        guard pingedAt == nil else { return false }
+        (pingedAt, spareDueAt) = (now, now + patience)
+        return true
+    }
+
+    /// - Parameter waitingSince: when the oldest unanswered operation was written.
+    func deadline(waitingSince: UInt64?) -> UInt64 {
+        guard pingedAt == nil, let heartbeat else { return min(hangUpAt, spareDueAt) }
+        let idle: UInt64 = heardAt + min(pingInterval ?? .max, heartbeat + Self.heartbeatMargin)
+        return min(idle, waitingSince.map { max($0, heardAt) + Self.pingAfter } ?? .max)
+    }
+
+    mutating func step(waitingSince: UInt64?, now: UInt64) -> Step? {
+        guard now >= deadline(waitingSince: waitingSince) else { return nil }
+        if now >= hangUpAt { return .hangUp }
+        if pingedAt == nil, ping(isUrgent: now >= heardAt + (heartbeat ?? 0), now: now) { return .ping }
+        guard hasSpare else {
+            (hasSpare, spares) = (true, spares + 1)
+            spareDueAt = now + min(Self.maxDialTime, patience << min(spares, 6))
+            return .dialSpare(offset: spares)
+        }
+        abandonedAt = now
+        spareFailed(now: now)
+        return .dropSpare
+    }
+
+    private mutating func setPatience(_ wanted: UInt64) {
+        patience = min(max(wanted, Self.patienceBounds.lowerBound), Self.patienceBounds.upperBound)
+    }
+}

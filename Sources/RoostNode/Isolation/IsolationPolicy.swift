@@ -1,0 +1,54 @@
+import RoostModel
+
+/// Decides whether a node is cut off from the majority, and which devices it sends away meanwhile. It may be the last node
+/// alive, so a device that keeps coming back can stay. See docs/internals/decisions/0063-leaving-a-bad-node.md.
+///
+/// Time is counted in the node's ticks of 100 ms, so a node that stood still does not take itself for cut off.
+struct IsolationPolicy: Sendable {
+    struct DeviceKey: Sendable, Hashable {
+        var user: UserID
+        var device: DeviceID
+    }
+
+    /// The node is isolated after this many ticks without a majority, which is longer than an election or a redial.
+    private static let delay: Int = 25
+    /// A device is sent away once in this many ticks.
+    private static let interval: Int = 300
+    /// For this many ticks afterwards it may be refused, because a load balancer may bring it straight back.
+    private static let refusalSpan: Int = 40
+    /// It is refused so many times, and only after it was first sent away.
+    private static let maxRefusals: Int = 3
+
+    /// The most devices that are remembered. Further ones are not sent away.
+    private let capacity: Int
+    private var ticksWithoutMajority: Int = 0
+    private var sentAway: [DeviceKey: (tick: Int, refusalsLeft: Int)] = [:]
+
+    init(capacity: Int) { self.capacity = capacity }
+
+    var isIsolated: Bool { ticksWithoutMajority >= Self.delay }
+
+    mutating func tick(hearsMajority: Bool) {
+        ticksWithoutMajority = hearsMajority ? 0 : ticksWithoutMajority + 1
+        if hearsMajority, !sentAway.isEmpty { sentAway = [:] }
+    }
+
+    /// Whether to close the device's session now.
+    mutating func sendsAway(_ key: DeviceKey) -> Bool {
+        let last: Int? = sentAway[key]?.tick
+        guard isIsolated, last.map({ ticksWithoutMajority >= $0 + Self.interval }) ?? (sentAway.count < capacity) else {
+            return false
+        }
+        sentAway[key] = (ticksWithoutMajority, last == nil ? Self.maxRefusals : 0)
+        return true
+    }
+
+    /// Whether to refuse the device a new session.
+    mutating func refuses(_ key: DeviceKey) -> Bool {
+        guard let (tick, left) = sentAway[key], left > 0, ticksWithoutMajority < tick + Self.refusalSpan else {
+            return sendsAway(key)
+        }
+        sentAway[key] = (tick, left - 1)
+        return true
+    }
+}

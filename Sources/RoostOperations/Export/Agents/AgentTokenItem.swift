@@ -1,0 +1,29 @@
+internal import RoostChat
+internal import RoostModel
+internal import RoostServer
+
+/// An agent's token in its user's line. Its id is the hash of its secret.
+struct AgentTokenItem: LineFields, Encodable, Equatable {
+    var id: String
+    var name: String
+    var scope: String
+    var conversationIds: [String]?
+    var createdAt: Int64
+    var expiresAt: Int64
+
+    init(_ token: AgentToken) {
+        (id, name, scope) = (token.id.description, token.name, token.mayWrite ? "write" : "read")
+        conversationIds = token.conversations?.map(\.description)
+        (createdAt, expiresAt) = (token.createdAt, token.stamp.expires)
+    }
+
+    func token() throws -> AgentToken {
+        let hash: InviteID = try uuid(id, "the id of an agent's token")
+        try require(["read", "write"].contains(scope), "the scope of an agent's token must be read or write")
+        try require(conversationIds?.count ?? 0 <= AgentToken.maxConversations, "conversation_ids is too long")
+        return try AgentToken(
+            id: hash, name: valid(DisplayName.cleaned(name), "an agent's token needs a name"),
+            mayWrite: scope == "write", conversations: conversationIds?.map { try uuid($0, "conversation_ids") },
+            createdAt: createdAt, stamp: TokenStamp(id: hash.uuid, generation: 0, expires: expiresAt))
+    }
+}

@@ -1,0 +1,42 @@
+import GRDB
+internal import RoostChat
+internal import RoostCore
+import RoostModel
+
+/// Leaves a user's own messages above their mark out of their unread count, and the calls that they have not missed.
+struct AboveMarkRows: StoredExtension {
+    static var table: CheckedTable { AboveMarkRow.table }
+    static let losses: [String: String] = [table.name: "the note that a message is not unread for its sender"]
+
+    let db: Database
+    let partition: PartitionID
+    let key: Int64
+
+    func add(to message: inout Message, _ query: MessageQuery) throws {
+        guard case .events(message.sender) = query.wanted, try !isCounted(message.seq, for: message.sender) else {
+            return
+        }
+        AboveMark.add(to: &message.details)
+    }
+
+    func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool { try uncounted(in: seq...seq, for: user) == 0 }
+
+    func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
+        let sql: String =
+            "SELECT seq, sender, counts_for_others FROM messages_above_marks WHERE conversation = ? AND seq BETWEEN ? AND ?"
+        let rows: RowCursor = try db.rows(sql, key, range.lowerBound, range.upperBound)
+        var count: UInt64 = 0
+        while let row = try rows.next() {
+            var message = try Attention.Subject(seq: row.bits(0), sender: UserID(row.uuid(1)))
+            message.isVoid = try row.integer(2) == 0
+            if Attention(to: message, of: Attention.Member(user)) == .nothing { count += 1 }
+        }
+        return count
+    }
+
+    func forget(_ range: ClosedRange<UInt64>) throws {
+        try db.run(
+            "DELETE FROM messages_above_marks WHERE conversation = ? AND seq BETWEEN ? AND ?", key, range.lowerBound,
+            range.upperBound)
+    }
+}
