@@ -174,14 +174,16 @@ extension ProcessSuite {
                 let login = try await cluster.api(0, "POST", "login", body: ProcessCluster.credentials("alice"))
                 #expect(login.status == 503)
                 #expect(login.headers["retry-after"] != nil)
-                #expect(!desk.isEnded && !phone.isEnded)
+                try await eventually("both are sent away") { desk.isEnded && phone.isEnded }
 
                 try cluster.start(1)
                 try await cluster.ready([1])
-                for (index, id) in ids.enumerated() { try desk.send("\(index)", to: talk, id: id) }
-                try await eventually("bob has each once, in order") { phone.contents == ["before", "0", "1"] }
+                let again = try await cluster.live(alice, "desk", at: 1)
+                let tablet = try await cluster.live(bob, "tablet", at: 1)
+                for (index, id) in ids.enumerated() { try again.send("\(index)", to: talk, id: id) }
+                try await eventually("bob has each once, in order") { tablet.contents == ["before", "0", "1"] }
                 try await eventually("alice is told of both") {
-                    desk.frames("accepted").suffix(2).map { $0["id"].string } == ids
+                    again.frames("accepted").map { $0["id"].string } == ids
                 }
             }
         }

@@ -31,6 +31,9 @@ extension ProcessSuite {
                     try await eventually("some are accepted") { load.accepted.count >= 30 }
                     for other in others { cluster.links.set(mode, between: .init(victim, other)) }
                     let cut = ContinuousClock.now
+                    try await eventually("the cut holds") { load.sends.contains { $0.at > cut && $0.seq != nil } }
+                    // It may have led: now it accepts nothing.
+                    try stale.send("stale", to: led, id: newID())
                     try await eventually("all goes on without it") {
                         Set(load.sends.filter { $0.at > cut && $0.seq != nil }.map(\.conversation)).count == 6
                     }
@@ -39,12 +42,10 @@ extension ProcessSuite {
                             try await cluster.member(victim, seenBy: other)["status"].string == "dead"
                         }
                     }
-                    // It may have led: now it accepts nothing.
                     let seen = load.accepted.count
-                    try stale.send("stale", to: led, id: newID())
                     try await eventually("many more are accepted") { load.accepted.count >= seen + 100 }
+                    try await eventually("it sends its clients away") { stale.isEnded && inside.isEnded }
                     #expect(stale.frames("accepted").isEmpty)
-                    stale.drop(hard: true)
                     for other in others { cluster.links.set(.open, between: .init(victim, other)) }
                     for node in 0..<3 {
                         for peer in 0..<3 where peer != node {
@@ -57,10 +58,11 @@ extension ProcessSuite {
                 try await cluster.ready()
                 #expect(load.errors == [])
                 #expect(load.orderFaults == [])
-                for session in [inside, outside] {
-                    try await eventually("delivery") { Deliveries(sessions: [session]).has(load.accepted) }
-                    #expect(Deliveries(sessions: [session]).faults(accepted: load.accepted) == [])
-                    #expect(!session.isEnded)
+                let again = try await cluster.live(bob, "inside", at: victim)
+                for sessions in [[inside, again], [outside]] {
+                    try await eventually("delivery") { Deliveries(sessions: sessions).has(load.accepted) }
+                    #expect(Deliveries(sessions: sessions).faults(accepted: load.accepted) == [])
+                    #expect(sessions.last?.isEnded == false)
                 }
             }
         }

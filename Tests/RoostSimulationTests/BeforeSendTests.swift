@@ -104,6 +104,7 @@ import Testing
         for text in sent { ada.send(to: group, text) }
         world.run(world.random(100...900))
         for number in [2, 3] { world.cluster.kill(world.node(number)) }
+        #expect(world.run(8_000) { ada.session?.welcome?.isLimited == true }, "seed \(seed)")
         world.run(11_000)
         try world.cluster.startAll()
         #expect(world.run(30_000) { ada.outbox.isEmpty } && !ada.unknownAt.isEmpty, "seed \(seed)")

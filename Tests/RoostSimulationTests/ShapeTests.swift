@@ -67,6 +67,7 @@ import Testing
         // Without a majority a send gets an error in bounded time, and is accepted when there is one again.
         world.cluster.kill(world.node(1))
         let device = try #require(world.devices.first { $0.home == world.node(2) })
+        #expect(world.run(8_000) { device.session?.welcome?.isLimited == true }, "seed \(seed)")
         let id = device.send(toUser: "bob", "alone")
         let told = world.run(12_000) { device.session?.errors.contains { $0.id == id && $0.retryable } == true }
         #expect(told, "seed \(seed): \(device.summary)")
