@@ -1,7 +1,9 @@
 """What becomes of hooks, agents' tokens and photos when a cluster's data moves to another."""
 
+import json
 import shutil
 import subprocess
+import uuid
 from urllib.parse import urlsplit
 
 from team import ROOST, Team, User, request, succeed
@@ -13,6 +15,20 @@ def upload(user, content):
     made = user.call("POST", "/files", {"name": "фото.png", "type": "image/png", "size": len(content)})
     succeed("PUT", made["upload"]["url"], content, **made["upload"]["headers"])
     return made["file_id"]
+
+
+def test_ones_own_messages_above_the_read_mark_are_not_unread_after_an_import(tmp_path):
+    with Team(tmp_path, 19_470, 1) as team:
+        ann, bob, group = team.user("Анна"), team.user("Bob"), str(uuid.uuid4())
+        message = {"record": "message", "conversation_id": group, "content": "hi", "sent_at": 1_500_000_000}
+        records = [{"record": "user", "username": each.username} for each in (ann, bob)]
+        records.append({"record": "conversation", "id": group, "type": "group"})
+        for each in ann, bob:
+            records.append({"record": "member", "conversation_id": group, "user_id": each.username, "read_seq": 0})
+        records += [message | {"id": str(uuid.uuid4()), "sender_id": each.username} for each in (bob, ann, ann)]
+        (tmp_path / "all.jsonl").write_text("\n".join(map(json.dumps, records)))
+        team.run("import", "all.jsonl")
+        assert [each.call("GET", f"/conversations/{group}")["unread"] for each in (ann, bob)] == [1, 2]
 
 
 def test_an_import_carries_them_and_a_restore_ends_the_tokens(tmp_path):

@@ -21,6 +21,8 @@ struct ConversationImport {
     private var numbers: [UInt64] = []
     private var batch: [(send: SendCommand, place: Place)] = []
     private var time: Int64 = 0
+    /// The numbers of the messages that lie above their senders' own read marks.
+    private var aboveMarks: Set<UInt64> = []
     /// The conversation's last event, while nobody else can add one. Then a reply need not wait for its original's seq.
     private var end: (seq: UInt64, time: Int64)?
 
@@ -49,6 +51,7 @@ struct ConversationImport {
         try await job.apply([Command(plan.head)] + plan.access.commands, subject)
         end = job.ends.withLockedValue { [id = plan.head.id] in $0.removeValue(forKey: id) }
         if present == nil, job.role != .whole { end = (0, .max) }
+        aboveMarks = try await messagesAboveMarks()
         for event in plan.events { try await add(event) }
         // Their times are not known.
         for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }
@@ -92,6 +95,16 @@ struct ConversationImport {
 
     // MARK: Messages
 
+    /// Unless they are marked, their senders would find them unread.
+    private func messagesAboveMarks() async throws -> Set<UInt64> {
+        let marks = Dictionary(plan.members.map { ($0.member.user, $0.member.readSeq) }, uniquingKeysWith: max)
+        let above = plan.messages.filter { $0.root == nil && !$0.isPlaceholder && $0.number > marks[$0.sender] ?? .max }
+        guard job.role == .whole, !above.isEmpty,
+            try await job.client.isUpgraded(to: AboveMark().neededVersion, attempts: 5)
+        else { return [] }
+        return Set(above.map(\.number))
+    }
+
     private mutating func add(_ event: ConversationPlan.Event) async throws {
         let place = plan.messages[event.index]
         let isStored = !event.isEdit && seqs[place.number] != nil
@@ -111,6 +124,7 @@ struct ConversationImport {
         for archive in blobArchives {
             try await archive.import(files, for: use, by: send.sender, line: place.line, in: job)
         }
+        if aboveMarks.contains(place.number) { AboveMark.add(to: &send.details) }
         if !isStored { try await add(send, place, at: event.time) }
         guard let end = place.end else { return }
         (send.type, send.content) = ("", ByteBuffer())
