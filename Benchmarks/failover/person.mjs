@@ -14,6 +14,7 @@ await roost.login(username, password)
 await roost.connect()
 const chat = await roost.open(conversation)
 console.log('has loaded')
+roost.conversations().subscribe((/** @type {{ items: object[] }} */ { items }) => console.log('has loaded', items.length))
 for await (const line of createInterface(process.stdin)) {
   if (line.startsWith('/search')) chat.pinned().then(() => console.log('needle'), console.log)
   else chat.send(line)

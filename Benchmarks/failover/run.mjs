@@ -96,7 +96,7 @@ const SCENARIOS = [
     const figures = []
     for (const person of [javascript, python]) {
       await person.start(group, site.urls)
-      figures.push(figure(`${person.name}, s until loaded`, await person.sees('has loaded', 120), 120))
+      figures.push(figure(`${person.name}, s until loaded`, await person.sees('has loaded 30', 120), 120))
     }
     return figures
   }],

@@ -51,7 +51,7 @@ export class Site {
       client_port: PORT + 3 * index + 1, peer_port: PORT + 3 * index + 2, admin_port: PORT + 3 * index + 3,
       client_url: this.urls[index] ?? this.urls[0],
     }))
-    const security = { scrypt_log_n: 10, trusted_proxies: ['127.0.0.1'], cluster_secret_file: 'secret' }
+    const security = { scrypt_log_n: 10, peer_tls: 'off', trusted_proxies: ['127.0.0.1'], cluster_secret_file: 'secret' }
     this.write('secret', randomUUID())
     this.write('cluster.json', JSON.stringify({ cluster: 'failover', replication: 3, security, nodes }))
     const faults = fileURLToPath(new URL('faults.c', import.meta.url))

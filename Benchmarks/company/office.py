@@ -1,0 +1,160 @@
+"""Runs a company's nodes, its sessions and a stand-in for its push service, and counts what they cost."""
+
+import asyncio
+import gzip
+import json
+import subprocess
+import time
+import uuid
+from collections import Counter
+from collections.abc import AsyncIterator
+from contextlib import ExitStack, asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import aiohttp
+from aiohttp import web
+from records import Record
+
+PORT = 24_800
+PUSH_PORT = PORT + 99
+
+
+def write_config(directory: Path, nodes: int) -> None:
+    ports = [{"client_port": at, "peer_port": at + 1, "admin_port": at + 2} for at in range(PORT, PORT + 3 * nodes, 3)]
+    hook = {"url": f"http://127.0.0.1:{PUSH_PORT}/", "secret": "whsec_" + "A" * 32, "events": ["push.*"]}
+    rates = ("messages", "bytes", "deliveries", "calls", "cold_rows")
+    config = {
+        "cluster": "company",
+        "replication": min(nodes, 3),
+        "nodes": [{"id": f"n{n}", "host": "127.0.0.1", "data_dir": f"n{n}", **each} for n, each in enumerate(ports)],
+        "limits": {"max_members": 4_096} | {f"{rate}_per_second_user": 0 for rate in rates},
+        "timing": {"heartbeat_seconds": 3_600},
+        "durability": {"scrub_days": 0},
+        "hooks": [hook | {"allow_private": True}],
+    }
+    (directory / "cluster.json").write_text(json.dumps(config))
+
+
+class Session:
+    """Acknowledges everything, and counts its frames and their bytes."""
+
+    def __init__(self, socket: aiohttp.ClientWebSocketResponse) -> None:
+        self.socket, self.bytes, self.last_seq = socket, 0, 0
+        self.frames: Counter[str] = Counter()
+        self._reading = asyncio.create_task(self._read())
+
+    async def _read(self) -> None:
+        async for packet in self.socket:
+            frame = json.loads(packet.data)
+            if frame["op"] == "error":
+                raise RuntimeError(frame)
+            self.bytes += len(packet.data.encode())
+            self.frames[frame["op"]] += 1
+            if frame["op"] == "accepted":
+                self.last_seq = frame["seq"]
+            if "n" in frame:
+                await self.socket.send_json({"op": "ack", "n": frame["n"]})
+
+    async def until(self, op: str, count: int = 1) -> None:
+        while self.frames[op] < count:
+            if self._reading.done():
+                raise ConnectionError("a session has ended") from self._reading.exception()
+            await asyncio.sleep(0.005)
+
+    async def send(self, conversation: str, *texts: str, **more: Any) -> int:
+        """Returns the seq of the last message."""
+        count = self.frames["accepted"] + len(texts)
+        for text in texts:
+            await self.socket.send_json(
+                {"id": str(uuid.uuid4()), "conversation_id": conversation, "content": text} | more
+            )
+        await self.until("accepted", count)
+        return self.last_seq
+
+
+class Office:
+    def __init__(self, client: aiohttp.ClientSession, pids: list[int]) -> None:
+        self._client, self._pids = client, pids
+        self.key = ""
+        self.pushes: asyncio.Queue[Record] = asyncio.Queue()
+        self.response_bytes = 0
+        """How long the last response was on the wire."""
+
+    async def call(self, method: str, path: str, user: str = "", body: Record | None = None) -> Any:
+        url = f"http://127.0.0.1:{PORT if user else PORT + 2}{path}"
+        async with self._client.request(method, url, json=body, headers=self._headers(user)) as response:
+            data = await response.read()
+            if not response.ok:
+                raise RuntimeError(f"{path}: {data!r}")
+            self.response_bytes = len(data)
+            return json.loads(gzip.decompress(data) if "content-encoding" in response.headers else data)
+
+    def _headers(self, user: str) -> dict[str, str]:
+        return {"Authorization": f"Bearer {self.key}", "Roost-As": user, "Accept-Encoding": "gzip"} if user else {}
+
+    async def connect(self, user: str, device: str = "desk") -> Session:
+        """It asks for what the web chat does. Nodes that know neither `lean` nor `backlog` ignore them."""
+        port = PORT + 3 * (sum(user.encode()) % len(self._pids))
+        query = f"device_id={device}&start=now&features=changes,signals,polls,state,lean&backlog=1000"
+        url = f"http://127.0.0.1:{port}/api/ws/me?{query}"
+        session = Session(await self._client.ws_connect(url, protocols=["roost.v1"], headers=self._headers(user)))
+        await session.until("caught_up")
+        return session
+
+    async def take_push(self, request: web.BaseRequest) -> web.Response:
+        for push in (await request.json())["data"]["to"]:
+            self.pushes.put_nowait(push)
+        return web.json_response({})
+
+    def cpu(self) -> float:
+        """The milliseconds that all nodes have used. The clock of a process is numbered as by clock_getcpuclockid."""
+        return sum(1e3 * time.clock_gettime(~pid << 3 | 2) for pid in self._pids)
+
+    async def worst_lag(self) -> float:
+        """In milliseconds, at the first node. It includes the time for which other processes had the cores."""
+        async with self._client.get(f"http://127.0.0.1:{PORT + 2}/metrics") as response:
+            lines = (await response.text()).splitlines()
+        return max(1e3 * float(each.split()[-1]) for each in lines if each.startswith("roost_core_loop_lag_worst"))
+
+    def megabytes(self) -> float:
+        return max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self._pids) * 4_096 / 1e6
+
+    async def settle(self, least: float = 2) -> None:
+        """Waits until the nodes are nearly idle, for a minute at most."""
+        await asyncio.sleep(least)
+        for _ in range(120):
+            before = self.cpu()
+            await asyncio.sleep(0.5)
+            if self.cpu() - before < 25 * len(self._pids):
+                return
+
+
+def start_node(program: Path, directory: Path, number: int) -> subprocess.Popen[bytes]:
+    command = [str(program), "node", "--id", f"n{number}", "--log-level", "error"]
+    return subprocess.Popen(command, cwd=directory, stdout=subprocess.DEVNULL)
+
+
+@asynccontextmanager
+async def running(program: Path, directory: Path, nodes: int) -> AsyncIterator[Office]:
+    with ExitStack() as stack:
+        pids = []
+        for number in range(nodes):
+            node = stack.enter_context(start_node(program, directory, number))
+            stack.callback(node.terminate)
+            pids.append(node.pid)
+        async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0), auto_decompress=False) as client:
+            office = Office(client, pids)
+            server = web.Server(office.take_push)
+            stack.callback((await asyncio.get_running_loop().create_server(server, "127.0.0.1", PUSH_PORT)).close)
+            for tries_left in reversed(range(60)):
+                await asyncio.sleep(1)
+                try:
+                    wanted = {"name": uuid.uuid4().hex, "scope": "write"}
+                    office.key = (await office.call("POST", "/admin/apikeys", body=wanted))["key"]
+                    break
+                except (aiohttp.ClientError, RuntimeError):
+                    if not tries_left:
+                        raise
+            await office.settle(5)
+            yield office
