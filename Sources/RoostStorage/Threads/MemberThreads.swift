@@ -81,17 +81,80 @@ struct MemberThreads {
         """
     }
 
+    /// Only the replies that are in the main line too.
+    private static let repliesInMain: String = """
+        thread_replies r INDEXED BY thread_replies_in_main CROSS JOIN thread_follows f
+        ON r.conversation = ?1 AND NOT r.is_aside AND r.seq > ?3
+        AND f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
+        """
+    /// Only the other replies that mention the user or everybody.
+    private static let mentioningReplies: String = """
+        (SELECT DISTINCT seq FROM mentions WHERE conversation = ?1 AND user IN (?2, ?6) AND seq > ?3) m
+        CROSS JOIN thread_replies r ON r.conversation = ?1 AND r.seq = m.seq AND r.is_aside
+        CROSS JOIN thread_follows f ON f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
+        """
+
     private static let selectUnreadOfFew: String = selectUnread(from: followedReplies, and: "?7 = 0")
     private static let selectUnreadOfMany: String = selectUnread(from: newestReplies, and: "?7 = 0")
     private static let selectUnreadOfOne: String = selectUnread(from: followedReplies, and: "f.root = ?7")
+    private static let selectUnreadInMain: String = selectUnread(from: repliesInMain, and: "?7 IN (0, f.root)")
+    private static let selectUnreadMentions: String = selectUnread(from: mentioningReplies, and: "?7 IN (0, f.root)")
 
-    /// Counts with one query, by root. Threads with nothing unread are left out.
+    /// For each followed thread with a reply above its mark: the root, the mark, and how many live replies of others lie
+    /// above it outside of the main line.
+    private static func selectBehind(_ condition: String) -> String {
+        """
+        SELECT f.root, f.read, (SELECT count(*) FROM (
+            SELECT 1 FROM thread_replies r INDEXED BY thread_replies_by_root
+            WHERE r.conversation = ?1 AND r.root = f.root AND r.seq <= ?4
+            AND r.seq > max(f.read, ?3, \(ReplyRows.sighted(by: "?2", in: "f.root")))
+            AND r.gone_at > ?5 AND r.sender != ?2 AND r.is_aside LIMIT \(ReplyRows.maxCounted)))
+        FROM thread_follows f WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following AND \(condition) AND EXISTS (
+            SELECT 1 FROM thread_replies INDEXED BY thread_replies_by_root
+            WHERE conversation = ?1 AND root = f.root AND seq > max(f.read, ?3))
+        """
+    }
+
+    private static let selectAllBehind: String = selectBehind("?6 = 0")
+    private static let selectOneBehind: String = selectBehind("f.root = ?6")
+
+    /// Counts by root. Threads with nothing unread are left out.
     /// - Parameter root: nil stands for all threads that the member follows.
     func counts(of root: UInt64? = nil, blocked: [UserID]) throws -> [UInt64: ThreadCounts] {
-        let sql: String =
-            try root != nil ? Self.selectUnreadOfOne : followsMany() ? Self.selectUnreadOfMany : Self.selectUnreadOfFew
+        if root == nil, try followsMany() { return try judge(Self.selectUnreadOfMany, after: floor, root, blocked) }
+        return try countInIndex(of: root, blocked: blocked)
+            ?? judge(root == nil ? Self.selectUnreadOfFew : Self.selectUnreadOfOne, after: floor, root, blocked)
+    }
+
+    /// Most replies are simply unread if they lie above the mark, so SQLite counts them without handing them over. Nil if
+    /// the member has hidden messages there, or if the limit of counting is reached.
+    private func countInIndex(of root: UInt64?, blocked: [UserID]) throws -> [UInt64: ThreadCounts]? {
         let rows: RowCursor = try replies.db.rows(
-            sql, replies.key, reader.user, floor, reader.received.through ?? 0, reader.time, UserID.everybody, root ?? 0
+            root == nil ? Self.selectAllBehind : Self.selectOneBehind, replies.key, reader.user, floor,
+            reader.received.through ?? 0, reader.time, root ?? 0)
+        var (asides, total, start): ([UInt64: UInt64], UInt64, UInt64) = ([:], 0, .max)
+        while total < ReplyRows.maxCounted, let row = try rows.next() {
+            let count = try row.bits(2)
+            asides[try row.bits(0)] = count
+            (total, start) = (total + count, min(start, max(floor, try row.bits(1))))
+        }
+        guard !asides.isEmpty else { return [:] }
+        guard total < ReplyRows.maxCounted, reader.hidden.allSatisfy({ $0 <= start }) else { return nil }
+        var counts = try judge(Self.selectUnreadInMain, after: max(start, reader.read), root, blocked)
+        let mentioning = try total > 0 ? judge(Self.selectUnreadMentions, after: start, root, blocked) : [:]
+        for (root, count) in asides where count > 0 {
+            counts[root, default: ThreadCounts()].unread.messages += count
+            counts[root]?.unread.mentions += mentioning[root]?.unread.mentions ?? 0
+        }
+        return counts
+    }
+
+    /// Asks `Attention` about each reply that the statement selects.
+    private func judge(_ sql: String, after start: UInt64, _ root: UInt64?, _ blocked: [UserID]) throws
+        -> [UInt64: ThreadCounts]
+    {
+        let rows: RowCursor = try replies.db.rows(
+            sql, replies.key, reader.user, start, reader.received.through ?? 0, reader.time, UserID.everybody, root ?? 0
         )
         var (counts, member): ([UInt64: ThreadCounts], Attention.Member) = ([:], .init(reader, blocked: blocked))
         while let row = try rows.next() {
