@@ -49,6 +49,16 @@ export interface RoostOptions {
    * they stand among the other messages, as quotes of their root. A reply that has `failed` is always there.
    */
   threads?: boolean
+  /**
+   * Loads the members of a group only when its chat is opened, which makes lists much smaller. `chat.members` then
+   * follows a moment after `open`. Ticks are live in the chat that was opened last, and for one's own last messages.
+   */
+  lean?: boolean
+  /**
+   * The most messages and changes that are replayed after connecting. Chats with more load their history when they are
+   * opened, and listeners do not get what was left out. The counts are right either way. Default: no limit.
+   */
+  backlog?: number
   /** Where messages are kept on this device. Default: in browsers IndexedDB, apart for each path; else memory. */
   store?: Store
 }

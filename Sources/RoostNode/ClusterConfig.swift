@@ -44,7 +44,7 @@ package struct ClusterConfig: Sendable, Equatable {
         package var maxFrame = 65_536
         /// Largest `content` of a message. The difference to `maxFrame` is room for the other fields.
         package var maxContent = 61_440
-        package var maxMembers = 1_024
+        package var maxMembers = 4_096
         package var maxConversationsPerUser = 10_000
         package var maxDevicesPerUser = 32
         /// A device that has not connected for this long is removed.
@@ -72,14 +72,14 @@ package struct ClusterConfig: Sendable, Equatable {
         /// Rows read on the core executor to load conversations that a user writes to.
         package var coldRowsPerSecondUser = 20_000
         /// Of one address at one node; 0: no limit. A minute's worth may come at once.
-        package var loginsPerMinuteAddress = 120
+        package var loginsPerMinuteAddress = 600
         package var registrationsPerMinuteAddress = 60
         /// Wrong passwords for one account from one address; 0: no limit. A minute's worth may come at once.
         package var failedLoginsPerMinute = 30
         /// New connections of one address; 0: no limit. Five seconds' worth may come at once.
         package var handshakesPerSecondAddress = 100
         /// Connections of one address at one node; 0: no limit.
-        package var maxConnectionsPerAddress = 4_096
+        package var maxConnectionsPerAddress = 16_384
         /// Work for clients that have shown no credential, of all addresses at one port; 0: no limit.
         package var anonymousRequestsPerSecond = 1_000
         /// 1 applies the per-address limits to loopback too, where all clients of a local proxy share one address.

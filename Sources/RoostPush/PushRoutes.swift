@@ -40,7 +40,10 @@ final class PushRoutes: FeaturePart {
         let registration = RegisterDeviceCommand(user: caller.user, device: device, startAt: 0, token: caller.token)
         try await node.apply(
             SubscribePushCommand(registration, subscription),
-            explaining: [.limitExceeded: .limitExceeded("too many devices: remove one, or connect this one first")])
+            explaining: [
+                .limitExceeded: .limitExceeded(
+                    "too many devices (limits.max_devices_per_user): remove one, or connect this one first")
+            ])
         return .object {
             $0.field("status", "subscribed")
             $0.field("warning", ifPresent: subscription.provider.sender.lack(in: node.configuration))

@@ -448,6 +448,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/rosters.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/rosters.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/search.js"
         };
         return (struct web_file){"Clients/JavaScript/client/search.js", bytes, sizeof bytes};
@@ -1891,6 +1897,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/thrown-out.js"
         };
         return (struct web_file){"Web/chat/thrown-out.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/updates.js"
+        };
+        return (struct web_file){"Web/chat/updates.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

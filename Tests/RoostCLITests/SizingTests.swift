@@ -49,7 +49,7 @@ import Testing
     @Test func theLargeExampleIsWhatThePlanSays() throws {
         let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/operating/sizing.md").standardized
         let page = try String(contentsOf: path, encoding: .utf8)
-        let load = ["--users=10000000", "--messages-a-day=200000000", "--visits-a-day=50000000", "--sessions=1000000"]
+        let load = ["--users=5000000", "--messages-a-day=100000000", "--visits-a-day=25000000", "--sessions=500000"]
         let report = try PlanCommand.parse(load).report()
         let lines = report.split(separator: "\n").dropLast()
         if !lines.allSatisfy(page.contains) { Issue.record("docs/operating/sizing.md lacks:\n\(report)") }

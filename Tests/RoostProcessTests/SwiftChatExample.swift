@@ -10,6 +10,7 @@ import RoostModel
     // README
     let (me, password, partner) = (arguments[1], arguments[2], arguments[3])
     let messenger = try await Messenger(servers: Array(arguments[5...]), store: arguments[4])
+    (messenger.isLean, messenger.backlog) = (true, 1_000)
     if messenger.status == .signedOut { try await messenger.logIn(username: me, password: password) }
     await messenger.resume()
     let chat = try await messenger.open(with: partner)

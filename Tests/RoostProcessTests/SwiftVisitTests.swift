@@ -15,6 +15,15 @@ extension ProcessSuite {
                 await phone.close()
             }
         }
+
+        @Test("Asks for less, and has members and history when a chat is opened", .timeLimit(.minutes(6)))
+        func lean() async throws {
+            try await ProcessCluster.run(nodes: 1, settings: ProcessCluster.defaults + #","partitions":2"#) { cluster in
+                let phone: Phone = try await Phone(cluster)
+                do { try await phone.asksForLess() } catch { Issue.record(error) }
+                await phone.close()
+            }
+        }
     }
 }
 
@@ -60,6 +69,25 @@ extension ProcessSuite {
     private func send(_ text: String, in chat: LiveChat) async throws {
         try chat.send(text)
         try await eventually("it is accepted") { ada.pending == 0 }
+    }
+
+    func asksForLess() async throws {
+        try await ada.logIn(username: "ada", password: ProcessCluster.password)
+        let token = try await ada.token()
+        let user = try await ada.client.user(named: "bob", token: token).userID
+        let group = try await ada.client.createConversation(type: .group, name: "Чай", users: [user], token: token).id
+        let hers = try await ada.open(group)
+        (bob.isLean, bob.backlog) = (true, 2)
+        try await bob.logIn(username: "bob", password: ProcessCluster.password)
+        try await refreshed()
+        #expect(summary(group)?.members.map(\.user.username) == ["bob"])
+
+        await bob.suspend()
+        for text in ["1", "2", "3"] { try await send(text, in: hers) }
+        await bob.resume()
+        try await eventually("it is spared them") { bob.state.reloads[group] != nil && summary(group)?.unread == 3 }
+        let his = try await bob.open(group)
+        try await eventually("the chat is whole") { his.messages.count == 3 && summary(group)?.members.count == 2 }
     }
 
     func returns() async throws {

@@ -4,11 +4,14 @@ import { Roost } from './client.js'
 import { write } from './dom.js'
 import { explain } from './errors.js'
 import { direction, loadLanguage, locale, t, translate } from './language.js'
+import { loadMarkup } from './markup.js'
 import { unsubscribe } from './notifications.js'
 import { recover, reloadOnceServed } from './recover.js'
-import { roost, useClient } from './roost.js'
+import { OPTIONS, roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
+import { loadStyles } from './styles.js'
 import { expectSession } from './thrown-out.js'
+import { followUpdates } from './updates.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
@@ -32,10 +35,13 @@ async function begin() {
   await import('./page.js')
 }
 
-useClient(new Roost({ nodes: [HERE], events: true, threads: true }))
+useClient(new Roost({ nodes: [HERE], ...OPTIONS }))
 signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
 // Whatever was on screen goes with the account.
 roost.on('signedOut', () => location.reload())
+// The chat needs these next, and asks again if they fail.
+Promise.allSettled([loadMarkup(''), loadStyles()])
+followUpdates()
 loadLanguage().then(() => {
   Object.assign(document.documentElement, { lang: locale, dir: direction() })
   translate(document.body)

@@ -1,4 +1,4 @@
-import { HERE, onDevice, own } from './storage.js'
+import { FILES, onDevice, own } from './storage.js'
 
 /**
  * The code and the markup are in English. A file in `languages/` maps each English text to its translation, or, if it
@@ -47,7 +47,7 @@ export function loadLanguage(preferred = '') {
   // The browser may know the region, which decides how times and numbers are written.
   const withRegion = navigator.languages.find(tag => tag.startsWith(`${stored}-`)) ?? stored
   const chosen = chooseLocale([preferred, withRegion, ...navigator.languages])
-  return loading ??= fetch(`${HERE}languages/${chosen.slice(0, 2)}.json`)
+  return loading ??= fetch(`${FILES}languages/${chosen.slice(0, 2)}.json`)
     .then(answer => answer.json()).then(translations => speak(chosen, translations), () => {})
 }
 

@@ -1,5 +1,5 @@
 import { loadLanguage, translate } from './language.js'
-import { HERE } from './storage.js'
+import { FILES } from './storage.js'
 
 /** @type {Document} */
 let markup
@@ -33,7 +33,7 @@ export function copy(id, selector) {
  */
 const request = () => new Promise((resolve, reject) => {
   const call = Object.assign(new XMLHttpRequest(), { responseType: 'document' })
-  call.open('GET', `${HERE}messenger.html`)
+  call.open('GET', `${FILES}messenger.html`)
   call.onloadend = () => call.status === 200 ? resolve(call.response) : reject(new Error(`status ${call.status}`))
   call.send()
 })

@@ -1,6 +1,6 @@
 import { language } from './language.js'
 import { roost } from './roost.js'
-import { HERE } from './storage.js'
+import { FILES, HERE } from './storage.js'
 
 /**
  * Keeps what this page is made of on this device, so that it opens without a connection (see `worker.js`). Browsers
@@ -14,11 +14,12 @@ export async function keepPage() {
   keepNodes(cache)
   // The worker cannot read which language the user has chosen.
   cache.put('language', new Response(language)).catch(() => {})
+  cache.put('folder', new Response(FILES)).catch(() => {})
   if (isServed) return
   // The first time the worker comes too late to have seen any of it.
   const loaded = performance.getEntriesByType('resource').map(({ name }) => name)
   const files = loaded.filter(url => url.startsWith(HERE) && !/(^|\/)(api|files)\//.test(url.slice(HERE.length)))
-  await cache.addAll([location.pathname, ...new Set(files)])
+  await cache.addAll([...new Set([location.origin + location.pathname, ...files])])
 }
 
 /** The worker asks the other nodes for a file that it has no copy of. */

@@ -13,4 +13,4 @@ export function recover() {
 }
 
 // This module imports nothing, so it runs although `app.js` lacks one of its own.
-document.querySelector('[src="app.js"]')?.addEventListener('error', recover)
+document.querySelector('[src$="app.js"]')?.addEventListener('error', recover)

@@ -7,6 +7,9 @@ import { HERE } from './storage.js'
  */
 export let roost
 
+/** How the chat uses the SDK. */
+export const OPTIONS = { events: true, threads: true, lean: true, backlog: 1000 }
+
 /** `{ getToken, client }`, of the element that was given either last. */
 let access = null
 /** How many elements use the client. */
@@ -25,7 +28,7 @@ export const hasAccess = () => access !== null
 export async function share(nodes, signal) {
   await closing
   signal.throwIfAborted()
-  const options = { nodes: nodes ?? [HERE], getToken: () => access?.getToken?.(), events: true, threads: true }
+  const options = { nodes: nodes ?? [HERE], getToken: () => access?.getToken?.(), ...OPTIONS }
   if (!users++) roost = access?.client ?? new Roost(options)
   signal.addEventListener('abort', () => {
     if (--users) return

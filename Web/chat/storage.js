@@ -16,8 +16,10 @@ function storage(name) {
   }
 }
 
+/** The address of the chat's own files. For the built-in page, it ends with their version. */
+export const FILES = new URL('.', import.meta.url).href
 /** The address of the node that has served the chat. It may have a path. */
-export const HERE = new URL('.', import.meta.url).href
+export const HERE = FILES.replace(/v\/[\da-f]{12}\/$/, '')
 
 /**
  * The name of something stored. Clusters under other paths of this origin have the same storage.

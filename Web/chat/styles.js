@@ -1,10 +1,10 @@
-import { HERE, own } from './storage.js'
+import { FILES, own } from './storage.js'
 
 /** Where the user's choice in the settings is stored. `theme.js` reads it too. */
 export const CHOSEN_THEME = own('roost.theme')
 export const CHOSEN_DENSITY = own('roost.density')
 
-const FILES = ['frame', 'colors', 'base', 'messenger']
+const NAMES = ['frame', 'colors', 'base', 'messenger']
 const BY_NIGHT = '(prefers-color-scheme: dark)'
 /** @type {Record<string, string>} When the dark colours apply. */
 const THEMES = { light: 'not all', dark: 'all', system: BY_NIGHT }
@@ -16,13 +16,13 @@ const sheets = new Map()
 
 /** @param {string} name */
 async function fetchStyles(name) {
-  const answer = await fetch(`${HERE}styles/${name}.css`)
+  const answer = await fetch(`${FILES}styles/${name}.css`)
   if (!answer.ok) throw new Error(`status ${answer.status}`)
   return answer.text()
 }
 
 export async function loadStyles() {
-  source ||= (await Promise.all(FILES.map(fetchStyles))).join('\n')
+  source ||= (await Promise.all(NAMES.map(fetchStyles))).join('\n')
 }
 
 /**

@@ -1,7 +1,7 @@
 // Gives the page around the element the theme that the user has chosen. It is no module, so it runs before anything is
 // drawn. `styles.js` does the same inside the element.
 {
-  const key = new URL('roost.theme', /** @type {HTMLScriptElement} */ (document.currentScript).src).pathname.slice(1)
+  const key = new URL('roost.theme', location.href).pathname.slice(1)
   const rules = [...document.styleSheets].flatMap(sheet => [...sheet.cssRules])
   /** What depends on the system's theme, each with the condition that it has there. */
   const switches = [

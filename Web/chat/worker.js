@@ -1,10 +1,13 @@
-// Lets the page open without its node: always the newest from there, and the last copy where that fails or hangs.
-// What has no copy yet comes from another node.
+// Opens the page from its copy, whose files have a version in their addresses (see `updates.js`). Any other file is the
+// newest from the node, or the last copy where that fails or hangs. What has no copy yet comes from another node.
 const CACHE = 'roost'
 const PAGE_PATIENCE_MS = 2000
 /** Longer, because giving up on one file mixes two versions of the page. */
 const FILE_PATIENCE_MS = 6000
 const TURN_PATIENCE_MS = 5000
+const VERSION = /(^|")v\/[\da-f]{12}\//
+/** Behind a proxy during an upgrade, only some nodes have a version. */
+const MAX_TRIES = 8
 
 /** Once the node has failed, the rest of the page comes from the copy without asking, until the next page is opened. */
 let hasFailed = false
@@ -18,8 +21,27 @@ addEventListener('fetch', event => {
   // At any depth, since other nodes or clusters may have a path below this one.
   const isData = /(^|\/)(api|files)\//.test(url.slice(scope.length))
   if (method !== 'GET' || !url.startsWith(scope) || isData) return
-  event.respondWith(newest(event.request))
+  const isPage = event.request.mode === 'navigate'
+  // The page is asking whether there is a newer one.
+  if (url === scope && !isPage) return
+  event.respondWith((VERSION.test(url.slice(scope.length)) ? versioned : newest)(event.request))
 })
+
+async function versioned(request) {
+  const [cache, key] = [await caches.open(CACHE), new URL(request.url).pathname]
+  const copy = await cache.match(key, { ignoreVary: true })
+  if (copy) return copy
+  let response
+  for (let tries = 0; tries === 0 || (tries < MAX_TRIES && response?.status === 404); tries++) {
+    response = await fetch(request).catch(() => null)
+  }
+  if (!response?.ok) response = await fromAnotherNode(request, cache) ?? response
+  if (response?.ok) await keep(cache, key, response.clone())
+  // No node has this version any more, so a copy of its page could not be completed.
+  const page = response?.status === 404 && await (await cache.match(registration.scope))?.text()
+  if (page && page.includes(request.url.slice(registration.scope.length))) await cache.delete(registration.scope)
+  return response ?? Response.error()
+}
 
 async function newest(request) {
   const isPage = request.mode === 'navigate'
@@ -27,7 +49,7 @@ async function newest(request) {
   const cache = await caches.open(CACHE)
   const copy = await cache.match(key)
   if (isPage) hasFailed = false
-  if (copy && hasFailed) return copy
+  if (copy && (hasFailed || (isPage && VERSION.test(await copy.clone().text())))) return copy
   const fallBack = () => {
     hasFailed = true
     return copy ?? fromAnotherNode(request, cache)
@@ -38,6 +60,9 @@ async function newest(request) {
     const response = await fetch(request, { signal: controller.signal })
     // A proxy answers for a node that is down.
     if (response.status >= 500) return await fallBack() ?? response
+    await response.clone().arrayBuffer()
+    // An abort would also destroy a response that has arrived.
+    clearTimeout(timer)
     if (response.ok) await keep(cache, key, response.clone())
     return response
   } catch (error) {
@@ -60,11 +85,8 @@ async function fromAnotherNode({ url }, cache) {
   }
 }
 
-/** A full disk must not keep the page from opening, but a body that never ends is a failure of the node. */
-async function keep(cache, key, response) {
-  await response.clone().arrayBuffer()
-  await cache.put(key, response).catch(() => {})
-}
+/** A full disk must not keep the page from opening. */
+const keep = (cache, key, response) => cache.put(key, response).catch(() => {})
 
 // Notifications: one for each conversation and each thread, tagged with its place in the page's address.
 // docs/guide/push.md describes what arrives here.
@@ -146,7 +168,9 @@ async function translation() {
 
 async function cachedWords() {
   const chosen = await (await caches.match('language'))?.text()
-  const files = (chosen ? [chosen] : navigator.languages).map(tag => caches.match(`languages/${tag.slice(0, 2)}.json`))
+  const folder = await (await caches.match('folder'))?.text() ?? ''
+  const files = (chosen ? [chosen] : navigator.languages)
+    .map(tag => caches.match(`${folder}languages/${tag.slice(0, 2)}.json`))
   return (await Promise.all(files)).find(Boolean)?.json()
 }
 

@@ -8,6 +8,8 @@ export class Connection {
   #socket = null
   /** @type {ReturnType<typeof openSocket> | null} it is being dialled beside a socket that has fallen silent */
   #spare = null
+  /** By how much the last welcome has corrected the time, and the time of the newest message before it. */
+  clockCorrection = { by: 0, after: 0 }
   /** @type {string | null} */
   #token = null
   /** @type {string | null} sent in its place, and not accepted yet */
@@ -99,8 +101,9 @@ export class Connection {
     // The token is another user's. That has ended this connection, and they get their own.
     if (before && before !== user.user_id && core.isWanted) core.join()
     const device_id = await core.account.deviceId()
-    const features = 'changes,signals,streams,polls,calls,buttons,state'
-    return `/api/ws/${user.user_id}${queryOf({ device_id, features, start: this.owner.start() })}`
+    const features = `changes,signals,streams,polls,calls,buttons,state${core.isLean ? ',lean' : ''}`
+    const query = queryOf({ device_id, features, start: this.owner.start(), backlog: core.backlog })
+    return `/api/ws/${user.user_id}${query}`
   }
 
   async #renew() {
@@ -133,7 +136,11 @@ export class Connection {
    * @param {import('./wire').Frame} frame
    */
   #withAge({ chosen_at, ...frame }) {
-    return chosen_at === undefined ? frame : { ...frame, age_ms: Math.max(0, this.core.now() - chosen_at) }
+    if (chosen_at === undefined) return frame
+    const [now, { by, after }] = [this.core.now(), this.clockCorrection]
+    // An impossible time shows that the device's clock had been changed before the choice.
+    const time = chosen_at > now || chosen_at < after ? chosen_at + by : chosen_at
+    return { ...frame, age_ms: Math.max(0, Math.round(now - time)) }
   }
 
   #schedule() {

@@ -20,8 +20,24 @@ export function merged(known, told) {
   const { revision = known?.revision ?? 0, members_revision: membersRevision = revision } = told
   const both = revision >= (known?.revision ?? 0) ? { ...known, ...told } : { ...told, ...known }
   const hasNewerMembers = !known || (told.members && membersRevision >= (known.members_revision ?? 0))
-  const { members, members_revision } = hasNewerMembers ? { ...told, members_revision: membersRevision } : known
+  const { members, members_revision } = !hasNewerMembers ? known
+    : isLeanRow(told) ? withMember(known, told.members[0]) : { ...told, members_revision: membersRevision }
   return { ...both, members, members_revision, cleared_to: Math.max(known?.cleared_to ?? 0, told.cleared_to ?? 0) }
+}
+
+/**
+ * Whether a copy has only the user's own membership.
+ * @param {ConversationRecord} told
+ */
+const isLeanRow = ({ name, members, member_count }) => Boolean(name) && members?.length === 1 && member_count > 1
+
+/**
+ * The other members stay until their chat is opened, so that it has names and ticks without a connection too.
+ * @param {ConversationRecord | undefined} known @param {import('./wire').MemberRecord} own
+ */
+function withMember(known, own) {
+  const members = (known?.members ?? []).map(each => (each.user_id === own.user_id ? own : each))
+  return { members: members.includes(own) ? members : [own], members_revision: known?.members_revision ?? 0 }
 }
 
 /**
@@ -85,7 +101,8 @@ export function withoutSeqs(known) {
   const conversation = without(known, ['last_message', 'active_at', 'own_read', 'total_unread', 'expiring'])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }
-  return { ...conversation, ...seqs, members, unread: 0, mentions: 0, marks: {}, thread_marks: {} }
+  const bare = without(conversation, ['read_by_all', 'delivered_to_all'])
+  return { ...bare, ...seqs, members, unread: 0, mentions: 0, marks: {}, thread_marks: {} }
 }
 
 /**

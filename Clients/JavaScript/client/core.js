@@ -13,6 +13,7 @@ import { Nodes } from './nodes.js'
 import { Operations } from './operations.js'
 import { People } from './people.js'
 import { restore } from './records.js'
+import { Rosters } from './rosters.js'
 import { State } from './state.js'
 import { Tabs } from './tabs.js'
 import { Views } from './views.js'
@@ -61,6 +62,11 @@ export class Core {
   constructor(options, environment, owner) {
     this.environment = environment
     this.start = options.start ?? 'now'
+    this.isLean = options.lean ?? false
+    this.backlog = options.backlog === Infinity ? undefined : options.backlog
+    if (!Number.isSafeInteger(this.backlog ?? 0) || Number(this.backlog) < 0) {
+      throw new RoostError('invalid_field', 'backlog must be a whole number of events, 0 or more')
+    }
     this.owner = owner
     this.buffer = new WriteBuffer(options.store, environment, () => {
       if (this.tabs.isLeader) this.tabs.ask('greet')
@@ -81,6 +87,7 @@ export class Core {
     this.views = new Views(this.state, this.people, () => this.now())
     this.catalog = new Catalog(this)
     this.listing = new Listing(this)
+    this.rosters = new Rosters(this)
     this.blocks = new Blocks(this)
     this.expiry = new Expiry(this)
     this.operations = new Operations(this)
@@ -190,6 +197,7 @@ export class Core {
       const conversation = this.state.receive(frame)
       if (conversation) this.expiry.watch(conversation)
       for (const hear of this.listeners) hear(frame)
+      this.rosters.hear(frame)
       if (frame.op === 'welcome') this.maxFrame = frame.max_frame ?? Infinity
       if (frame.op === 'clock') this.expiry.plan()
       if (frame.op === 'cleared') this.owner.cleared()

@@ -45,7 +45,7 @@ export class Inbox {
     return isNew
   }
 
-  /** @param {{ n: number, conversation_id: string }} update an `updated` frame, which no `seq` covers */
+  /** @param {{ n: number, conversation_id: string }} update an `updated` or `reload` frame, which no `seq` covers */
   receiveUpdate(update) {
     this.#open.push({ n: update.n, conversation: update.conversation_id, seq: Infinity, update })
   }

@@ -196,13 +196,20 @@ export class Leader {
     // What is said about the pieces of a streamed answer is never stored, so it does not wait for the store.
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])
     if (op === 'call' || op === 'call.signal') return this.#core.tell([frame])
-    const offset = time * 1_000 - this.#core.environment.date()
-    if (op === 'welcome' && time) this.#core.learn([{ op: 'clock', offset }])
+    if (op === 'welcome' && time) this.#setClock(time * 1_000)
     if (op === 'welcome') this.#isTold = offersState(frame)
     this.#core.blocks.hear(frame)
     if (!isCounted(frame)) this.#news.push(frame)
     // The bookmark needs these in their place among the messages.
     if (isCounted(frame) || op === 'welcome' || op === 'caught_up') this.#arrivals.push(frame)
+  }
+
+  /** @param {number} time the cluster's */
+  #setClock(time) {
+    const core = this.#core
+    const newest = [...core.state.conversations.values()].reduce((last, each) => Math.max(last, each.active_at ?? 0), 0)
+    this.#connection.clockCorrection = { by: time - core.now(), after: newest * 1_000 }
+    core.learn([{ op: 'clock', offset: time - core.environment.date() }])
   }
 
   /** @param {import('../client').Status} status @param {number | null} retryAt */
@@ -240,7 +247,7 @@ export class Leader {
     const updates = this.#isTold ? [] : await fetchUpdates(this.#core, arrived)
     if (!buffer.isCurrent()) return
     const frames = [...updates.filter(isReload), ...arrived, ...updates.filter(frame => !isReload(frame))]
-      .map(frame => (isReload(frame) ? { ...frame, epoch: newId() } : frame))
+      .map(frame => (isReload(frame) ? Object.assign(frame, { epoch: newId() }) : frame))
     const counted = frames.filter(isCounted)
     this.#core.apply(counted)
     this.#log.push(...frames)
@@ -259,7 +266,7 @@ export class Leader {
     for (const frame of frames) {
       const { op, conversation_id: conversation, seq } = frame
       if (seq) this.#connection.feed({ type: 'stored', conversation, seq })
-      if (op === 'updated') this.#connection.feed({ type: 'storedUpdate', frame })
+      if (op === 'updated' || op === 'reload') this.#connection.feed({ type: 'storedUpdate', frame })
     }
     this.#core.tabs.publish(frames.filter(isCounted))
   }

@@ -6,6 +6,7 @@ import { sayRead } from './reading.js'
  * @typedef {object} Page
  * @property {import('./wire').ConversationRecord[]} conversations
  * @property {string | null} next_cursor
+ * @property {import('./people.js').Told[]} [people]
  * @property {string[]} [removed]
  * @property {string} [state]
  * @property {true} [reset]
@@ -43,7 +44,8 @@ export class Listing {
       .catch(error => (since && error.status === 400 ? this.#loadPages() : Promise.reject(error)))
     for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
     const listed = [...state.conversations.values()].filter(({ left }) => !left)
-    people.doubtAllBut(new Set(listed.flatMap(({ members }) => members.map(({ user_id }) => user_id))))
+    const named = listed.filter(({ name }) => !name || !this.#core.isLean)
+    people.doubtAllBut(new Set(named.flatMap(({ members }) => members.map(({ user_id }) => user_id))))
     for (const { id, last_message, own_read, read_seq = 0, thread_unread } of listed) {
       // The user's own message moves the main line's mark, but reads no reply.
       const mayLackReplies = thread_unread && !state.hasThreads
@@ -74,7 +76,7 @@ export class Listing {
     let cursor
     while (cursor !== null && found.length < PAGE) {
       /** @type {Page} */
-      const page = await this.#core.http.get('/conversations', { q: name, limit: PAGE, cursor })
+      const page = await this.#get({ q: name, cursor })
       this.#core.catalog.learn(page.conversations)
       found.push(...page.conversations)
       cursor = page.next_cursor
@@ -128,18 +130,34 @@ export class Listing {
    * @param {string | null} cursor @param {string} [since] @returns {Promise<Page>}
    */
   async #page(cursor, since) {
-    const { http } = this.#core
-    /** @type {Page} */
-    const page = await http.get('/conversations', { limit: PAGE, cursor, since })
+    const page = await this.#get({ cursor, since })
     let next = cursor || hasOnlyChanges(page, since) ? null : page.next_cursor
     for (let pages = 0; next && pages < MAX_PAGES; pages++) {
       /** @type {Page} */
-      const more = await http.get('/conversations', { limit: PAGE, cursor: next, pinned: 'true' })
+      const more = await this.#get({ cursor: next, pinned: 'true' })
       // Nodes before version 1.2 list all of them.
       if (more.conversations.some(({ pinned }) => !pinned)) break
       page.conversations.push(...more.conversations)
       page.incomplete ??= more.incomplete
       next = more.next_cursor
+    }
+    return page
+  }
+
+  /**
+   * A lean page has its people apart. They are put back into the rows, so that all copies have one form.
+   * @param {Record<string, string | null | undefined>} query @returns {Promise<Page>}
+   */
+  async #get(query) {
+    const { http, isLean, people, tabs } = this.#core
+    /** @type {Page} */
+    const page = await http.get('/conversations', { limit: PAGE, ...query, ...(isLean && { lean: 'true' }) })
+    if (!page.people) return page
+    const profiles = new Map(page.people.map(user => [user.user_id, user]))
+    for (const user of page.people) people.keep(people.learn(user).id)
+    tabs.publish(page.people.map(user => ({ op: 'user', user })))
+    for (const member of page.conversations.flatMap(({ members }) => members)) {
+      Object.assign(member, profiles.get(member.user_id))
     }
     return page
   }

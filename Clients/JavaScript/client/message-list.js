@@ -113,7 +113,7 @@ export class MessageList extends Live {
   mentions(options) { return mentioning(this.#core, this.id, this.#timeline.root, options) }
 
   async loadMembers() {
-    await this.#members.load()
+    await this.#core.rosters.load(this.id)
     this.changed()
     return this.#members.shown
   }

@@ -35,9 +35,11 @@ function receiptOf({ user_id, delivered_seq = 0, read_seq = 0, missed }, { marks
  * @returns {'sent' | 'delivered' | 'read'}
  */
 export function deliveryOf(conversation, seq, me) {
+  if (seq === conversation.read_by_all) return 'read'
+  const least = seq === conversation.delivered_to_all ? 'delivered' : 'sent'
   const others = conversation.member_count > 100 ? [] : conversation.members.filter(({ user_id }) => user_id !== me)
   const receipts = others.flatMap(member => receiptOf(member, conversation, seq) ?? [])
-  if (receipts.length === 0 || !receipts.every(({ delivered }) => delivered)) return 'sent'
+  if (receipts.length === 0 || !receipts.every(({ delivered }) => delivered)) return least
   return receipts.every(({ read }) => read) ? 'read' : 'delivered'
 }
 

@@ -110,11 +110,11 @@ export class Records {
     for (const copy of this.state.upToDate(copies)) await this.archive.update(id, copy.seq, held => newer(held, copy))
   }
 
-  /** @param {string} id */
-  async #reload(id) {
+  /** @param {Frame} frame which is numbered if it stands for a backlog that the application has asked to be spared */
+  async #reload({ conversation_id: id, n }) {
     this.rejoining.drop(id, [...this.state.held(id), ...await storedMessages(this.buffer, id)])
     const hadMessages = await this.archive.forget(id)
-    if (hadMessages) this.refill(id)
+    if (hadMessages && !n) this.refill(id)
   }
 
   /** @param {Frame} frame */
@@ -134,7 +134,7 @@ export class Records {
       case 'updated': return this.#take(id, [frame.message])
       case 'changed': return this.#addEvent(frame)
       case 'skipped': return archive.remove(id, frame.from, frame.to)
-      case 'reload': return this.#reload(id)
+      case 'reload': return this.#reload(frame)
       case 'page': return this.#addPage(frame)
       case 'loaded': return this.#take(id, frame.messages)
       case 'listed': return this.keepList(frame.cursor)

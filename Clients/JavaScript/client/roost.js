@@ -158,10 +158,12 @@ export class Roost extends Live {
 
   /** @param {string} id */
   async open(id, { history = 50 } = {}) {
-    if (!this.#core.state.conversations.has(id)) await this.#core.catalog.fetch(id)
+    const isKnown = this.#core.state.conversations.has(id)
+    if (!isKnown) await this.#core.catalog.fetch(id)
     const chat = this.#chats.get(id) ?? new Chat(this.#core, id, () => this.#closed(id))
     this.#chats.set(id, chat)
     this.#core.tabs.ask('focus', id)
+    if (isKnown) this.#core.rosters.opened(id)
     await chat.load(history)
     return chat
   }
@@ -169,8 +171,11 @@ export class Roost extends Live {
   /** @param {string} id */
   #closed(id) {
     this.#chats.delete(id)
+    this.#core.rosters.everybody.delete(id)
     this.#core.state.timelines.delete(id)
-    this.#core.tabs.ask('focus', [...this.#chats.keys()].at(-1) ?? null)
+    const next = [...this.#chats.keys()].at(-1) ?? null
+    this.#core.tabs.ask('focus', next)
+    if (next && this.#core.isWanted) this.#core.rosters.opened(next)
   }
 
   /** @param {string} user @param {{ history?: number }} [options] */

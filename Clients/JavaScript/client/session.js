@@ -248,6 +248,9 @@ export class Session {
         frame.conversation_id = frame.message.conversation_id
         this.inbox.receiveUpdate(/** @type {any} */ (frame))
         break
+      case 'reload':
+        if (frame.n) this.inbox.receiveUpdate(/** @type {any} */ (frame))
+        break
       case 'accepted': this.outbox.remove(frame.id); break
       case 'error':
         if (this.#phase === 'dialing') {

@@ -127,6 +127,9 @@ export interface ConversationRecord {
   revision?: number
   /** Ours: the revision of the last copy that had `members`. */
   members_revision?: number
+  /** In a lean row: the seq of the user's last message, if all other members have read it, or have received it. */
+  read_by_all?: number
+  delivered_to_all?: number
   /** Ours: it changes with each `reload`. */
   epoch?: string
   type: 'direct' | 'group' | 'channel' | 'self'

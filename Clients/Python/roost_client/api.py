@@ -72,13 +72,22 @@ class Api:
         while True:
             page = await self.get(path, **query, **{cursor: following})
             is_whole = is_whole and not page.get("incomplete")
-            for item in page[items]:
+            for item in with_profiles(page)[items]:
                 yield item
             following = page["next_cursor"]
             if following is None:
                 break
         if not is_whole:
             raise RoostError("incomplete", "a part of the cluster is down; ask again later", retryable=True)
+
+
+def with_profiles(page: Frame) -> Frame:
+    """A lean list has its people apart. This puts them back into the rows."""
+    if "conversations" in page and "people" in page:
+        people = {person["user_id"]: person for person in page["people"]}
+        for member in (member for row in page["conversations"] for member in row["members"]):
+            member.update(people.get(member["user_id"], {"username": ""}))
+    return page
 
 
 def segment(text: str) -> str:

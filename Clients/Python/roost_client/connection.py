@@ -50,6 +50,8 @@ class Connection:
         self.now = now
         """The cluster's time."""
         self.session = session
+        self.is_lean = False
+        self.backlog: int | None = None
         self._client = client
         self._sign_in = sign_in
         self._bookmark = bookmark
@@ -163,7 +165,8 @@ class Connection:
     def _path(self) -> str:
         query = {
             "device_id": self._sign_in.device,
-            "features": "changes,signals,streams,polls,buttons,state",
+            "features": "changes,signals,streams,polls,buttons,state" + (",lean" if self.is_lean else ""),
+            **({} if self.backlog is None else {"backlog": str(self.backlog)}),
             # Only matters if the cluster does not know this device, or has forgotten it.
             "start": self._bookmark.start,
         }

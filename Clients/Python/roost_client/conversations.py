@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Callable, Iterable
 from dataclasses import dataclass
 from typing import Literal, TypedDict, Unpack
 
-from .api import Api
+from .api import Api, with_profiles
 from .errors import RoostError
 from .frames import Frame
 from .ids import new_id
@@ -59,7 +59,8 @@ class ListChanges:
 class Conversations:
     """Wherever a user is named, an id or a username will do."""
 
-    def __init__(self, api: Api, on_cleared: Callable[[str, int], None], stream: Stream) -> None:
+    def __init__(self, api: Api, on_cleared: Callable[[str, int], None], stream: Stream, lean: bool = False) -> None:
+        self._form: Frame = {"lean": "true"} if lean else {}
         self._api = api
         self._on_cleared = on_cleared
         self._stream = stream
@@ -72,7 +73,7 @@ class Conversations:
 
         With `partial`, a cluster that is partly down gives what it can, and then the error `incomplete`.
         """
-        flags = {"partial": str(partial).lower(), "pinned": "true" if pinned else None}
+        flags = {"partial": str(partial).lower(), "pinned": "true" if pinned else None, **self._form}
         async for conversation in self._api.pages("/conversations", "conversations", limit=100, **flags):
             # Nodes before version 1.2 list all of them.
             if conversation.get("pinned") or not pinned:
@@ -94,7 +95,8 @@ class Conversations:
         pages: list[Frame] = []
         cursor: str | None = None
         while cursor or not pages:
-            pages.append(await self._api.get("/conversations", limit=100, partial="false", since=since, cursor=cursor))
+            query: Frame = {"limit": 100, "partial": "false", "since": since, "cursor": cursor, **self._form}
+            pages.append(with_profiles(await self._api.get("/conversations", **query)))
             cursor = pages[-1]["next_cursor"]
         state: str | None = pages[0].get("state")
         found = {each["id"]: self._of(each) for page in pages for each in page["conversations"]}

@@ -88,6 +88,13 @@ class Change(Record):
 
 
 @dataclass(frozen=True)
+class Reload:
+    """More has happened in a conversation than `backlog` allows. Drop the messages that you keep of it."""
+
+    conversation_id: str
+
+
+@dataclass(frozen=True)
 class Skipped:
     """Retention removed the messages from `first` to `last` before this device had them."""
 
@@ -167,6 +174,7 @@ class StatusChanged:
 
 Signal: TypeAlias = (
     Skipped
+    | Reload
     | ConversationChanged
     | ConversationLeft
     | UserChanged
@@ -186,6 +194,8 @@ def signal_of(frame: Frame) -> Signal | None:
     match frame:
         case {"op": "skipped", "conversation_id": id, "from": first, "to": last}:
             return Skipped(id, first, last)
+        case {"op": "reload", "conversation_id": id, "n": _}:
+            return Reload(id)
         case {"op": "conversation", "conversation": {"id": id, "cleared_to": _} as settings, "left": True}:
             return ConversationLeft(id, ConversationSettings.of({**settings, "left": True}))
         case {"op": "conversation", "conversation": {"id": id}, "left": True}:

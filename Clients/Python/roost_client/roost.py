@@ -94,6 +94,8 @@ async def connect(
     store: str | Path | None = None,
     device: str | None = None,
     start: Start = "now",
+    lean: bool = False,
+    backlog: int | None = None,
 ) -> AsyncIterator["Roost"]:
     """Connects, and stays connected for as long as the `async with` block runs.
 
@@ -108,7 +110,12 @@ async def connect(
     - `device`: which client of the user this is. By default it is chosen once and kept in the store. If you name
       it, a program without a store gets what arrived while it was away, too.
     - `start`: whether a new device gets what is sent from `now` on, or `all` that the user can read.
+    - `lean`: in lists and events, a named group has only the user among its `members`, and `Receipts` of a group come
+      only while it has the `focus`, or its last message is the user's.
+    - `backlog`: the most messages and changes that are replayed after connecting. A conversation with more gets `Reload`.
     """
+    if backlog is not None and (type(backlog) is not int or backlog < 0):
+        raise ValueError("backlog must be a whole number of events, 0 or more")
     with closing(Store(store)) as memory:
         if get_token is not None:
             source: Function | Password = Function(get_token)
@@ -119,7 +126,7 @@ async def connect(
         async with aiohttp.ClientSession() as client:
             known = Nodes(nodes, random.random)
             http = Http(known, client)
-            roost = Roost(known, client, http, SignIn(source, memory, http, device), memory, start)
+            roost = Roost(known, client, http, SignIn(source, memory, http, device), memory, start, lean, backlog)
             try:
                 yield roost
             finally:
@@ -130,7 +137,15 @@ class Roost:
     """A connected client. `connect` makes it."""
 
     def __init__(
-        self, nodes: Nodes, client: aiohttp.ClientSession, http: Http, sign_in: SignIn, store: Store, start: Start
+        self,
+        nodes: Nodes,
+        client: aiohttp.ClientSession,
+        http: Http,
+        sign_in: SignIn,
+        store: Store,
+        start: Start,
+        lean: bool = False,
+        backlog: int | None = None,
     ) -> None:
         session = Session(nodes, random.random)
         self.api = Api(http, sign_in, lambda conversation, seq: session.inbox.note(conversation, seq))
@@ -141,7 +156,7 @@ class Roost:
         self._copies = Copies(
             self.history, self._deliveries, lambda: self._clock.at(_uptime()), lambda: session.inbox.is_crowded
         )
-        self.conversations = Conversations(self.api, self._copies.clear, self.stream)
+        self.conversations = Conversations(self.api, self._copies.clear, self.stream, lean)
         self.invites = Invites(self.api, nodes.home, self.stream)
         self.people = People(self.api)
         self.threads = Threads(self.api, store, lambda reply: self._mark(reply, reply.thread))
@@ -160,6 +175,7 @@ class Roost:
         self._connection = Connection(
             session, client, sign_in, self._bookmark, self._received, self._status_changed, self.now
         )
+        self._connection.is_lean, self._connection.backlog = lean, backlog
         self._operations = Operations(store, self._connection)
         self._streams = Streams(self._connection, lambda message, fields: self._change(message, "edit", **fields))
         session.cluster = store.get("cluster")

@@ -258,6 +258,9 @@ class Session:
             case "updated":
                 self.inbox.receive_copy(frame["n"], frame["message"]["conversation_id"])
                 self._actions.append(Deliver(frame))
+            case "reload" if "n" in frame:
+                self.inbox.receive_copy(frame["n"], frame["conversation_id"])
+                self._actions.append(Deliver(frame))
             case "error" if self._phase == "dialing":
                 self._told_to_wait = frame.get("retry_after_ms", 0) / 1_000
             case "error" if "seq" in frame and "id" not in frame:

@@ -33,6 +33,20 @@ def test_one_call_tells_what_has_happened_meanwhile(cluster: Cluster) -> None:
     run(test())
 
 
+def test_a_lean_list_has_only_the_members_that_name_a_row(cluster: Cluster) -> None:
+    async def test() -> None:
+        hers, his = somebody("ann"), somebody("bob")
+        async with sign_in(cluster, hers) as ann, sign_in(cluster, his, lean=True, backlog=10) as bob:
+            await bob.account.me()
+            await ann.conversations.create("Чай", [his])
+            await ann.conversations.direct(his)
+            for rows in (await bob.conversations.changes()).conversations, [c async for c in bob.conversations.all()]:
+                members = {row.type: {each.username for each in row.members} for row in rows}
+                assert members == {"group": {his}, "direct": {hers, his}}
+
+    run(test())
+
+
 def test_all_pages_of_a_node_that_ignores_since_are_the_whole_list() -> None:
     async def test() -> None:
         pages: list[dict[str, Any]] = [

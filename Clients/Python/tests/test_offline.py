@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from roost_client import Message, RoostError, connect, copies
+from roost_client import Message, Reload, RoostError, connect, copies
 from roost_client.ids import answer_id
 
 from .fake_node import copy_of, fake_node
@@ -29,6 +29,17 @@ def test_a_message_tells_what_the_device_had() -> None:
             await session.socket.close()
             assert (await (await node.session()).accept())["read_seq"] == 41
             await sending
+
+    asyncio.run(test())
+
+
+def test_a_backlog_that_is_left_out_is_told_and_acknowledged() -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token, backlog=5) as roost:
+            session = await node.session()
+            await session.say("reload", n=1, conversation_id="c")
+            assert await anext(each async for each in roost.events() if isinstance(each, Reload)) == Reload("c")
+            assert (await session.hear("ack"))["n"] == 1
 
     asyncio.run(test())
 

@@ -17,14 +17,14 @@ enum UnitCost: String, CaseIterable {
         switch self {
         case .messageMicroseconds: 1_600
         case .deliveryMicroseconds: 29
-        case .returningVisitMicroseconds: 8_100
-        case .wholeListVisitMicroseconds: 8_100
+        case .returningVisitMicroseconds: 19_000
+        case .wholeListVisitMicroseconds: 40_000
         case .sessionMicroseconds: 1.7
         case .nodeMegabytes: 130
         case .sessionKilobytes: 31
         case .tlsKilobytes: 13
         case .presenceBytes: 200
-        case .storedBytes: 250
+        case .storedBytes: 430
         case .accountKilobytes: 2.4
         }
     }

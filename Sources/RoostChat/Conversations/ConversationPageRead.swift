@@ -21,11 +21,14 @@ package struct ConversationPageRead: Sendable, Equatable, DeclaredRead, WireReco
         return describe(places, in: replica)
     }
 
-    func describe(_ places: [ConversationPlace], in replica: ReplicaView) -> ReadStep<ListedConversations> {
+    func describe(_ places: [ConversationPlace], isLean: Bool = false, in replica: ReplicaView) -> ReadStep<
+        ListedConversations
+    > {
         guard !places.isEmpty, places.count <= few else { return .answer(ListedConversations(places: places)) }
         let details = ConversationsRead(places.map(\.conversation), for: list.user)
         @Sendable func next(_ replica: ReplicaView) -> ReadStep<ListedConversations> {
-            details.answer(in: replica).then { .answer(ListedConversations(places: places, conversations: $0)) }
+            let rows = isLean ? LeanConversationsRead(details).answer(in: replica) : details.answer(in: replica)
+            return rows.then { .answer(ListedConversations(places: places, conversations: $0)) }
         }
         return details.conversations.allSatisfy(replica.state.isCached) ? next(replica) : .load(details.needs, next)
     }

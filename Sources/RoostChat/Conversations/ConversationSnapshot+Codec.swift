@@ -77,6 +77,7 @@ extension ReadingDetails: WireValue {
             NamedNumber(name: "thread_mentions", value: threads.unread.mentions),
             NamedNumber(name: "also_in_main", value: threads.alsoInMain),
             NamedNumber(name: "revision", value: revision),
+            NamedNumber(name: "receipt", value: receipt?.rawValue ?? 0),
         ]
         buffer.writeArray(numbers.filter { $0.value > 0 })
     }
@@ -89,6 +90,7 @@ extension ReadingDetails: WireValue {
             case "thread_mentions": threads.unread.mentions = number.value
             case "also_in_main": threads.alsoInMain = number.value
             case "revision": revision = number.value
+            case "receipt": receipt = LastReceipt(rawValue: number.value)
             default: break
             }
         }

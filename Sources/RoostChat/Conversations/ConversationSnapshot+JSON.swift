@@ -2,8 +2,12 @@ package import RoostModel
 package import RoostProtocol
 
 extension JSONText {
-    /// - Parameter people: nil leaves the members out.
-    package mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]?) {
+    /// - Parameters:
+    ///   - people: nil leaves the members out.
+    ///   - hasProfiles: false leaves out the members' profiles, which then stand elsewhere in the answer.
+    package mutating func conversation(
+        _ conversation: ConversationSnapshot, _ people: [UserID: Person]?, hasProfiles: Bool = true
+    ) {
         let details: ReadingDetails? = conversation.reading?.details
         object {
             $0.field("id", conversation.id)
@@ -24,7 +28,9 @@ extension JSONText {
             $0.field("member_count", Int(conversation.memberCount))
             if let people {
                 $0.array("members", conversation.members) { json, member in
-                    json.member(member, people, missed: details?.absences.first { $0.user == member.user }?.missed)
+                    json.member(
+                        member, hasProfiles ? people : nil,
+                        missed: details?.absences.first { $0.user == member.user }?.missed)
                 }
             }
             conversation.settings.writeFields(to: &$0)
@@ -39,12 +45,14 @@ extension JSONText {
             $0.field("total_unread", reading.unread + threads.onlyInThreads)
             $0.field("last_message", reading.lastMessage)
             if let details { $0.field("active_at", microseconds: details.activeAt) }
+            guard let receipt = details?.receipt, let seq = reading.lastMessage?.seq else { return }
+            $0.field(receipt == .read ? "read_by_all" : "delivered_to_all", seq)
         }
     }
 
-    package mutating func member(_ member: MemberSnapshot, _ people: [UserID: Person], missed: [MissedSeqs]? = nil) {
+    package mutating func member(_ member: MemberSnapshot, _ people: [UserID: Person]?, missed: [MissedSeqs]? = nil) {
         object {
-            people.known(member.user).writeFields(to: &$0)
+            if let people { people.known(member.user).writeFields(to: &$0) } else { $0.field("user_id", member.user) }
             $0.field("role", member.role.name)
             $0.field("delivered_seq", member.delivered)
             $0.field("read_seq", member.read)

@@ -84,6 +84,8 @@ package struct ReadingDetails: Sendable, Equatable {
     package var threads = ThreadCounts()
     /// See `ChangeJournal.revision`. It is 0 until all nodes speak `Revisions.since`.
     package var revision: UInt64 = 0
+    /// Only a lean row has it, in place of the members' marks.
+    package var receipt: LastReceipt?
 }
 
 extension MissedSeqs: WireRecord {

@@ -117,6 +117,10 @@ package struct ConversationState: Sendable, Cacheable {
         if let viewer, let last = shown.last, last < viewer, members.isCurrent(viewer) {
             shown[shown.count - 1] = viewer
         }
+        return snapshot(shown, for: viewer)
+    }
+
+    func snapshot(_ shown: [UserID], for viewer: UserID?) -> ConversationSnapshot {
         var snapshot = snapshot(shown)
         if let viewer { snapshot.settings = members.settings(of: viewer) }
         snapshot.access = viewersAccess(viewer)

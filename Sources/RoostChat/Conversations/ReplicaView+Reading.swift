@@ -54,6 +54,8 @@ struct ReadingLookup: Sendable {
     private(set) var details: ReadingDetails?
     /// What has reached the user, if a block has kept anything else from them.
     private let unblocked: [SeqRange]?
+    /// In a conversation with threads, the summary tells only this, and only if it is no reply.
+    private var knownLast: Message?
 
     init(_ conversation: ConversationSnapshot, of state: ConversationState, for user: UserID, in replica: ReplicaView) {
         (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
@@ -64,6 +66,11 @@ struct ReadingLookup: Sendable {
         unblocked =
             conversation.type == .direct && (memberships.last?.after ?? 0 > 0 || end < .max)
             ? memberships.map { SeqRange(after: $0.after, through: min($0.through ?? conversation.lastSeq, end)) } : nil
+        guard reader.hasReplies, seesAllChanges, let summary = state.summary, summary.lastSeq == conversation.lastSeq,
+            let last = summary.last, last.details?.thread == nil, !reader.hidden.contains(last.seq),
+            reader.history.last?.contains(last.seq) == true
+        else { return }
+        knownLast = last
     }
 
     private var unread: SeqRange { SeqRange(after: reader.read, through: reader.received.through) }
@@ -92,15 +99,19 @@ struct ReadingLookup: Sendable {
     func reading(from store: any ChatStore, blocked: Set<UserID>) throws
         -> (reading: ReadingState, summary: ConversationSummary)
     {
-        let counts: (messages: UInt64, mentions: UInt64) = try store.unread(
-            partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
-            hidden: reader.hidden,
-            at: reader.time)
+        let counts: (messages: UInt64, mentions: UInt64) =
+            try unread.after >= unread.through ?? .max
+            ? (0, 0)
+            : store.unread(
+                partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
+                hidden: reader.hidden,
+                at: reader.time)
         // In a direct conversation every reply concerns both members.
         let isFiltered: Bool = reader.hasReplies && !reader.isDirect
         var reading = ReadingState(
             readSeq: unread.after, unread: counts.messages, mentions: counts.mentions,
-            lastMessage: try last(in: reader.history) { try store.lastMessage($0, isConcerning: isFiltered) },
+            lastMessage: try knownLast
+                ?? last(in: reader.history) { try store.lastMessage($0, isConcerning: isFiltered) },
             details: details)
         if counts.mentions > 0, !blocked.isEmpty {
             reading.mentions = min(
@@ -121,9 +132,9 @@ struct ReadingLookup: Sendable {
         }
         if reader.hasReplies { reading.details?.threads = try store.threadCounts(for: reader, blocked: Array(blocked)) }
         let lastSeq: UInt64 = conversation.lastSeq
-        guard seesAllChanges, !reader.hasReplies else { return (reading, ConversationSummary(lastSeq: lastSeq)) }
+        guard seesAllChanges else { return (reading, ConversationSummary(lastSeq: lastSeq)) }
         let isPlain: Bool =
-            try counts.messages > 0 && unread.after + counts.messages == lastSeq
+            try !reader.hasReplies && counts.messages > 0 && unread.after + counts.messages == lastSeq
             && store.isPlain(reader.newest(in: unread))
         let summary = ConversationSummary(
             lastSeq: lastSeq, plainAfter: isPlain ? unread.after : nil, last: reading.lastMessage)
@@ -139,7 +150,7 @@ struct ReadingLookup: Sendable {
 }
 
 extension ConversationState {
-    fileprivate func readingDetails(of snapshot: ConversationSnapshot) -> ReadingDetails {
+    func readingDetails(of snapshot: ConversationSnapshot) -> ReadingDetails {
         var details: ReadingDetails = ReadingDetails(activeAt: activeAt, absences: [])
         // Clients show receipts only if they know all members.
         guard snapshot.members.count == Int(snapshot.memberCount) else { return details }

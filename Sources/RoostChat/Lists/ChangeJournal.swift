@@ -94,6 +94,9 @@ final class ChangeJournal {
     /// Records a change that all members can see.
     func note(_ conversation: ConversationID) { set(Stamps(shared: index, any: index), for: Self.key(conversation)) }
 
+    /// Records a change of a member's profile, which lean lists do not count as a change of the conversation.
+    func noteProfile(in conversation: ConversationID) { note(conversation, for: .everybody) }
+
     /// Records a change that only this user can see.
     func note(_ conversation: ConversationID, for user: UserID) {
         let key: UInt64 = Self.key(conversation)
@@ -126,6 +129,10 @@ final class ChangeJournal {
         stamps(Self.key(conversation), after: index).shared > index
     }
 
+    func hasProfileChange(in conversation: ConversationID, after index: UInt64) -> Bool {
+        hasOwnChange(of: .everybody, in: conversation, after: index)
+    }
+
     func hasOwnChange(of user: UserID, in conversation: ConversationID, after index: UInt64) -> Bool {
         stamps(Self.key(conversation, user), after: index).any > index
     }
@@ -139,7 +146,8 @@ final class ChangeJournal {
     /// The index of the last change that the user can see, or a later one if that is forgotten.
     func lastChange(of conversation: ConversationID, for user: UserID, isMember: Bool) -> UInt64 {
         let shared: UInt64 = isMember ? stamps(Self.key(conversation), after: 0).shared : 0
-        return max(floor, shared, stamps(Self.key(conversation, user), after: 0).any)
+        let profile: UInt64 = isMember ? stamps(Self.key(conversation, .everybody), after: 0).any : 0
+        return max(floor, shared, profile, stamps(Self.key(conversation, user), after: 0).any)
     }
 
     private func stamps(_ key: UInt64, after index: UInt64) -> Stamps {
@@ -148,7 +156,7 @@ final class ChangeJournal {
 
     private static func key(_ conversation: ConversationID) -> UInt64 { StableHash.of(conversation.uuid) }
 
-    private static func key(_ conversation: ConversationID, _ user: UserID) -> UInt64 {
+    static func key(_ conversation: ConversationID, _ user: UserID) -> UInt64 {
         StableHash.mix(key(conversation) &+ StableHash.mix(StableHash.of(user.uuid)))
     }
 }

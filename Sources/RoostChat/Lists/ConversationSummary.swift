@@ -13,6 +13,8 @@ struct ConversationSummary: Sendable, Equatable {
     private(set) var plainAfter: UInt64
     /// The newest message, if it is known.
     private(set) var last: Message?
+    /// Who has sent the newest message of the main line, if that is known.
+    private(set) var lastSender: UserID?
 
     /// Takes what a lookup has found, or knows nothing yet.
     init(lastSeq: UInt64, plainAfter: UInt64? = nil, last: Message? = nil) {
@@ -32,12 +34,14 @@ struct ConversationSummary: Sendable, Equatable {
             if event.details?.movesReadMark == false { plainAfter = event.seq }
             if event.details?.thread != nil { plainAfter = event.seq }
             last = Self.kept(event)
+            if event.isInMainLine { lastSender = event.sender }
         }
     }
 
     /// Adds what another summary of the same events knows.
     mutating func merge(_ other: ConversationSummary) {
         (plainAfter, last) = (min(plainAfter, other.plainAfter), last ?? other.last)
+        lastSender = lastSender ?? other.lastSender
     }
 
     /// How many messages are unread for a member who has read up to `seq`. Nil if only the tables can tell; otherwise

@@ -9,13 +9,16 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     package var mark: ListMark
     /// Whether the answer names the conversations that have left the list.
     package var wantsRemoved: Bool
+    /// Whether the rows are lean, and a new profile changes none of them.
+    package var isLean: Bool
 
-    package init(_ page: ConversationPageRead, after mark: ListMark, wantsRemoved: Bool) {
-        (self.page, self.mark, self.wantsRemoved) = (page, mark, wantsRemoved)
+    package init(_ page: ConversationPageRead, after mark: ListMark, wantsRemoved: Bool, isLean: Bool = false) {
+        (self.page, self.mark, self.wantsRemoved, self.isLean) = (page, mark, wantsRemoved, isLean)
     }
 
     static var tag: UInt8 { 181 }
     package static var since: UInt16 { 3 }
+    var neededVersion: UInt16 { isLean ? LeanConversationsRead.since : Self.since }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ListChanges> {
         let journal: ChangeJournal = replica.state.journal
@@ -30,6 +33,7 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
             return .answer(ListChanges(mark: nil))
         }
         var (places, removed): (Lowest<ConversationPlace>, [ConversationID]) = (Lowest(list.pageSize), [])
+        var withNewProfiles: [ConversationID] = []
         replica.state.forEachConversation(
             of: list.user, where: { mark == .none || journal.hasAnyChange(in: $0, after: mark.index) }
         ) { conversation in
@@ -40,15 +44,30 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
                 if isOwn, wantsRemoved { removed.append(conversation.id) }
                 return
             }
-            guard isOwn || journal.hasSharedChange(in: conversation.id, after: mark.index),
-                list.after.map({ $0 < conversation.place }) ?? true
-            else { return }
+            if !isOwn, !journal.hasSharedChange(in: conversation.id, after: mark.index) {
+                guard journal.hasProfileChange(in: conversation.id, after: mark.index) else { return }
+                guard !isLean else {
+                    if list.after == nil, !conversation.isNamedGroup { withNewProfiles.append(conversation.id) }
+                    return
+                }
+            }
+            guard list.after.map({ $0 < conversation.place }) ?? true else { return }
             places.insert(conversation.place)
         }
-        guard removed.count <= ReadLimits.members else { return .answer(ListChanges(mark: nil)) }
+        guard removed.count <= ReadLimits.members, withNewProfiles.count <= ReadLimits.conversations else {
+            return .answer(ListChanges(mark: nil))
+        }
         let hasNewNames: Bool = replica.time - journal.renamedAt < ListChanges.newNameMicroseconds
-        return page.describe(places.take(), in: replica).then { [now = replica.mark, removed] in
-            .answer(ListChanges(mark: now, listed: $0, removed: removed, hasNewNames: hasNewNames))
+        return page.describe(places.take(), isLean: isLean, in: replica).then {
+            [now = replica.mark, removed, withNewProfiles] listed in
+            let changes = ListChanges(mark: now, listed: listed, removed: removed, hasNewNames: hasNewNames)
+            guard !withNewProfiles.isEmpty else { return .answer(changes) }
+            return .load(.conversations(withNewProfiles, for: list.user)) { replica in
+                var whole = changes
+                let members = withNewProfiles.flatMap { replica.state.conversation($0, for: list.user)?.members ?? [] }
+                whole.people = members.map(\.user).sortedOnce
+                return .answer(whole)
+            }
         }
     }
 }
@@ -63,6 +82,8 @@ package struct ListChanges: Sendable, Equatable {
     package var removed: [ConversationID]
     /// A member's name may be so new that only its leader has it.
     package var hasNewNames: Bool
+    /// In a lean list, these are named by rows that have not changed, and may have new profiles.
+    package var people: [UserID]?
 
     package init(
         mark: ListMark?, listed: ListedConversations = ListedConversations(places: []), removed: [ConversationID] = [],
@@ -86,15 +107,16 @@ extension ListChangesRead: WireValue {
         buffer.writeOptional(page.list.isPinned)
         buffer.writeVarint(page.few)
         mark.encode(into: &buffer)
-        buffer.writeFlag(wantsRemoved)
+        buffer.writeByte((wantsRemoved ? 1 : 0) | (isLean ? 2 : 0))
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         let list: ConversationListRead = try ConversationListRead(
             of: buffer.read(), after: buffer.read(), limit: buffer.read(), isPinned: buffer.read())
-        try self.init(
-            ConversationPageRead(list, describing: buffer.read()), after: buffer.read(), wantsRemoved: buffer.read())
+        let (page, mark) = try (ConversationPageRead(list, describing: buffer.read()), buffer.read() as ListMark)
+        let bits = try buffer.readBits("flag", below: 4)
+        self.init(page, after: mark, wantsRemoved: bits & 1 != 0, isLean: bits & 2 != 0)
     }
 }
 
@@ -103,11 +125,13 @@ extension ListChanges: WireValue {
         buffer.writeOptional(mark)
         listed.encode(into: &buffer)
         buffer.writeArray(removed)
-        buffer.writeFlag(hasNewNames)
+        WidenedFlag(hasNewNames, people).encode(into: &buffer)
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        try self.init(mark: buffer.read(), listed: buffer.read(), removed: buffer.read(), hasNewNames: buffer.read())
+        try self.init(mark: buffer.read(), listed: buffer.read(), removed: buffer.read())
+        let more: WidenedFlag<[UserID]> = try buffer.read()
+        (hasNewNames, people) = (more.first, more.second)
     }
 }

@@ -19,8 +19,8 @@ package struct ListState: Sendable, Equatable {
 
     /// The state of a client that has an empty list.
     /// - Parameter time: in microseconds since 1970.
-    package init(for list: ConversationListRead, in cluster: UUID128, at time: Int64) {
-        let filter: UInt64 = list.isPinned == true ? 1 : 0
+    package init(for list: ConversationListRead, isLean: Bool = false, in cluster: UUID128, at time: Int64) {
+        let filter: UInt64 = (list.isPinned == true ? 1 : 0) + (isLean ? 2 : 0)
         scope = StableHash.mix(StableHash.of(cluster) &+ StableHash.mix(StableHash.of(list.user.uuid) &+ filter))
         listedAt = time / 1_000_000
     }

@@ -2,7 +2,9 @@ package import RoostCore
 
 enum ListsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [TouchConversationsCommand.self]
-    static let reads: [any DeclaredRead.Type] = [ListChangesRead.self]
+    static let reads: [any DeclaredRead.Type] = [
+        ListChangesRead.self, LeanConversationsRead.self, ConversationNamesRead.self,
+    ]
 }
 
 extension PlantedFaults {

@@ -50,7 +50,7 @@ extension PartitionState {
         forEachConversation(of: user) { conversation in
             guard conversation.members.isCurrent(user) else { return }
             switch cause {
-            case .profile: journal.note(conversation.id)
+            case .profile: journal.noteProfile(in: conversation.id)
             case .blocks:
                 guard conversation.mayHaveUnread(for: user) else { return }
                 journal.note(conversation.id, for: user)

@@ -66,7 +66,11 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .idReused: (.idReused, "id: this id was already used for another message")
         case .screenedOut: (.rejected, "the message was rejected")
         case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
-        case .limitExceeded: (.invalidField, "a limit is reached: too many conversations, members or uses of a file")
+        case .limitExceeded:
+            (
+                .invalidField,
+                "a limit is reached: too many conversations (limits.max_conversations_per_user) or uses of a file"
+            )
         case .blocked: (.notAllowed, "you have blocked this user")
         case .accountDisabled: (.notMember, "the account is disabled")
         case .unknownMessage: (.unknownMessage, "seq: there is no such message, or it was deleted")

@@ -71,21 +71,6 @@ extension PushDuty {
     }
 }
 
-extension ReplicaView {
-    /// Returns up to `limit` conversations that may count for the user's badge, preferring the latest activity.
-    func badgeSources(of user: UserID, limit: Int) -> [ConversationReader] {
-        var latest = Lowest<ConversationPlace>(limit)
-        state.forEachConversation(of: user) { conversation in
-            guard latest.hasRoom(for: conversation.place), conversation.mayHaveUnread(for: user),
-                conversation.members.settings(of: user).countsInBadge(at: time),
-                conversation.unreadRange(of: user, read: conversation.lastReplySeq > 0 ? 0 : nil) != nil
-            else { return }
-            latest.insert(conversation.place)
-        }
-        return latest.take().compactMap { reader(of: $0.conversation, for: user) }
-    }
-}
-
 extension MemberSettings {
     /// The SDKs sum up their total of unread messages by the same rule.
     func countsInBadge(at now: Int64) -> Bool { mutedUntil <= now && !isArchived }
@@ -94,6 +79,10 @@ extension MemberSettings {
 extension ConversationState {
     func pushMark(_ target: PushTarget) -> PushMark {
         deviceRows.first(of: target.user) { (mark: PushMark) in mark.device == target.device } ?? PushMark(target)
+    }
+
+    func mayCountInBadge(of user: UserID, at time: Int64) -> Bool {
+        mayHaveUnread(for: user) && members.isCurrent(user) && members.settings(of: user).countsInBadge(at: time)
     }
 
     func readMark(of user: UserID) -> UInt64 { cursors.seq(user: user, device: .reader) ?? 0 }

@@ -20,8 +20,8 @@ package struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     /// Per partition. Further reports are refused until operators close some.
-    private static let maxReports = 1_000
-    private static let maxReportsOfUser = 16
+    static let maxReports = 1_000
+    static let maxReportsOfUser = 16
     /// UTF-8 bytes.
     private static let reasonBytes = 1_024
 

@@ -26,10 +26,7 @@ struct UpdateLookup: Sendable {
     var reader: ConversationReader { reading.reader }
 
     init(_ request: UpdateRequest, of state: ConversationState, in replica: ReplicaView) {
-        var snapshot: ConversationSnapshot = state.snapshot([])
-        (snapshot.settings, snapshot.access) = (
-            state.members.settings(of: request.user), state.viewersAccess(request.user)
-        )
+        let snapshot: ConversationSnapshot = state.snapshot([], for: request.user)
         (self.request, isMember) = (request, state.members.isCurrent(request.user))
         reading = ReadingLookup(snapshot, of: state, for: request.user, in: replica)
         known = reading.reading(in: state)

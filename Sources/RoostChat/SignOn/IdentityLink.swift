@@ -10,7 +10,7 @@ enum SignOnFeature: Feature {
 /// Leads from an `issuer:subject` to an account of another name. It counts only while that account's `SignOn` agrees.
 package struct IdentityLink: Sendable, Equatable, StoredCommand, WireRecord {
     /// The most links that a partition holds.
-    private static let capacity: Int = 10_000
+    static let capacity: Int = 10_000
 
     /// The id that is derived from the `issuer:subject`.
     package var identity: UserID

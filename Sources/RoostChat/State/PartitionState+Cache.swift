@@ -100,10 +100,12 @@ extension PartitionState {
 
     /// The part of a request that the caller should read on another thread and `adopt`.
     package func missing(of request: StateRequest) -> StateRequest {
-        StateRequest(
+        // Each list may be short, but those of many users would hold up the caller's thread.
+        let isOfMany = request.memberships.count > 1 && source != nil
+        return StateRequest(
             accounts: request.accounts.filter { users.find($0) == nil },
             conversations: request.conversations.filter { conversations.find($0) == nil && !isCached($0) },
-            memberships: request.memberships.filter { !loadFewMemberships(of: $0) })
+            memberships: request.memberships.filter { isOfMany ? !memberships.knows($0) : !loadFewMemberships(of: $0) })
     }
 
     /// Caches rows that were read while the tables were at `index`. False if they may be out of date.

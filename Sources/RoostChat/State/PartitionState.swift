@@ -54,6 +54,7 @@ package struct PartitionState {
     var sendOrders = SendOrderTable()
     var pending = PendingMessages()
     let journal: ChangeJournal
+    let badges: BadgeCache
 
     /// With a `source`, the snapshot's accounts and conversations are not needed.
     package init(
@@ -69,6 +70,7 @@ package struct PartitionState {
         lastStamp = snapshot.lastStamp
         resident = snapshot.resident
         journal = ChangeJournal(after: snapshot.appliedIndex, at: snapshot.lastStamp, capacity: limits.journalCapacity)
+        badges = BadgeCache(capacity: limits.journalCapacity / 2)
         restore(snapshot)
     }
 

@@ -302,6 +302,11 @@ package struct DeliveryWindow: Sendable {
     /// The highest known seq, or 0 if the device is up to date.
     package func head(of conversation: ConversationID) -> UInt64 { conversations[conversation]?.head ?? 0 }
 
+    /// The last event that waited when the session opened, or 0 once that is written.
+    package func openingHead(of conversation: ConversationID) -> UInt64 {
+        conversations[conversation]?.openingHead ?? 0
+    }
+
     /// The last event that was written or passed over. Nil for a conversation that is new to the session.
     package func written(of conversation: ConversationID) -> UInt64? { conversations[conversation]?.written }
 

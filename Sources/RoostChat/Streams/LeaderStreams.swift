@@ -48,7 +48,7 @@ package struct LeaderStreams: Sendable {
         guard !output.subscriptions.isEmpty else { return fanOuts.removeAll() }
         deliver(applied.committed, state, &cursors, into: &output)
         if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
-        for news in applied.news { output.tell(news.users, .changed, in: news.conversation) }
+        output.tellChanged(after: applied, state)
         output.tellOutdated(after: applied, state)
         for person in applied.blockers { output.tell([person.user], of: person) { _, _ in true } }
         pause(now: now, after: output)
@@ -190,6 +190,9 @@ package struct LeaderStreams: Sendable {
                 let marks = state.marks(of: conversation, isLarge ? members : users.sorted(), for: viewer)
                 let frame = ReceiptsFrame(
                     conversation: conversation, isLarge ? .count(ReceiptCount(of: marks)) : .marks(marks))
+                guard isLarge || members.count <= 2 else {
+                    return output.tell(viewers, receipts: frame.text, in: conversation, state)
+                }
                 output.tell(listeners, .text(frame.text, needsFocus: isLarge), in: conversation)
             }
             tell(members.filter { !state.hidesReceipts($0) }, as: nil)

@@ -15,6 +15,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
     package var signals: Bool
     /// Set if it has `features=state`: for how many milliseconds it may have missed the partition's news.
     package var untoldMilliseconds: UInt64?
+    /// It has `features=lean`.
+    package var isLean: Bool = false
     package init(
         slot: UInt32, session: SessionID, generation: Generation, user: UserID, device: DeviceID, startAt: Int64,
         signals: Bool = false
@@ -38,7 +40,7 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         buffer.writeID(user)
         buffer.writeDevice(device)
         startAt.encode(into: &buffer)
-        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2))
+        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2) | (isLean ? 4 : 0))
         if let untoldMilliseconds { buffer.writeVarint(untoldMilliseconds) }
     }
 
@@ -47,7 +49,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         try self.init(
             slot: buffer.read(), session: buffer.read(), generation: buffer.read(), user: buffer.read(),
             device: buffer.read(), startAt: buffer.read())
-        let bits: UInt8 = try buffer.readBits("flag", below: 4)
+        let bits: UInt8 = try buffer.readBits("flag", below: 8)
+        isLean = bits & 4 != 0
         (signals, untoldMilliseconds) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : nil)
     }
 }

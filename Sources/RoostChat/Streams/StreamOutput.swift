@@ -62,10 +62,14 @@ package struct StreamOutput {
 
     /// - Parameter wantingState: if it is set, only the sessions that have `features=state` count, or only the others.
     func listeners(_ users: [UserID], wantingState: Bool? = nil) -> Listeners {
+        listeners(users) { _, session in session.wantsState == wantingState ?? session.wantsState }
+    }
+
+    func listeners(_ users: [UserID], where isWanted: (UserID, SubscriptionTable.Subscriber) -> Bool) -> Listeners {
         var found = Listeners()
         for user in users {
             for subscriber in subscriptions.subscribers(of: user)
-            where subscriber.signals && subscriber.wantsState == wantingState ?? subscriber.wantsState {
+            where subscriber.signals && isWanted(user, subscriber) {
                 found.slots[subscriber.node, default: []].append(subscriber.slot)
             }
         }

@@ -15,6 +15,7 @@ package struct SubscriptionTable: Sendable {
         package var slot: UInt32
         package var signals: Bool
         package var wantsState: Bool
+        package var isLean: Bool
         package var device: DeviceID
         package var startAt: Int64
         fileprivate var digest: UInt64
@@ -113,7 +114,8 @@ package struct SubscriptionTable: Sendable {
         byUser[session.user, default: []].append(
             Subscriber(
                 node: node, slot: session.slot, signals: session.signals,
-                wantsState: session.untoldMilliseconds != nil, device: session.device, startAt: session.startAt,
+                wantsState: session.untoldMilliseconds != nil, isLean: session.isLean, device: session.device,
+                startAt: session.startAt,
                 digest: session.digest))
         return place
     }

@@ -17,6 +17,7 @@ extension Messenger {
         await chat.history.begin(with: Timeline(state.line))
         guard chats[id] === chat else { return chat }
         await link.session?.focus(on: id)
+        change { $0.effects.memberNews.insert(id) }
         return chat
     }
 
@@ -123,11 +124,12 @@ extension Messenger {
 
     func follow(_ effects: ChatState.Effects) {
         link.toFetch.formUnion(effects.toFetch)
+        link.toFetch.formUnion(effects.memberNews.filter(fetchesMembers))
         guard status == .online else { return }
         let threadNews: Set<ConversationID> = effects.threadNews.union(effects.toReload)
         if !threadNews.isEmpty { askAboutThreads(in: threadNews) }
         for id in link.toFetch { start(.fetch(id)) { try await $0.fetchWhileWanted(id) } }
-        for id in effects.toReload { refillStore(of: id) }
+        for id in effects.toReload.subtracting(effects.spared) { refillStore(of: id) }
         for id in effects.changed {
             for loader in chats[id]?.loaders ?? [] where loader.isIncomplete {
                 start(.load(id, root: loader.root)) { _ in try await loader.complete() }
@@ -145,6 +147,12 @@ extension Messenger {
         let senders = effects.changed.compactMap { state.conversations[$0]?.lastMessage?.sender }
         if !link.unwatchable.isDisjoint(with: senders) { (link.watched, link.unwatchable) = ([], []) }
         start(.watch, after: .milliseconds(200)) { await $0.watch() }
+    }
+
+    /// Nodes do not send the members again to a lean session, or in a large conversation.
+    private func fetchesMembers(of id: ConversationID) -> Bool {
+        guard chats[id] != nil, let known = state.conversations[id], !known.hasLeft else { return false }
+        return isLean || known.memberCount ?? 0 > 1_024
     }
 
     private func fetchWhileWanted(_ id: ConversationID) async throws {

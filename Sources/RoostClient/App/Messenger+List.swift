@@ -5,6 +5,7 @@ internal import RoostProtocol
 extension Messenger {
     private struct Page: Decodable {
         var conversations: [ConversationRecord]
+        var people: [PersonRecord]?
         var cursor: String?
         var removed: [ConversationID]?
         var state: String?
@@ -12,7 +13,7 @@ extension Messenger {
         var incomplete: Bool?
 
         private enum CodingKeys: String, CodingKey {
-            case conversations, removed, state, reset, incomplete, cursor = "next_cursor"
+            case conversations, people, removed, state, reset, incomplete, cursor = "next_cursor"
         }
 
         /// Tells of a first page. Nodes before version 1.2 ignore `since`, and give no state.
@@ -52,11 +53,13 @@ extension Messenger {
         if let issued = account.tokenAt, time > issued + 86_400 { _ = try? await nextToken() }
         let marks: [ClientRead] = await repeatThreadMarks()
         askAboutThreads(in: Set(chats.keys))
+        change { $0.effects.memberNews.formUnion($0.timelines.keys) }
         try await refreshList()
         change { $0.forget(marks) }
         link.hasListed = true
         try await loadBlocked()
-        let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft }.flatMap { $0.members ?? [] }
+        let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft && (!isLean || $0.name == nil) }
+            .flatMap { $0.members ?? [] }
         link.doubtedPeople = Set(state.people.keys).subtracting(members.map(\.id))
         change { $0.effects.changed.formUnion($0.conversations.keys) }
     }
@@ -105,7 +108,10 @@ extension Messenger {
 
     private func loadPage(_ cursor: String?, since: String? = nil, isFurther: Bool) async throws(RoostError) -> Page {
         let page: Page = try await page(after: cursor, since: since)
-        change { for told in page.conversations { $0.receive(told) } }
+        change {
+            for person in page.people ?? [] { $0.learn(person) }
+            for told in page.conversations { $0.receive(told) }
+        }
         guard page.incomplete != true else { throw RoostError(.unavailable, "the list is incomplete", retryable: true) }
         if isFurther { reach(page.cursor) }
         return page
@@ -113,13 +119,15 @@ extension Messenger {
 
     /// The first page of the whole list has all pinned conversations too, because they are shown first.
     private func page(after cursor: String?, since: String?) async throws(RoostError) -> Page {
-        var page: Page = try await get("conversations", [("limit", "50"), ("cursor", cursor), ("since", since)])
+        let form: [(String, String?)] = [("limit", "50"), ("lean", isLean ? "true" : nil)]
+        var page: Page = try await get("conversations", form + [("cursor", cursor), ("since", since)])
         var next: String? = cursor == nil && !page.hasOnlyChanges(since: since) ? page.cursor : nil
         for _ in 0..<Self.maxPages where next != nil {
-            let more: Page = try await get("conversations", [("limit", "50"), ("cursor", next), ("pinned", "true")])
+            let more: Page = try await get("conversations", form + [("cursor", next), ("pinned", "true")])
             // Nodes before version 1.2 list all of them.
             guard more.conversations.allSatisfy({ $0.pinned == true }) else { break }
             page.conversations += more.conversations
+            page.people = (page.people ?? []) + (more.people ?? [])
             (page.incomplete, next) = (page.incomplete ?? more.incomplete, more.cursor)
         }
         return page

@@ -135,6 +135,7 @@ extension Messenger {
             options.maxInFlight = 64
             options.knownCluster = account.cluster
             options.hasJournal = true
+            (options.isLean, options.backlog) = (isLean, backlog)
             // A messenger is connected only while its app is in the foreground.
             options.pingInterval = 5_000
             options.learnsNodes = true

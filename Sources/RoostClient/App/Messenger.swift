@@ -53,6 +53,13 @@ public final class Messenger {
     /// The cluster's time at an instant of the clock that nobody sets.
     @ObservationIgnored var anchor: (time: Double, at: ContinuousClock.Instant)?
 
+    /// Whether a group's members are loaded only when its chat is opened, which makes lists much smaller. Set it before
+    /// `logIn` or `resume`.
+    @ObservationIgnored public var isLean: Bool = false
+    /// The most messages and changes that are replayed after connecting. Chats with more load their history when they are
+    /// opened. The counts are right either way. Set it before `logIn` or `resume`.
+    @ObservationIgnored public var backlog: UInt32?
+
     /// Opens the store, and shows what it has. Then call `logIn`, or `resume` if somebody is signed in.
     /// - Parameters:
     ///   - path: of the SQLite file, which is made if need be. Nil keeps all in memory.

@@ -176,7 +176,7 @@ package struct ConnectionMachine: Sendable {
             heard(now: now, into: &actions)
             received(frame, now: now, into: &actions)
         case .receivedState(let frame):
-            guard isOpen, case .updated(let n, _) = frame, inbox.journaled(n, sentAt: .max) == .full else { return }
+            guard isOpen, let n = frame.n, inbox.journaled(n, sentAt: .max) == .full else { return }
             hangUp(1000, "the consumer is too far behind", now: now, into: &actions)
         case .closed(let code, let reason): closed(code, reason, now: now, into: &actions)
         case .send(let send):

@@ -15,7 +15,9 @@ extension RoostSession {
         guard let token else { return nil }
         // Only a consumer that keeps messages and conversations has a use for new copies.
         let features: String = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
-        let query = "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
+        let query =
+            "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
+            + (machine.options.isLean ? ",lean" : "") + (machine.options.backlog.map { "&backlog=\($0)" } ?? "")
         let target = "/api/ws/\(token.userID)?\(query)"
         // A cluster may allow 2 MiB of content. A message that did not fit would end each session.
         let request = DialRequest(

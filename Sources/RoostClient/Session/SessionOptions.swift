@@ -40,6 +40,8 @@ public struct SessionOptions: Sendable, Equatable {
     var canLogIn = false
     /// The consumer takes a `SessionJournal` instead of messages.
     var hasJournal = false
+    var isLean: Bool = false
+    var backlog: UInt32?
     /// The cluster whose seqs the consumer knows.
     var knownCluster: String?
 

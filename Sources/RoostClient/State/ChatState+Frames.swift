@@ -13,6 +13,7 @@ extension ChatState {
         }
 
         var op: String
+        var n: UInt64?
         var id: ConversationID?
         var conversation: ConversationRecord?
         var left: Bool?
@@ -29,7 +30,7 @@ extension ChatState {
         var thread: UInt64?
 
         private enum CodingKeys: String, CodingKey {
-            case op, id = "conversation_id", conversation, left, user, users = "user_ids", marks, seq, offset, text
+            case op, n, id = "conversation_id", conversation, left, user, users = "user_ids", marks, seq, offset, text
             case from, to, kind, target, thread
         }
     }
@@ -57,12 +58,15 @@ extension ChatState {
         switch (frame.op, frame.id) {
         case ("message", _): receive(try APICoding.value(MessageRecord.self, of: text))
         case ("updated", _): receive(copy: try APICoding.value(Update.self, of: text).copy)
-        case ("reload", let id?): reload(id)
+        case ("reload", let id?):
+            reload(id)
+            if frame.n != nil { effects.spared.insert(id) }
         case ("changed", let id?):
             reach(frame.seq ?? 0, in: id)
             fetchUnlessTold([frame.target, frame.thread], in: id)
             guard frame.kind == "members" || frame.kind == "conversation" else { return }
             if offersState == false { reload(id) }
+            if frame.kind == "members" { effects.memberNews.insert(id) }
             if hasEvents { receive(event: try APICoding.value(MessageRecord.Entry.self, of: text).record) }
         case ("conversation", _):
             guard var told = frame.conversation else { return }
@@ -77,6 +81,10 @@ extension ChatState {
             typing[id] = frame.users
             effects.changed.insert(id)
         case ("receipts", let id?):
+            // Ticks are worked out from the marks of all members.
+            if frame.marks != nil, let known = conversations[id], known.isLeanRow, known.lastMessage?.sender == me {
+                effects.toFetch.insert(id)
+            }
             for mark in frame.marks ?? [] {
                 update(id) {
                     $0.mark(

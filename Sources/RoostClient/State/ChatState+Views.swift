@@ -90,13 +90,16 @@ extension ChatState {
     }
 
     /// What is true of all other members to whom the user's message was sent.
-    private static func delivery(of message: MessageRecord, among others: [PersonRecord]) -> ChatMessage.Delivery {
+    private func delivery(of message: MessageRecord, among others: [PersonRecord]) -> ChatMessage.Delivery {
         let seq: UInt64 = message.seq
         let receivers = others.lazy.filter { $0.wasSent(seq) }
-        if receivers.isEmpty { return .sent }
+        let row: ConversationRecord? = conversations[message.conversation]
+        if row?.readByAll == seq { return message.isInMain ? .read : .delivered }
+        let least: ChatMessage.Delivery = row?.deliveredToAll == seq ? .delivered : .sent
+        if receivers.isEmpty { return least }
         // The marks of others say nothing about threads.
         if message.isInMain, receivers.allSatisfy({ seq <= $0.readSeq ?? 0 }) { return .read }
-        return receivers.allSatisfy { seq <= max($0.deliveredSeq ?? 0, $0.readSeq ?? 0) } ? .delivered : .sent
+        return receivers.allSatisfy { seq <= max($0.deliveredSeq ?? 0, $0.readSeq ?? 0) } ? .delivered : least
     }
 
     func message(_ record: MessageRecord, among others: [PersonRecord]) -> ChatMessage {
@@ -104,7 +107,7 @@ extension ChatState {
             $0.operation.seq == record.seq && $0.operation.conversation == record.conversation
         }
         .reduce(record) { $0.showing($1.operation, at: $1.madeAt) }
-        return view(changed, record.sender == me ? Self.delivery(of: record, among: others) : .sent)
+        return view(changed, record.sender == me ? delivery(of: record, among: others) : .sent)
     }
 
     private func unsent(in id: ConversationID) -> [ChatMessage] {

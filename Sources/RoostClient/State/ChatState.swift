@@ -11,6 +11,10 @@ struct ChatState: Sendable {
         var toFetch: Set<ConversationID> = []
         /// The loaded messages of these are out of date.
         var toReload: Set<ConversationID> = []
+        /// These of them stand for a backlog that the app has asked to be spared.
+        var spared: Set<ConversationID> = []
+        /// Their members or marks may have changed.
+        var memberNews: Set<ConversationID> = []
         /// Only a node knows how the threads of these are now.
         var threadNews: Set<ConversationID> = []
     }

@@ -69,6 +69,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var revision: UInt64?
     /// The revision of the last copy that had `members`.
     @OrZero var membersRevision: UInt64 = 0
+    /// In a lean row: the seq of the user's last message, if all other members have read it, or have received it.
+    var readByAll: UInt64?, deliveredToAll: UInt64?
     var ownMark: OwnReadMark?
     /// How far the user has read, also where the read mark had to stay behind.
     @OrZero var seenTo: UInt64 = 0
@@ -84,9 +86,11 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", activeAt = "active_at"
         case threadUnread = "thread_unread", threadMentions = "thread_mentions", totalUnread = "total_unread"
         case revision, membersRevision = "members_revision", ownMark = "own_mark", seenTo = "seen_to"
-        case threadMarks = "thread_marks", expiring
+        case threadMarks = "thread_marks", expiring, readByAll = "read_by_all", deliveredToAll = "delivered_to_all"
     }
 
+    /// It has only the user's own membership.
+    var isLeanRow: Bool { name != nil && members?.count == 1 && memberCount ?? 0 > 1 }
     var hasLeft: Bool { left == true }
     var nextExpiry: Double? {
         ((expiring ?? []).map(\.at) + [lastMessage.flatMap { $0.isDeleted ? nil : $0.expiresAt }].compactMap { $0 })
@@ -97,7 +101,15 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     mutating func take(_ told: Self) {
         clearedTo = max(clearedTo, told.clearedTo)
         var marks: [PersonRecord] = told.members ?? []
-        if told.members != nil, told.revision ?? .max >= membersRevision {
+        (readByAll, deliveredToAll) = (told.readByAll ?? readByAll, told.deliveredToAll ?? deliveredToAll)
+        if told.isLeanRow, let own = marks.first, told.revision ?? .max >= membersRevision {
+            // The other members stay until their chat is opened, so that it has names and ticks without a connection too.
+            if let place = members?.firstIndex(where: { $0.id == own.id }) {
+                members?[place].role = own.role
+            } else {
+                members = [own]
+            }
+        } else if told.members != nil, told.revision ?? .max >= membersRevision {
             marks = exchange(&members, with: told.members) ?? []
             membersRevision = told.revision ?? membersRevision
         }

@@ -86,6 +86,7 @@ extension Device {
                     updates.beginCatchingUp()
                     writeCaughtUpIfDue()
                 case .read(let conversation, let after, let limit):
+                    guard affordsBacklog(of: conversation, after: after, limit: limit) else { break }
                     readBacklog(conversation, after: after, limit: limit)
                 }
             }

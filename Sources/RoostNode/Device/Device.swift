@@ -18,6 +18,12 @@ actor Device: CoreActor {
     nonisolated let isLimited: Bool
     /// It has named `features=state`, and the cluster offers that.
     nonisolated let wantsState: Bool
+    /// The same holds for `features=lean`.
+    nonisolated let isLean: Bool
+    /// How many more events of its backlog it wants, if it has named a number.
+    var backlogBudget: UInt64?
+    /// The hashes of its last `user` frames.
+    var toldProfiles: [UInt64] = []
     /// Nanoseconds of the node's clock.
     nonisolated let openedAt: UInt64
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
@@ -74,6 +80,8 @@ actor Device: CoreActor {
         (grant, partitions, isLimited) = (admitted.grant, admitted.partitions, admitted.isLimited)
         let spoken: UInt16 = admitted.node.onCore { $0.links.spoken }
         wantsState = spoken >= Revisions.since && admitted.request.features.contains("state")
+        isLean = spoken >= LeanConversationsRead.since && admitted.request.asksForLean
+        backlogBudget = wantsState ? admitted.request.backlog : nil
         openedAt = user.context.clock.now()
         knowsThreads = admitted.request.features.contains { ["calls", "polls", "state"].contains($0) }
         unanswered = admitted.partitions

@@ -15,6 +15,9 @@ package struct ConversationList: Sendable {
     package var removed: [ConversationID] = []
     /// What a client knows once it has this page and all that follow it.
     package var state: ListState
+    package var isLean: Bool = false
+    /// These people belong into a lean answer, although none of its rows may name them.
+    var people: [UserID] = []
     /// Whether the members' names have to be read from their leaders.
     var hasNewNames: Bool = true
     /// When the leaders were asked, on the node's clock, and how far each had applied its log when it answered.
@@ -31,10 +34,17 @@ package struct ShownList: Sendable {
 extension NodeService {
     /// Adds to `list` what depends on the members' accounts. If any part is missing or may be old, the state does
     /// not move.
-    package func show(_ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil) async
+    package func show(
+        _ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil, isLean: Bool = false
+    ) async
         -> Gathered<ShownList>
     {
-        let found: Gathered<ConversationList> = await list(read, in: footprint, since: given)
+        await show(await list(read, in: footprint, since: given, isLean: isLean), of: read, since: given)
+    }
+
+    func show(_ found: Gathered<ConversationList>, of read: ConversationListRead, since given: ListState?) async
+        -> Gathered<ShownList>
+    {
         var list: ConversationList = found.value
         // Until the upgrade from 1.1 is complete, the ordinary pages are filtered here, and so may be short.
         func isShown(_ conversation: ConversationSnapshot) -> Bool {
@@ -46,6 +56,10 @@ extension NodeService {
         let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions(
             list.conversations.filter(isShown), for: read.user)
         list.conversations = counted.value
+        if list.isLean {
+            list.conversations = list.conversations.map { $0.lean(for: read.user) }
+            list.people += list.conversations.compactMap { $0.reading?.lastMessage?.sender }
+        }
         let (people, areNamesCurrent): (Gathered<[UserID: Person]>, Bool) = await members(of: list)
         if counted.failure != nil || !areNamesCurrent {
             list.state = list.isWhole ? .unusable : given ?? .unusable
@@ -55,7 +69,7 @@ extension NodeService {
 
     /// Takes the names from this node's own replicas and its last lists, as far as they have them and none is new.
     private func members(of list: ConversationList) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
-        var users: Set<UserID> = []
+        var users = Set(list.people)
         for conversation in list.conversations { for member in conversation.members { users.insert(member.user) } }
         var people: [UserID: Person] = [:]
         if !users.isEmpty { people = await localPeople(users.sorted(), for: list) }
@@ -68,34 +82,38 @@ extension NodeService {
 
     /// Partitions say where their conversations stand in the list, and describe them at once if they have only a few.
     /// The rest of the page is read in a second round. If `given` is of no use, the page is one of the whole list.
-    package func list(_ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil) async
+    package func list(
+        _ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil, isLean: Bool = false
+    ) async
         -> Gathered<ConversationList>
     {
         let (cluster, spoken): (UUID128, UInt16) = await clusterVersion()
-        let fresh: ListState = ListState(for: read, in: cluster, at: wall())
+        let fresh: ListState = ListState(for: read, isLean: isLean, in: cluster, at: wall())
         let hasMarks: Bool = spoken >= ListChangesRead.since
         let since: ListState? = hasMarks && given?.isUsable(inPlaceOf: fresh) == true ? given : nil
         // Together the partitions describe about two pages at most.
         let page: ConversationPageRead = ConversationPageRead(
             read, describing: 1 + 2 * read.limit / UInt32(max(1, footprint.count)))
-        var list: ConversationList = ConversationList(isWhole: since == nil, state: since ?? fresh)
+        var list: ConversationList = ConversationList(isWhole: since == nil, state: since ?? fresh, isLean: isLean)
+        let leadersAreLean: Bool = isLean && spoken >= LeanConversationsRead.since
         guard hasMarks else {
             list.state = .unusable
             return await complete(list, of: read, from: pagesWithoutMarks(page, in: footprint))
         }
         list.askedAt = now()
         let found = await gather(from: footprint) {
-            ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil)
+            ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil, isLean: leadersAreLean)
         }
         list.hasNewNames = found.value.contains(where: \.answer.hasNewNames)
         for (partition, changes) in found.value {
-            if changes.mark == nil, since != nil { return await self.list(read, in: footprint) }
+            if changes.mark == nil, since != nil { return await self.list(read, in: footprint, isLean: isLean) }
             list.state[partition] = changes.mark ?? .none
             if let mark = changes.mark { list.leaderIndexes.append((partition, mark.index)) }
             list.removed += changes.removed
+            list.people += changes.people ?? []
         }
         var whole: Gathered<ConversationList> = await complete(
-            list, of: read, from: Gathered(value: found.value.map(\.answer.listed)))
+            list, of: read, from: Gathered(value: found.value.map(\.answer.listed)), asksForLean: leadersAreLean)
         if whole.failure != nil || whole.value.conversations.contains(where: { $0.reading == nil }) {
             whole.value.state = since ?? .unusable
         }
@@ -103,8 +121,9 @@ extension NodeService {
     }
 
     /// Chooses the page from the partitions' pages, and asks for the descriptions that are missing.
-    private func complete(
-        _ list: ConversationList, of read: ConversationListRead, from first: Gathered<[ListedConversations]>
+    func complete(
+        _ list: ConversationList, of read: ConversationListRead, from first: Gathered<[ListedConversations]>,
+        asksForLean: Bool = false
     ) async -> Gathered<ConversationList> {
         let places = Array(first.value.flatMap(\.places).sorted().prefix(Int(read.limit)))
         // A description is large, so only its index is moved around.
@@ -116,7 +135,13 @@ extension NodeService {
         }
         for page in first.value { add(page.conversations) }
         let missing = byPartition(places.map(\.conversation).filter { indexes[$0] == nil })
-        let second = await gather(from: missing.keys.sorted()) { ConversationsRead(missing[$0] ?? [], for: read.user) }
+        @Sendable func rest(of partition: PartitionID) -> ConversationsRead {
+            ConversationsRead(missing[partition] ?? [], for: read.user)
+        }
+        let second =
+            asksForLean
+            ? await gather(from: missing.keys.sorted()) { LeanConversationsRead(rest(of: $0)) }
+            : await gather(from: missing.keys.sorted()) { rest(of: $0) }
         for page in second.value { add(page.answer) }
         var list: ConversationList = list
         list.places = places
@@ -169,11 +194,14 @@ extension NodeService {
     }
 
     /// Renders a conversation for a session. Nil if a part of it is unavailable right now.
-    package func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationFrame? {
+    package func describe(_ conversation: ConversationID, for user: UserID, isLean: Bool = false) async
+        -> ConversationFrame?
+    {
         switch await read(ConversationRead(conversation, for: user)) {
         case .success(let first?):
             let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions([first], for: user)
-            guard counted.failure == nil, let found = counted.value.first else { return nil }
+            guard counted.failure == nil, var found = counted.value.first else { return nil }
+            if isLean { found = found.lean(for: user) }
             return ConversationFrame(found, await findPeople(found.members.map(\.user)).value)
         case .success(nil), .failure(.notMember):
             // If they are a member again by now, news of that follows.

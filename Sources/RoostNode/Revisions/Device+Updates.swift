@@ -57,8 +57,8 @@ extension Device {
     }
 
     /// Copies that are being read may show the conversation as the user saw it before, so they are read again.
-    private func reload(_ conversation: ConversationID) {
-        write(ReloadFrame(conversation))
+    func reload(_ conversation: ConversationID, as n: UInt64? = nil) {
+        write(ReloadFrame(conversation, n: n))
         updates.failed(conversation)
     }
 
@@ -120,7 +120,8 @@ extension Device {
 extension SessionRequest {
     /// The features that a session can name, each with the version of the peer protocol that it needs.
     private static let versions: KeyValuePairs<String, UInt16> = [
-        "buttons": 4, "calls": 3, "changes": 1, "polls": 3, "signals": 1, "state": Revisions.since, "streams": 2,
+        "buttons": 4, "calls": 3, "changes": 1, "lean": LeanConversationsRead.since, "polls": 3, "signals": 1,
+        "state": Revisions.since, "streams": 2,
     ]
 
     static func features(offeredIn version: UInt16) -> [String] { versions.filter { $0.value <= version }.map(\.key) }

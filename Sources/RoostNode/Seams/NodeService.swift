@@ -144,6 +144,9 @@ package struct SessionRequest: Sendable {
     package var streams: Bool
     /// The further features that it has named, up to 16, such as those of message extensions.
     package var features: [String] = []
+    /// The most events that are replayed when it opens.
+    package var backlog: UInt64?
+    package var asksForLean: Bool { features.contains("lean") && features.contains("state") }
     /// The token's expiry, UNIX seconds.
     package var tokenExpires: Double
     /// When it was issued, UNIX seconds, where that is known.

@@ -243,6 +243,7 @@ final class IncomingStreams: NodePart {
         let untold: UInt64 = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
         var session: SubscribedSession = given
         session.untoldMilliseconds = untold / 1_000_000
+        session.isLean = device.isLean
         return session
     }
 

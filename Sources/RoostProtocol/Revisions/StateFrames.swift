@@ -4,10 +4,15 @@ package import RoostModel
 /// Tells a session with `features=state` that changes of a conversation's messages were withheld from it.
 package struct ReloadFrame: TextFrame, Sendable, Equatable {
     package var conversation: ConversationID
-    package init(_ conversation: ConversationID) { self.conversation = conversation }
+    /// Its delivery number, if it stands for a backlog and must be acknowledged.
+    package var n: UInt64?
+    package init(_ conversation: ConversationID, n: UInt64? = nil) { (self.conversation, self.n) = (conversation, n) }
 
     package var op: String { "reload" }
-    package func writeFields(to json: inout JSONText) { json.field("conversation_id", conversation) }
+    package func writeFields(to json: inout JSONText) {
+        if let n { json.field("n", n) }
+        json.field("conversation_id", conversation)
+    }
 }
 
 /// A message as one user is shown it now. It is the content of an `updated` frame.
@@ -55,7 +60,15 @@ package enum MessageUpdate: Sendable, Equatable {
 /// because a new case there would break apps that switch over it.
 package enum StateFrame: Sendable, Equatable {
     case updated(n: UInt64, MessageUpdate)
-    case reload(ConversationID)
+    case reload(ConversationID, n: UInt64?)
+
+    /// Its delivery number, if it must be acknowledged.
+    package var n: UInt64? {
+        switch self {
+        case .updated(let n, _): n
+        case .reload(_, let n): n
+        }
+    }
 
     /// Nil for any other frame.
     package init?(parsing text: ByteBuffer) throws(FrameError) {
@@ -67,7 +80,7 @@ package enum StateFrame: Sendable, Equatable {
         switch try json.required("op") as String {
         case "updated":
             try .updated(n: json.required("n"), MessageUpdate(json.required("message", "an object", \.object)))
-        case "reload": .reload(try json.required("conversation_id"))
+        case "reload": try .reload(json.required("conversation_id"), n: json.optional("n"))
         default: nil
         }
     }

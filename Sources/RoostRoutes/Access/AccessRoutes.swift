@@ -74,7 +74,8 @@ extension NodeService {
             command,
             explaining: [
                 .banned: Problem(.forbidden, "not_allowed", "you are banned from this conversation"),
-                .limitExceeded: .limitExceeded("the conversation is full, or you have joined it too often"),
+                .limitExceeded: .limitExceeded(
+                    "the conversation is full (limits.max_members), or you have joined it 128 times"),
             ])
         return try await answer(command.conversation, for: command.user)
     }

@@ -44,7 +44,11 @@ struct InviteRoutes: FeaturePart {
         request.audit.set("invite=\(invite.id)" + (listed.isEmpty ? "" : " conversations=\(listed)"))
         try await node.apply(
             ChangeInvitesCommand(of: conversation, by: user, .create(invite)),
-            explaining: [.limitExceeded: .limitExceeded("there are too many invites: revoke one first")])
+            explaining: [
+                .limitExceeded: .limitExceeded(
+                    "a group may have \(Invite.maxOfConversation) invites, and the cluster \(Invite.maxSignUps) to sign up: revoke one first"
+                )
+            ])
         var response = Response.object {
             $0.fields(of: invite, to: conversation)
             $0.field("code", code.text)
@@ -71,7 +75,8 @@ struct InviteRoutes: FeaturePart {
 
     private func list(to conversation: ConversationID?, for user: UserID) async throws -> Response {
         let invites = try await node.ask(InvitesRead(of: conversation, for: user))
-        return .object { $0.objects("invites", invites) { $0.fields(of: $1, to: conversation) } }
+        return Response.object { $0.objects("invites", invites) { $0.fields(of: $1, to: conversation) } }
+            .withCredential()
     }
 
     private func revoke(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response

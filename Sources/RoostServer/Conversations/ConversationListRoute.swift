@@ -10,8 +10,8 @@ internal import RoostStorageAPI
 struct ConversationListRoute: FeaturePart {
     /// This many members in a list count as one more call.
     private static let membersPerCall: Int = 32
-    /// A search by name reads this many pages of the list before it answers with a cursor.
-    private static let pagesPerSearch: Int = 20
+    /// So do this many conversations whose names a search compares.
+    private static let namesPerCall: Int = 256
     /// The cursor of a page of changes begins with this. Any other cursor continues the whole list.
     fileprivate static let changesPrefix: String = "~"
 
@@ -24,16 +24,19 @@ struct ConversationListRoute: FeaturePart {
         guard let onlyPinned = Bool(request.query("pinned") ?? "false") else {
             throw Problem.invalid("pinned must be true or false")
         }
+        guard let isLean = Bool(request.query("lean") ?? "false") else {
+            throw Problem.invalid("lean must be true or false")
+        }
         if onlyPinned { page.isPinned = true }
         if let text = request.query("q"), !text.isEmpty {
-            return try await offLoop { [page] in try await find(text, from: page, request) }
+            return try await offLoop { [page] in try await find(text, from: page, isLean: isLean, request) }
         }
         let given: ListState? = try request.listState()
         let isFirst: Bool = page.after == nil
         let wantsChanges: Bool = isFirst || request.query("cursor")?.hasPrefix(Self.changesPrefix) == true
         let found: Gathered<ShownList> = await node.show(
-            page, in: try await request.footprint(at: node), since: wantsChanges ? given : nil)
-        let (list, people): (ConversationList, [UserID: Person]) = (found.value.list, found.value.people)
+            page, in: try await request.footprint(at: node), since: wantsChanges ? given : nil, isLean: isLean)
+        let list: ConversationList = found.value.list
         let members: Int = list.conversations.reduce(0) { $0 + $1.members.count }
         request.limits?.charge(page.user, calls: members / Self.membersPerCall)
         let isIncomplete: Bool = try request.isIncomplete(found.failure)
@@ -43,7 +46,7 @@ struct ConversationListRoute: FeaturePart {
         }
         return await .json(about: bytes) { json in
             json.object {
-                $0.array("conversations", list.conversations) { $0.conversation($1, people) }
+                $0.rows(of: found.value)
                 if given != nil { $0.array("removed", list.removed) { $0.value($1) } }
                 $0.field("next_cursor", next)
                 if isFirst { $0.field("state", list.state.base64URL) }
@@ -53,36 +56,34 @@ struct ConversationListRoute: FeaturePart {
         }
     }
 
-    /// The name of a direct conversation is in another partition, so this reads through the list.
-    private func find(_ text: String, from first: ConversationListRead, _ request: Request) async throws -> Response {
+    private func find(_ text: String, from page: ConversationListRead, isLean: Bool, _ request: Request) async throws
+        -> Response
+    {
         guard text.utf8.count <= DisplayName.maxBytes, request.query("since") == nil else {
             throw Problem.invalid("q must have at most \(DisplayName.maxBytes) bytes, and does not go with since")
         }
         let (pattern, footprint) = (SearchPattern(text), try await request.footprint(at: node))
-        var (page, isIncomplete): (ConversationListRead, Bool) = (first, false)
-        var matches: [(place: ConversationPlace?, json: JSONText)] = []
-        page.limit = UInt32(ReadLimits.conversations)
-        for _ in 0..<Self.pagesPerSearch where matches.count <= first.limit {
-            let found: Gathered<ShownList> = await node.show(page, in: footprint)
-            let (list, people): (ConversationList, [UserID: Person]) = (found.value.list, found.value.people)
-            request.limits?.charge(page.user, calls: list.conversations.count / Self.membersPerCall)
-            if try request.isIncomplete(found.failure) { isIncomplete = true }
-            for conversation in list.conversations {
-                let others: [Person] = conversation.members.compactMap { $0.user == page.user ? nil : people[$0.user] }
-                let names: [String] = conversation.name.map { [$0] } ?? others.flatMap { [$0.name ?? "", $0.username] }
-                guard pattern.termCount > 0 ? pattern.matches(names) : names.contains(where: { $0.contains(text) })
-                else { continue }
-                let place: ConversationPlace? = list.places.first { $0.conversation == conversation.id }
-                matches.append((place, JSONText { $0.conversation(conversation, people) }))
-            }
-            page.after = list.nextCursor(after: page) == nil ? nil : list.places.last
-            if page.after == nil { break }
+        let hasWords: Bool = pattern.termCount > 0
+        let found = await node.find(page, in: footprint, isLean: isLean) { names in
+            hasWords ? pattern.matches(names) : names.contains { $0.contains(text) }
         }
-        let shown = matches.prefix(Int(first.limit))
+        request.limits?.charge(page.user, calls: found.value.examined / Self.namesPerCall)
+        let isIncomplete: Bool = try request.isIncomplete(found.failure)
         return .object {
-            $0.field("conversations", shown.map(\.json))
-            $0.field("next_cursor", (shown.count < matches.count ? shown.last?.place : page.after)?.base64URL)
+            $0.rows(of: found.value.shown)
+            $0.field("next_cursor", found.value.next?.base64URL)
             if isIncomplete { $0.field("incomplete", true) }
+        }
+    }
+}
+
+extension JSONText {
+    fileprivate mutating func rows(of shown: ShownList) {
+        let list: ConversationList = shown.list
+        array("conversations", list.conversations) { $0.conversation($1, shown.people, hasProfiles: !list.isLean) }
+        guard list.isLean else { return }
+        array("people", shown.people.values.sorted { $0.user < $1.user }) { json, person in
+            json.object { person.writeFields(to: &$0) }
         }
     }
 }

@@ -73,6 +73,7 @@ package struct Response: Sendable {
     var held: HeldMemory?
     /// What follows `body`, if it is too much to hold in memory.
     package var rest: StreamedBody?
+    var holdsCredential: Bool = false
 
     package init(
         status: HTTPResponseStatus, headers: HTTPHeaders = [:], body: ByteBuffer = ByteBuffer(), closes: Bool = false

@@ -66,7 +66,11 @@ package struct ClientAPI: HTTPService {
     private func route(_ call: HTTPCall) async -> HTTPAnswer {
         let target: Substring = call.head.uri[...]
         if !target.begins(with: "/api/"), let page = chat.answer(call) { return .reply(page) }
-        guard target.begins(with: WebSocketAdmission.path) else { return await router.answer(call) }
+        guard target.begins(with: WebSocketAdmission.path) else {
+            let answer: HTTPAnswer = await router.answer(call)
+            guard case .reply(let response) = answer, target.begins(with: "/api/") else { return answer }
+            return .reply(await response.compressed(for: call.head))
+        }
         return await node.withinHTTPTimeout { await admission.answer(call) }
     }
 }

@@ -76,6 +76,11 @@ extension NodeService {
             if let why = command.sending?.explanation(of: rejection) {
                 throw Problem(Problem(rejection).status, why.code.rawValue, why.detail)
             }
+            if rejection == .limitExceeded,
+                let limit = command.reachedLimit(maxMembers: configuration.limits.maxMembers)
+            {
+                throw .limitExceeded(limit)
+            }
             throw await problem(rejection, needing: command.oldestVersion)
         }
         if case .tooSoon(let wait) = result {

@@ -90,7 +90,9 @@ extension JSONBody {
 
 /// Users as written in a list, by id or username; each once, sorted.
 func users(_ texts: [String], _ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
-    guard texts.count <= limit else { throw .invalid("\(name) may hold at most \(limit) users") }
+    guard texts.count <= limit else {
+        throw .invalid("\(name) may hold at most \(limit) users" + (name == "user_ids" ? " (limits.max_members)" : ""))
+    }
     let users = texts.compactMap(UsernameRules.userID(named:))
     guard users.count == texts.count else {
         throw .invalid("\(name) holds something that is neither a user's id nor a username")

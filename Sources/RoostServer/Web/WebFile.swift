@@ -70,7 +70,7 @@ package struct WebFile: Sendable {
 
 /// Where the files are: in the program, or in a directory while somebody works on them.
 package enum WebSource: Sendable {
-    case embedded(@Sendable (_ path: String) -> WebFile?)
+    case embedded(@Sendable (_ path: String) -> WebFile?, chat: VersionedChat? = nil)
     /// The repository's root. Files are read again for each request.
     case directory(String)
 
@@ -79,7 +79,7 @@ package enum WebSource: Sendable {
     /// - Parameter path: from the repository's root, or absolute for the file of a Debian package.
     func file(_ path: String) -> WebFile? {
         switch self {
-        case .embedded(let file): return file(path)
+        case .embedded(let file, _): return file(path)
         case .directory(let root):
             let folder: String = path.hasPrefix("/") ? "" : "\(root)/"
             // Refuse `..` and hidden files.
@@ -87,7 +87,7 @@ package enum WebSource: Sendable {
         }
     }
 
-    private static func file(_ path: String, read: @escaping (String) -> Data?) -> WebFile? {
+    private static func file(_ path: String, read: @escaping @Sendable (String) -> Data?) -> WebFile? {
         let bundle =
             path == client ? ScriptBundle.text(of: path) { read($0).map { String(decoding: $0, as: UTF8.self) } } : nil
         let whole: Data? = path.hasSuffix(".css") ? stylesheet(path, read: read) : read(path)
@@ -109,12 +109,13 @@ package enum WebSource: Sendable {
     /// - Parameter sources: the files' contents, keyed by their paths from the repository's root.
     package static func embedding(_ sources: [String: Data]) -> WebSource {
         let prepared = sources.mapValues { _ in NIOLockedValueBox<WebFile?>(nil) }
-        return .embedded { path in
+        let find: @Sendable (String) -> WebFile? = { path in
             prepared[path]?.withLockedValue { kept in
                 if kept == nil { kept = file(path) { sources[$0] } }
                 return kept
             }
         }
+        return .embedded(find, chat: VersionedChat(sources))
     }
 }
 

@@ -6,10 +6,11 @@ struct WebPages: Sendable {
     /// Maps path prefixes to folders of the repository or of a Debian package. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
+    private var versioned: VersionedChat?
 
     /// The web client and its SDK. The policy allows other hosts, because the client also uses other nodes.
     static func chat(_ source: WebSource) -> WebPages {
-        WebPages(
+        var pages = WebPages(
             source,
             [
                 ("/client.js", "Clients/JavaScript"), ("/client/", "Clients/JavaScript"),
@@ -17,6 +18,8 @@ struct WebPages: Sendable {
                 ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat"),
             ],
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")
+        if case .embedded(_, let chat) = source { pages.versioned = chat }
+        return pages
     }
 
     static func dashboard(_ source: WebSource) -> WebPages {
@@ -42,12 +45,23 @@ struct WebPages: Sendable {
     /// Nil if the request is not for a static file.
     func answer(_ call: HTTPCall) -> Response? {
         guard call.head.method == .GET || call.head.method == .HEAD, let file = file(at: call.path) else { return nil }
+        var headers: HTTPHeaders = headers
+        if withoutVersion(call.path) != nil {
+            headers.replaceOrAdd(name: "cache-control", value: "public, max-age=31536000, immutable")
+        }
         return file.reply(to: call.head, with: headers)
     }
 
-    func file(at path: Substring) -> WebFile? {
+    func file(at target: Substring) -> WebFile? {
+        let path: Substring = withoutVersion(target) ?? target
         guard let place = folders.first(where: { path.hasPrefix($0.path) }) else { return nil }
-        return source.file("\(place.folder)\(path)\(path.last == "/" ? "index.html" : "")")
+        let name: String = "\(place.folder)\(path)\(path.last == "/" ? "index.html" : "")"
+        return (path != target || path == "/" ? versioned?.file(name) : nil) ?? source.file(name)
+    }
+
+    /// Nil unless the path is in the folder of this version.
+    private func withoutVersion(_ path: Substring) -> Substring? {
+        versioned.flatMap { path.dropFirst().hasPrefix($0.prefix) ? path.dropFirst($0.prefix.count) : nil }
     }
 }
 
@@ -61,7 +75,7 @@ extension WebFile {
         }
         reply.headers.add(name: "content-type", value: type)
         reply.body = bytes
-        if let gzipped, head.headers[canonicalForm: "accept-encoding"].contains("gzip") {
+        if let gzipped, head.acceptsGzip {
             reply.headers.add(name: "content-encoding", value: "gzip")
             reply.body = gzipped
         }

@@ -108,17 +108,26 @@ struct WebSocketAdmission: HTTPService {
             signals: features.contains("signals"), changes: features.contains("changes"),
             streams: features.contains("streams"),
             tokenExpires: caller.expires, tokenIssued: caller.issued, token: caller.token,
-            checkToken: check(for: caller.user, device), describe: describe(for: caller.user))
+            checkToken: check(for: caller.user, device))
         session.features = Array(features.lazy.filter { !["signals", "changes", "streams"].contains($0) }.prefix(16))
+        session.describe = describe(for: caller.user, isLean: session.asksForLean)
+        if let text = query["backlog"] {
+            guard let count = UInt64(text), features.contains("state") else {
+                throw .invalid("backlog must be a number of events, and needs features=state")
+            }
+            session.backlog = count
+        }
         return session
     }
 
     /// Conversations as their user gets them over HTTP.
-    private func describe(for user: UserID) -> ConversationDescriber {
+    private func describe(for user: UserID, isLean: Bool) -> ConversationDescriber {
         let (node, core) = (node, core)
         return { conversation, answer in
             Task {
-                let description = await node.withinHTTPTimeout { await node.describe(conversation, for: user) }
+                let description = await node.withinHTTPTimeout {
+                    await node.describe(conversation, for: user, isLean: isLean)
+                }
                 core.execute { answer(description) }
             }
         }

@@ -52,7 +52,7 @@ package struct HeldCopies: Sendable {
     package mutating func take(_ text: ByteBuffer) {
         switch (try? StateFrame(parsing: text), try? ServerFrame(parsing: text)) {
         case (.updated(_, let copy)?, _): keep(copy)
-        case (.reload(let id)?, _): conversations[id]?.copies = [:]
+        case (.reload(let id, _)?, _): conversations[id]?.copies = [:]
         case (_, .message(_, let message)?) where message.change == nil:
             keep(.shown(message))
             if !message.isDeleted { add(message.seq, message.details, by: message.sender, to: message.conversation) }

@@ -37,7 +37,7 @@ final class RevisionWatch: WorkloadWatch, @unchecked Sendable {
         for device in workload.devices where random(0...1) == 0 {
             let client: Int = clients.count
             clients.append((device, HeldCopies(of: device.user)))
-            device.features.append("state")
+            device.features += client % 2 == 0 ? ["state"] : ["state", "lean"]
             device.onText = { [weak self] in self?.take($0, by: client) }
             device.onAnswered.append { [weak self] device, id, outcome in
                 guard case .accepted(let answer) = outcome, let sent = device.sent.last(where: { $0.id == id }) else {
@@ -60,7 +60,9 @@ final class RevisionWatch: WorkloadWatch, @unchecked Sendable {
 
     private func take(_ text: ByteBuffer, by client: Int) {
         clients[client].held.take(text)
-        if case .reload(let id)? = try? StateFrame(parsing: text) { reloads[client, default: [:]][id, default: 0] += 1 }
+        if case .reload(let id, _)? = try? StateFrame(parsing: text) {
+            reloads[client, default: [:]][id, default: 0] += 1
+        }
         guard case .welcome? = try? ServerFrame(parsing: text) else { return }
         for id in conversations(of: clients[client].device) { load(id, by: client, withPage: false) }
     }

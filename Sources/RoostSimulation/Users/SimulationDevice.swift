@@ -32,6 +32,8 @@ package final class SimulationDevice: @unchecked Sendable {
     package var wantsStreams = false
     /// The features of message extensions whose changes its next sessions ask for.
     package var features: [String] = []
+    /// The most events that it wants replayed. The checkers of delivery know nothing of that.
+    package var backlog: UInt64?
     /// Without it, its sessions get no `conversation` frames.
     package var describe: ConversationDescriber?
     /// UNIX seconds.
@@ -166,6 +168,7 @@ package final class SimulationDevice: @unchecked Sendable {
         (request.features, request.describe) = (
             features, describe ?? (features.contains("state") ? describer(target) : nil)
         )
+        request.backlog = backlog
         cluster.ask(target) { [request] node in
             await node.openSession(request)
         } then: { [self] result in
@@ -183,8 +186,8 @@ package final class SimulationDevice: @unchecked Sendable {
 
     /// Describes conversations as the server does.
     private func describer(_ node: NodeID) -> ConversationDescriber {
-        { [cluster, user] conversation, done in
-            cluster.ask(node, { await $0.describe(conversation, for: user) }, then: done)
+        { [cluster, user, isLean = features.contains("lean")] conversation, done in
+            cluster.ask(node, { await $0.describe(conversation, for: user, isLean: isLean) }, then: done)
         }
     }
 

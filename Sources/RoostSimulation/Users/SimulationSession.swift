@@ -91,7 +91,7 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
             onText?(buffer)
             take(frame)
             guard case .unknown = frame else { continue }
-            if case .updated(let n, _)? = try? StateFrame(parsing: buffer) { count(n) }
+            if let n = (try? StateFrame(parsing: buffer))?.n { count(n) }
             onUnknownFrame?(buffer)
         }
     }

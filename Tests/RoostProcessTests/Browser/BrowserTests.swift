@@ -39,7 +39,8 @@ extension ProcessSuite {
                 #expect(try await browser.complaints() == [])
 
                 // Bob's page is kept on his device by now.
-                let isKept = "return caches.match('/messenger.js').then(Boolean)"
+                let isKept =
+                    "return caches.match(document.querySelector('[href$=\"messenger.js\"]').href).then(Boolean)"
                 try await eventually("the page is kept") { try await bob.evaluate(isKept).bool == true }
                 try await cluster.kill(1)
                 try await alice.type("still there?" + Page.enter, into: "textarea")

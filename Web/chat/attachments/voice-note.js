@@ -38,6 +38,10 @@ export class VoiceNote extends HTMLElement {
   /** @type {HTMLElement | undefined} Holds it while its message is not shown. */
   #bar
 
+  static {
+    addEventListener('roost-update', event => latest && !latest.#audio.paused && event.preventDefault())
+  }
+
   /** @param {import('/client.js').Attachment} file @param {number} tabIndex */
   constructor(file, tabIndex) {
     super()

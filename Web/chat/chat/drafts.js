@@ -24,6 +24,11 @@ otherTabs.onmessage = ({ data: [id, kept] }) => {
   if (kept) extras.set(id, kept)
 }
 
+// A reload for a new version of the page would lose the files that are too large to be stored.
+listen(globalThis, 'roost-update', event => {
+  if ([...extras.values()].some(({ files }) => files.some(({ size }) => size > MAX_STORED_BYTES))) event.preventDefault()
+})
+
 /** Calls the listener with the conversation whose draft another tab has changed, or sent. Returns what ends that. */
 export const followDrafts = listener => [
   listen(window, 'storage', ({ key }) => key?.startsWith(KEY) && listener(key.slice(KEY.length))),

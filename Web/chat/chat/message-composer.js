@@ -1,6 +1,6 @@
 import '../attachments/file-tray.js'
 import { show, withModule } from '../dialogs/show.js'
-import { Follower, parts, write } from '../dom.js'
+import { Follower, listen, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
@@ -47,6 +47,8 @@ export class MessageComposer extends Follower {
     })
     also.addEventListener('change', () => keepDraft(this.#chat.id, { alsoInMain: also.checked }))
     this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
+    const isEditing = () => this.#about.editing || this.#leftEdit
+    this.untilRemoved(listen(window, 'roost-update', event => isEditing() && event.preventDefault()))
   }
 
   /** A chat, or null for none. */

@@ -40,14 +40,18 @@ export function peopleIn({ conversation: { type, memberCount }, members, message
 }
 
 /**
- * A chat knows only its first hundred members. Loads the others if a text may mention one of them. True if it did.
+ * A chat may know only some of its members. Loads the others if a text may mention one of them. True if it did.
  * @param {Chat} chat @param {string} text
  */
 export async function learnPeople(chat, text) {
   const { memberCount } = chat.conversation
   if (!/[@＠]/.test(text) || !(chat.members.length < memberCount && memberCount <= MAX_MEMBERS)) return false
   if (!loading.has(chat)) loading.set(chat, chat.loadMembers().catch(() => {}).finally(() => loading.delete(chat)))
-  return Boolean(await loading.get(chat))
+  const isLoaded = Boolean(await loading.get(chat))
+  if (!isLoaded && /(^|\s)[@＠]/.test(text)) {
+    note(t('Without a connection, you can mention only the people who are suggested.'))
+  }
+  return isLoaded
 }
 
 /**

@@ -2,6 +2,7 @@ import { explain } from '../errors.js'
 import { note } from '../notes.js'
 import { keep, onDevice, own } from '../storage.js'
 import { addStyles } from '../styles.js'
+import { updateNow } from '../updates.js'
 
 const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
@@ -71,6 +72,8 @@ export async function preload(...more) {
 
 /** Dialogs are loaded when they are wanted. They open each other through this too, which can try again. */
 export async function show(name, ...what) {
-  const dialog = await load(name).catch(() => note(explain({ code: 'unreachable' })))
+  const dialog = await load(name).catch(async () => {
+    if (!await updateNow()) note(explain({ code: 'unreachable' }))
+  })
   return dialog?.show(...what)
 }

@@ -7,7 +7,7 @@ const PATIENCE_MS = 2000
 
 const NOTICES = {
   offline: [t('No connection. What you write is sent as soon as there is one.'), t('Try now'), () => roost.retryNow()],
-  limited: [t('The service is limited right now. Messages may be delayed.')],
+  limited: [t('The service is limited right now. What you write is sent as soon as it is back.')],
   replaced: [t('Roost is open in another window.'), t('Use it here'), () => roost.connect()],
 }
 

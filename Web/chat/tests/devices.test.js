@@ -57,7 +57,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
 
   test('the page and a chat open from what is stored while the node hangs', async () => {
     await scene.open('Three')
-    await page.run(async () => { while (!await caches.match('/messenger.js')); })
+    await page.run(async () => { while (!await caches.match(`${FILES}messenger.js`)); })
     // No call is given up, so a page that waits for one shows nothing.
     const undo = await page.beforeEachPage(() => { AbortSignal.timeout = () => new AbortController().signal })
     await scene.whileNodeHangs(async () => {
@@ -104,7 +104,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     const proxy = await Proxy.start(scene.cluster.urls[0], '/files/chat', '')
     context.after(() => proxy.stop())
     const [root, here] = [`${proxy.url}/`, `${proxy.url}/files/chat/`]
-    const isKept = async url => await caches.match(`${url}messenger.js`) !== undefined
+    const isKept = async url => FILES.startsWith(url) && await caches.match(`${FILES}messenger.js`) !== undefined
     await page.visit(root)
     await scene.signIn(scene.cem)
     await scene.open('Three')
@@ -126,7 +126,8 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     // The browser looks for new versions of the root's worker by itself.
     assert.deepEqual(proxy.asked.filter(path => !path.startsWith('/files/chat/') && path !== '/worker.js'), [])
     const kept = await page.run(async () => (await (await caches.open('roost')).keys()).map(({ url }) => url))
-    assert.deepEqual([kept.includes(`${here}client.js`), kept.filter(url => /api|chat\/files/.test(url))], [true, []])
+    const hasClient = kept.some(url => url.startsWith(`${here}v/`) && url.endsWith('/client.js'))
+    assert.deepEqual([hasClient, kept.filter(url => /api|chat\/files/.test(url))], [true, []])
 
     await page.visit(root)
     await scene.open('Three')

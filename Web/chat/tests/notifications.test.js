@@ -101,6 +101,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
         roost.blocked = () => answer.then(() => delete roost.blocked && [])
         globalThis.heard = []
         roost.on('message', ({ text }) => void heard.push(text))
+        for (const event of ['edited', 'gone']) roost.on(event, () => void heard.push(event))
       })
       const mention = async text => {
         const message = await chat.send({ text, mentions: [ann.me.id] })
@@ -110,6 +111,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
       await chat.edit(await mention('misspelt'), 'corrected')
       await chat.delete(await mention('regretted'))
       await mention('meant')
+      await page.until(() => heard.includes('edited') && heard.includes('gone'))
       await page.run(() => release())
       await shows('meant')
       assert.deepEqual(await everShownIn(chat.id), ['meant'])

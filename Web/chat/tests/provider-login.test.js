@@ -112,7 +112,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await enter('ann@acme.example')
     await page.see('roost-view header', 'Chess')
     await page.see('roost-event', 'joined')
-    const me = await page.run(async () => (await import(new URL('roost.js', location.href))).roost.me)
+    const me = await page.run(async () => (await import('/roost.js')).roost.me)
     assert.deepEqual([me.username, me.name], ['acme:ann@acme.example', 'Ann Müller'])
     assert.equal(await page.run(() => location.search), '')
     assert.deepEqual([...finishers], [NODES + 3])
@@ -126,7 +126,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.inAnotherTab(async () => {
       await page.visit(link)
       await page.see('#app')
-      const me = await page.run(async () => (await import(new URL('roost.js', location.href))).roost.me)
+      const me = await page.run(async () => (await import('/roost.js')).roost.me)
       assert.equal(me.username, 'acme:ann@acme.example')
     })
     assert.equal((await post('finish', { ticket, url: link.replace(CHAT, DASHBOARD) })).code, 'wrong_return_address')
@@ -143,7 +143,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.seeNo('Delete account')
     // The button may load the page twice.
     await navigate(() => page.run(() => {
-      import(new URL('roost.js', location.href)).then(({ roost }) => roost.logout())
+      import('/roost.js').then(({ roost }) => roost.logout())
     }))
     await page.see('.providers')
     await page.visit(`${CHAT}#invite=${code}`)

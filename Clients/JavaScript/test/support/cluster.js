@@ -37,7 +37,9 @@ export class Cluster {
     // Passwords are cheap: many sign up at once.
     const settings = { cluster: 'test', replication: Math.min(3, count), security: { scrypt_log_n: 10 }, ...config }
     writeFileSync(file, JSON.stringify({ ...settings, nodes }))
-    const options = ['--config', file, '--web-dir', repository, '--log-level', 'warning']
+    // Only the built-in pages are joined and have a version, as users get them.
+    const pages = process.env.ROOST_WEB_DIR ? ['--web-dir', repository] : []
+    const options = ['--config', file, ...pages, '--log-level', 'warning']
     this.process = spawn(binary, ['up', ...options], { cwd: this.directory })
     this.ended = new Promise(resolve => this.process.on('exit', resolve))
     this.ready = new Promise((resolve, reject) => {

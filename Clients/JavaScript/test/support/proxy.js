@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer, request as forward } from 'node:http'
 import { connect } from 'node:net'
+import { text } from 'node:stream/consumers'
 
 /** Serves a node under each of some paths, and strips them. The node knows nothing of them. */
 export class Proxy {
@@ -8,6 +9,8 @@ export class Proxy {
   asked = []
   /** For which paths it answers 502, as if the node were down. */
   fails = _path => false
+  /** `[real, shown]`: it offers the web chat under another version, as a node does after an upgrade. */
+  versions = null
   #sockets = new Set()
   #server = createServer((request, response) => this.#pass(request, response))
     .on('upgrade', (request, socket) => this.#upgrade(request, socket))
@@ -36,6 +39,13 @@ export class Proxy {
     const { method, headers } = request
     if (this.fails(request.url)) return response.writeHead(502).end()
     const options = { host: '127.0.0.1', port: this.port, path: this.#stripped(request), method, headers, agent: false }
+    const [real, shown] = this.versions ?? []
+    if (real && options.path.includes(real)) return response.writeHead(404).end()
+    if (real && options.path === '/') {
+      return forward({ ...options, headers: {} }, async answer => response
+        .writeHead(200, { ...answer.headers, etag: shown }).end((await text(answer)).replaceAll(real, shown))).end()
+    }
+    if (real) options.path = options.path.replace(shown, real)
     request.pipe(forward(options, answer => answer.pipe(response.writeHead(answer.statusCode, answer.headers))))
       .on('error', () => response.destroy())
   }

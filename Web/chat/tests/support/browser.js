@@ -128,7 +128,10 @@ export class Browser {
 
   /** Calls a function in the page. */
   run(work, ...args) {
-    return this.#engine.run(`${FINDERS}; return (${work})(...arguments)`, args)
+    // The built-in page has its modules in the folder of its version.
+    const files = `const FILES = document.querySelector('[src$="app.js"]')?.src.slice(0, -'app.js'.length) ?? '/'`
+    const source = String(work).replaceAll(`import('/`, `import(FILES + '`)
+    return this.#engine.run(`${FINDERS}; ${files}; return (${source})(...arguments)`, args)
   }
 
   /** The first visible element with a text, as soon as there is one. */

@@ -1,0 +1,79 @@
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// A `ConversationsRead` of lean rows. See docs/internals/decisions/0065-lean-answers.md.
+package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var read: ConversationsRead
+    package init(_ read: ConversationsRead) { self.read = read }
+
+    static var tag: UInt8 { 100 }
+    package static var since: UInt16 { 5 }
+    var needs: StateNeeds { read.needs }
+    package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init(_:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationSnapshot]> {
+        let (state, viewer) = (replica.state, read.viewer)
+        let rows: [ConversationSnapshot] = read.conversations.prefix(ReadLimits.conversations).compactMap { id in
+            guard state.isMember(viewer, of: id), let position = state.position(of: id) else { return nil }
+            return state.conversations.reading(position) {
+                $0.isNamedGroup ? $0.snapshot([viewer], for: viewer) : state.shown($0, to: viewer)
+            }
+        }
+        return replica.describe(rows, for: viewer).then { described in
+            let waiting = described.filter { $0.needsReceipt(for: viewer) }.map(\.id)
+            guard !waiting.isEmpty else { return .answer(described) }
+            return .load(.conversations(waiting, for: viewer)) { replica in
+                .answer(described.map { withReceipt($0, replica.state) })
+            }
+        }
+    }
+
+    private func withReceipt(_ row: ConversationSnapshot, _ state: PartitionState) -> ConversationSnapshot {
+        guard row.needsReceipt(for: read.viewer), let position = state.position(of: row.id) else { return row }
+        let conversation = state.conversations[position]
+        var (whole, lean) = (row, row)
+        whole.members = state.shown(conversation, to: read.viewer).members
+        let absences = conversation.readingDetails(of: whole).absences
+        whole.reading?.details?.absences = absences
+        lean.reading?.details?.receipt = whole.receipt(for: read.viewer)
+        return lean
+    }
+}
+
+/// How far the viewer's own last message has come with all other members to whom it was sent.
+package enum LastReceipt: UInt64, Sendable {
+    case delivered = 1
+    case read = 2
+}
+
+extension ConversationState {
+    /// The row of any other conversation is drawn from the names of its members.
+    var isNamedGroup: Bool { name != nil && !isDirect }
+}
+
+extension ConversationSnapshot {
+    private var isNamedGroup: Bool { name != nil && (type == .group || type == .channel) }
+
+    /// Returns the row without the members that it does not take to draw it.
+    package func lean(for viewer: UserID) -> ConversationSnapshot {
+        guard isNamedGroup, members.count > 1 else { return self }
+        var row = self
+        row.members = members.filter { $0.user == viewer }
+        row.reading?.details?.absences = []
+        if needsReceipt(for: viewer) { row.reading?.details?.receipt = receipt(for: viewer) }
+        return row
+    }
+
+    fileprivate func needsReceipt(for viewer: UserID) -> Bool {
+        isNamedGroup && memberCount <= ConversationState.membersShown && reading?.lastMessage?.sender == viewer
+    }
+
+    fileprivate func receipt(for viewer: UserID) -> LastReceipt? {
+        guard let seq = reading?.lastMessage?.seq else { return nil }
+        let absent = reading?.details?.absences.filter { $0.missed.contains { $0.from <= seq && seq <= $0.to } } ?? []
+        let others = members.filter { member in member.user != viewer && !absent.contains { $0.user == member.user } }
+        guard !others.isEmpty, others.allSatisfy({ $0.delivered >= seq }) else { return nil }
+        return others.allSatisfy { $0.read >= seq } ? .read : .delivered
+    }
+}

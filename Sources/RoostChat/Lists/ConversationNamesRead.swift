@@ -1,0 +1,23 @@
+package import RoostCore
+internal import RoostModel
+
+/// A page of a user's conversations with only what they are found by: a name, or else the members. It counts nothing.
+package struct ConversationNamesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var list: ConversationListRead
+    package init(_ list: ConversationListRead) { self.list = list }
+
+    static var tag: UInt8 { 101 }
+    package static var since: UInt16 { 5 }
+    var needs: StateNeeds { list.needs }
+    package static var fields: some WireFields<Self> { FieldList({ $0.list }, Self.init(_:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<ListedConversations> {
+        let (state, user) = (replica.state, list.user)
+        let places = state.conversations(of: user, after: list.after, limit: list.pageSize, isPinned: list.isPinned)
+        let bare = places.compactMap { state.viewing($0.conversation, as: user) { $0.snapshot([]) } }
+        return .load(.conversations(bare.filter { $0.name == nil }.map(\.id), for: user)) { replica in
+            let named = bare.compactMap { $0.name == nil ? replica.state.conversation($0.id, for: user) : $0 }
+            return .answer(ListedConversations(places: places, conversations: named))
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package import RoostChat
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// A page of the conversations that have a name which the user is looking for.
+package struct FoundConversations: Sendable {
+    /// A search gives a cursor once it has looked at this many conversations.
+    fileprivate static let maxExamined: Int = 2_000
+
+    package var shown: ShownList
+    package var next: ConversationPlace?
+    package var examined: Int
+}
+
+extension NodeService {
+    /// Compares the names first, and describes only what matches. A conversation without a name goes by its other members.
+    package func find(
+        _ read: ConversationListRead, in footprint: [PartitionID], isLean: Bool, where isMatch: ([String]) -> Bool
+    ) async -> Gathered<FoundConversations> {
+        let isUpgraded = await clusterVersion().spoken >= ConversationNamesRead.since
+        var (matches, examined, failure): ([ConversationPlace], Int, Rejection?) = ([], 0, nil)
+        var next = read.after
+        repeat {
+            let page = ConversationListRead(
+                of: read.user, after: next, limit: UInt32(ReadLimits.conversations), isPinned: read.isPinned)
+            let found =
+                isUpgraded
+                ? await gather(from: footprint) { _ in ConversationNamesRead(page) }
+                : await gather(from: footprint) { _ in ConversationPageRead(page, describing: page.limit) }
+            let pages: [ListedConversations] = found.value.map(\.answer)
+            let rows = pages.flatMap(\.conversations)
+            let people = await findPeople(rows.filter { $0.name == nil }.flatMap { $0.members.map(\.user) })
+            let wanted = Set(rows.filter { isMatch($0.names(for: read.user, people.value)) }.map(\.id))
+            // Beyond the end of a full page, its partition may have more.
+            let end = pages.filter { $0.places.count == page.limit }.compactMap(\.places.last).min()
+            let places = pages.flatMap(\.places).filter { $0 <= end ?? $0 }
+            matches += places.filter { wanted.contains($0.conversation) }.sorted()
+            (next, examined, failure) = (end, examined + places.count, failure ?? found.failure ?? people.failure)
+        } while next != nil && matches.count <= read.limit && examined < FoundConversations.maxExamined
+        let list = await complete(
+            ConversationList(isWhole: true, state: .unusable, isLean: isLean), of: read,
+            from: Gathered(value: [ListedConversations(places: matches)], failure: failure),
+            asksForLean: isLean && isUpgraded)
+        let shown = await show(list, of: read, since: nil)
+        if matches.count > read.limit { next = list.value.places.last }
+        return Gathered(
+            value: FoundConversations(shown: shown.value, next: next, examined: examined), failure: shown.failure)
+    }
+}
+
+extension ConversationSnapshot {
+    fileprivate func names(for viewer: UserID, _ people: [UserID: Person]) -> [String] {
+        if let name { return [name] }
+        return members.compactMap { $0.user == viewer ? nil : people[$0.user] }.flatMap {
+            [$0.name ?? "", $0.username]
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict'
+import { after, before, suite, test } from 'node:test'
+import { Proxy } from '../../../Clients/JavaScript/test/support/proxy.js'
+import { Scene, skip } from './support/scene.js'
+
+suite('versions of the page', { skip }, () => {
+  let scene, page, proxy, real
+  const version = () => page.run(() => FILES.split('/').at(-2))
+  /** A script that runs while the page reloads fails. */
+  const reaches = async wanted => { while (await version().catch(() => null) !== wanted); }
+
+  before(async () => {
+    scene = await Scene.start(19_510)
+    page = scene.page
+    proxy = await Proxy.start(scene.cluster.urls[0], '')
+    await page.visit(proxy.url)
+    await scene.signIn()
+    await scene.say(await scene.openGroup('散歩'), 'At noon?')
+    await page.until(async () => Boolean(navigator.serviceWorker.controller && await caches.match('./')))
+    real = await version()
+  })
+  after(() => Promise.all([proxy?.stop(), scene?.stop()]))
+
+  test('the first screen is joined, and no module runs twice', async () => {
+    assert.deepEqual(proxy.asked.filter(path => /\/(dom|chat-view|element)\.js/.test(path)), [])
+    assert.ok(await page.run(async () => (await import('/element.js')).RoostChat === customElements.get('roost-chat')))
+  })
+
+  test('a page that misses a file after an upgrade moves to the new version, with its draft', async () => {
+    await page.type('textarea', 'ещё не готово')
+    proxy.versions = [real, 'aaaaaaaaaaaa']
+    await page.run(async () => void await (await caches.open('roost')).put('nodes', new Response('[]')))
+    await page.click('#sidebar header [data-show=new-chat]')
+    await reaches('aaaaaaaaaaaa')
+    await page.see('roost-message', 'At noon?')
+    assert.equal(await scene.field(), 'ещё не готово')
+  })
+
+  test('a later visit starts from its copy, and updates itself while nobody touches it', async () => {
+    proxy.versions = [real, 'bbbbbbbbbbbb']
+    await page.reload()
+    await reaches('bbbbbbbbbbbb')
+    await page.see('roost-message', 'At noon?')
+    proxy.asked.length = 0
+    await page.reload()
+    await page.see('roost-message', 'At noon?')
+    assert.deepEqual(proxy.asked.filter(path => /\/(app|client|messenger)\./.test(path)), [])
+  })
+})
