@@ -312,7 +312,10 @@ function keepNotes() {
     const added = changes.flatMap(({ addedNodes }) => [...addedNodes])
     notes.push(...added.filter(node => node.className === 'notice').map(node => node.textContent))
   })
-  const observe = root => observer.observe(root, { subtree: true, childList: true }) ?? root
+  const observe = root => {
+    observer.observe(root, { subtree: true, childList: true })
+    return root
+  }
   const { attachShadow } = Element.prototype
   Element.prototype.attachShadow = function (options) { return observe(attachShadow.call(this, options)) }
   for (const root of [document, document.querySelector('roost-chat')?.shadowRoot]) if (root) observe(root)
