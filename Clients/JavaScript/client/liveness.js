@@ -69,16 +69,17 @@ export class Liveness {
 
   /** @param {number} now */
   spareFailed(now) {
+    this.#abandonedAt = now
     this.hasSpare = false
     this.#spareDueAt = this.heartbeat === null ? Infinity : now + 125 * 2 ** this.spares
   }
 
   /**
-   * Whether a dial that this client has given up may have replaced its session.
-   * @param {number} now
+   * Whether a dial that this client has given up may have replaced its session. The time counts up to the session's
+   * last frame, because a process that stood still learns of the end late.
    */
-  mayHaveReplacedItself(now) {
-    return this.hasSpare || now < this.#abandonedAt + this.timing.welcomeWithin
+  mayHaveReplacedItself() {
+    return this.hasSpare || this.#heardAt < this.#abandonedAt + this.timing.welcomeWithin
   }
 
   /** @param {'usual' | 'urgent'} kind @param {number} now @returns {boolean} whether a ping must be written */
@@ -108,7 +109,6 @@ export class Liveness {
     const isOverdue = now >= this.#heardAt + (this.heartbeat ?? 0)
     if (this.#pingedAt === null && this.ping(isOverdue ? 'urgent' : 'usual', now)) return 'ping'
     if (this.hasSpare) {
-      this.#abandonedAt = now
       this.spareFailed(now)
       return 'dropSpare'
     }

@@ -121,7 +121,7 @@ export class Session {
     const toldToWait = this.#toldToWait
     this.#toldToWait = 0
     const isExplained = this.outbox.suspectOfClosing(code) ||
-      (code === 4409 && this.#liveness.mayHaveReplacedItself(now))
+      (code === 4409 && this.#liveness.mayHaveReplacedItself())
     this.#disconnected(now)
     switch (isExplained ? undefined : code) {
       case 4401:

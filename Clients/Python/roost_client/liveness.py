@@ -68,12 +68,15 @@ class Liveness:
         self.reset(now)
 
     def spare_failed(self, now: float) -> None:
-        self.has_spare = False
+        self.has_spare, self._abandoned_at = False, now
         self._spare_due_at = math.inf if self.heartbeat is None else now + 0.125 * 2**self.spares
 
-    def may_have_replaced_itself(self, now: float) -> bool:
-        """Whether a dial that this client has given up may have replaced its session."""
-        return self.has_spare or now < self._abandoned_at + WELCOME_WITHIN
+    def may_have_replaced_itself(self) -> bool:
+        """Whether a dial that this client has given up may have replaced its session.
+
+        The time counts up to the session's last frame, because a process that stood still learns of the end late.
+        """
+        return self.has_spare or self._heard_at < self._abandoned_at + WELCOME_WITHIN
 
     def due_at(self, waiting_since: float) -> float:
         """`waiting_since` is when the oldest unanswered operation was written."""
@@ -92,7 +95,6 @@ class Liveness:
             self._pinged_at, self._spare_due_at = now, now + self._patience
             return "ping"
         if self.has_spare:
-            self._abandoned_at = now
             self.spare_failed(now)
             return "drop_spare"
         self.has_spare = True

@@ -131,7 +131,7 @@ class Session:
             self._refused_tokens = 0
         told_to_wait, self._told_to_wait = self._told_to_wait, 0.0
         is_explained = self.outbox.suspect_of_closing(code)
-        is_explained |= code == 4409 and self._liveness.may_have_replaced_itself(now)
+        is_explained |= code == 4409 and self._liveness.may_have_replaced_itself()
         self._disconnected(now)
         match None if is_explained else code:
             case 4401 if self._refused_tokens < MAX_REFUSED_TOKENS:

@@ -283,7 +283,7 @@ package struct ConnectionMachine: Sendable {
         let refusal = RoostError(code == 1009 ? .tooLarge : .invalidJSON, "the server could not take it: \(text)")
         let isExplained = (code == 1007 || code == 1009) && outbox.suspectOfClosing(refusal, into: &answers)
         defer { actions += answers }
-        let isByItself: Bool = code == 4409 && liveness.mayHaveReplacedItself(now: now)
+        let isByItself: Bool = code == 4409 && liveness.mayHaveReplacedItself
         if liveness.reset(now: now) { actions.append(.dropSpare) }
         leave()
         switch isExplained || isByItself ? nil : code {

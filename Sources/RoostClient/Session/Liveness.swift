@@ -70,12 +70,14 @@ struct Liveness: Sendable {
     }
 
     mutating func spareFailed(now: UInt64) {
+        abandonedAt = now
         (hasSpare, spareDueAt) = (false, heartbeat == nil ? .max : now + (125 << min(spares, 6)))
     }
 
-    /// Whether a dial that this client has given up may have replaced its session.
-    func mayHaveReplacedItself(now: UInt64) -> Bool {
-        hasSpare || abandonedAt.map { now < $0 + Self.maxDialTime } ?? false
+    /// Whether a dial that this client has given up may have replaced its session. The time counts up to the session's
+    /// last frame, because a process that stood still learns of the end late.
+    var mayHaveReplacedItself: Bool {
+        hasSpare || abandonedAt.map { heardAt < $0 + Self.maxDialTime } ?? false
     }
 
     /// Returns whether a ping must be written.
@@ -102,7 +104,6 @@ struct Liveness: Sendable {
             spareDueAt = now + min(Self.maxDialTime, patience << min(spares, 6))
             return .dialSpare(offset: spares)
         }
-        abandonedAt = now
         spareFailed(now: now)
         return .dropSpare
     }

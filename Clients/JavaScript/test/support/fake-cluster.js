@@ -165,7 +165,7 @@ class FakeSocket {
     this.user = url.pathname.split('/')[3]
     this.device = url.searchParams.get('device_id')
     setImmediate(() => {
-      if (!cluster.isUp) return this.closed(1006)
+      if (!cluster.isUp || this.readyState === 3) return this.closed(1006)
       for (const other of cluster.sessions) if (other.user === this.user && other.device === this.device) other.closed(4409)
       this.readyState = 1
       cluster.sessions.add(this)
