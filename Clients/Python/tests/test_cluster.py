@@ -58,6 +58,8 @@ async def talk(ann: Roost, bob: Roost) -> Conversation:
     """Their conversation. Both have written."""
     conversation = await ann.conversations.direct((await bob.account.me()).username)
     await ann.send(conversation.id, "hello")
+    # A message reads only what its device had, and hers may still be on its way.
+    await bob.conversations.get(conversation.id)
     await bob.send(conversation.id, "hi")
     return conversation
 
