@@ -7,6 +7,7 @@ import { FILES, HERE, keep, onDevice, own } from './storage.js'
 /** A visible page is quiet when nobody has touched it for this long. */
 const QUIET_AFTER_MS = 60_000
 const CHECK_EVERY_MS = 3_600_000
+const CHECK_PATIENCE_MS = 30_000
 /** During an upgrade, some nodes still offer the version that the page has left. It is ignored for this long. */
 const NO_RETURN_MS = 86_400_000
 const LEFT = own('roost.left-version')
@@ -43,7 +44,7 @@ const check = () => checking ??= fetchUpdate().catch(() => {}).finally(() => { c
 
 async function fetchUpdate() {
   if (isDue) return
-  const page = await fetch(HERE, { cache: 'no-cache' })
+  const page = await fetch(HERE, { cache: 'no-cache', signal: AbortSignal.timeout(CHECK_PATIENCE_MS) })
   const markup = await page.clone().text()
   // This node's page has no version, so the next start must not come from the copy.
   if (markup.includes('src="app.js"')) await (await globalThis.caches?.open('roost'))?.delete(HERE)

@@ -4,6 +4,8 @@ const CACHE = 'roost'
 const PAGE_PATIENCE_MS = 2000
 /** Longer, because giving up on one file mixes two versions of the page. */
 const FILE_PATIENCE_MS = 6000
+/** When the node has answered no request for this long, the other nodes are asked too. */
+const SILENCE_MS = 3000
 const TURN_PATIENCE_MS = 5000
 const VERSION = /(^|")v\/[\da-f]{12}\//
 /** Behind a proxy during an upgrade, only some nodes have a version. */
@@ -11,6 +13,10 @@ const MAX_TRIES = 8
 
 /** Once the node has failed, the rest of the page comes from the copy without asking, until the next page is opened. */
 let hasFailed = false
+/** Whether the node has fallen silent, and how many files it has answered for. A slow line keeps the count rising. */
+let [isSilent, answers] = [false, 0]
+/** The node that last supplied a file in place of the page's own. It is asked first. */
+let standIn
 
 addEventListener('install', () => skipWaiting())
 addEventListener('activate', event => event.waitUntil(clients.claim()))
@@ -31,16 +37,35 @@ async function versioned(request) {
   const [cache, key] = [await caches.open(CACHE), new URL(request.url).pathname]
   const copy = await cache.match(key, { ignoreVary: true })
   if (copy) return copy
-  let response
-  for (let tries = 0; tries === 0 || (tries < MAX_TRIES && response?.status === 404); tries++) {
-    response = await fetch(request).catch(() => null)
+  const own = fromOwnNode(request)
+  let response = await unlessSilent(own)
+  if (!response?.ok) {
+    const other = fromAnotherNode(request, cache)
+    response = await Promise.race([other, own.then(late => late?.ok ? late : other)]) ?? await own
   }
-  if (!response?.ok) response = await fromAnotherNode(request, cache) ?? response
   if (response?.ok) await keep(cache, key, response.clone())
   // No node has this version any more, so a copy of its page could not be completed.
   const page = response?.status === 404 && await (await cache.match(registration.scope))?.text()
   if (page && page.includes(request.url.slice(registration.scope.length))) await cache.delete(registration.scope)
   return response ?? Response.error()
+}
+
+async function fromOwnNode(request) {
+  for (let tries = 1; ; tries++) {
+    const response = await fetch(request).catch(() => null)
+    if (response) [isSilent, answers] = [false, answers + 1]
+    if (response?.status !== 404 || tries === MAX_TRIES) return response
+  }
+}
+
+/** Waits for a response as long as the node keeps answering other requests. */
+async function unlessSilent(pending) {
+  while (!isSilent) {
+    const before = answers
+    const response = await Promise.race([pending, new Promise(resolve => setTimeout(resolve, SILENCE_MS))])
+    if (response !== undefined) return response
+    isSilent = answers === before
+  }
 }
 
 async function newest(request) {
@@ -74,11 +99,14 @@ async function newest(request) {
 
 async function fromAnotherNode({ url }, cache) {
   const path = url.slice(registration.scope.length)
-  for (const node of await (await cache.match('nodes'))?.json() ?? []) {
+  const nodes = await (await cache.match('nodes'))?.json() ?? []
+  for (const node of nodes.includes(standIn) ? new Set([standIn, ...nodes]) : nodes) {
     try {
       const response = await fetch(`${node}/${path}`, { signal: AbortSignal.timeout(FILE_PATIENCE_MS) })
+      if (!response.ok) continue
+      standIn = node
       // A response of our own, or a module would import the others from that node.
-      if (response.ok) return new Response(await response.blob(), { headers: response.headers })
+      return new Response(await response.blob(), { headers: response.headers })
     } catch {
       // The next one may be up.
     }

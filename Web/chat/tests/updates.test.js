@@ -26,6 +26,14 @@ suite('versions of the page', { skip }, () => {
     assert.ok(await page.run(async () => (await import('/element.js')).RoostChat === customElements.get('roost-chat')))
   })
 
+  test('a dialog comes from another node while its own hangs', async context => {
+    await page.until(async () => (await (await caches.match('nodes'))?.json())?.length > 0)
+    proxy.hangs = path => path.includes('/selection.js')
+    context.after(() => { proxy.hangs = () => false })
+    assert.deepEqual(proxy.asked.filter(proxy.hangs), [])
+    assert.equal(await page.run(async () => typeof (await import('/dialogs/selection.js')).show), 'function')
+  })
+
   test('a page that misses a file after an upgrade moves to the new version, with its draft', async () => {
     await page.type('textarea', 'ещё не готово')
     proxy.versions = [real, 'aaaaaaaaaaaa']

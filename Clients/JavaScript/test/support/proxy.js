@@ -9,6 +9,8 @@ export class Proxy {
   asked = []
   /** For which paths it answers 502, as if the node were down. */
   fails = _path => false
+  /** For which paths it never answers, as if the node were frozen. */
+  hangs = _path => false
   /** `[real, shown]`: it offers the web chat under another version, as a node does after an upgrade. */
   versions = null
   #sockets = new Set()
@@ -37,6 +39,7 @@ export class Proxy {
 
   #pass(request, response) {
     const { method, headers } = request
+    if (this.hangs(request.url)) return
     if (this.fails(request.url)) return response.writeHead(502).end()
     const options = { host: '127.0.0.1', port: this.port, path: this.#stripped(request), method, headers, agent: false }
     const [real, shown] = this.versions ?? []
