@@ -23,6 +23,8 @@ const MAX_MEMBERS = 5000
 /** A message takes no more, so the others follow in further messages. */
 const MAX_FILES = 10
 const EMOJI_PATIENCE_MS = 2000
+/** A message waits this long for the list of members, which is enough to get it from a second node. */
+const MEMBERS_PATIENCE_MS = 5000
 
 /** @type {WeakMap<Chat, Promise<unknown>>} */
 const loading = new WeakMap()
@@ -41,13 +43,14 @@ export function peopleIn({ conversation: { type, memberCount }, members, message
 
 /**
  * A chat may know only some of its members. Loads the others if a text may mention one of them. True if it did.
- * @param {Chat} chat @param {string} text
+ * @param {Chat} chat @param {string} text @param {number} [patienceMs]
  */
-export async function learnPeople(chat, text) {
+export async function learnPeople(chat, text, patienceMs) {
   const { memberCount } = chat.conversation
   if (!/[@＠]/.test(text) || !(chat.members.length < memberCount && memberCount <= MAX_MEMBERS)) return false
   if (!loading.has(chat)) loading.set(chat, chat.loadMembers().catch(() => {}).finally(() => loading.delete(chat)))
-  const isLoaded = Boolean(await loading.get(chat))
+  const timeout = new Promise(resolve => patienceMs && setTimeout(resolve, patienceMs))
+  const isLoaded = Boolean(await Promise.race([loading.get(chat), timeout]))
   if (!isLoaded && /(^|\s)[@＠]/.test(text)) {
     note(t('Without a connection, you can mention only the people who are suggested.'))
   }
@@ -86,7 +89,7 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
   })
   if (unread && !await ask(warning, [t('Send the original')])) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
-  await learnPeople(chat, text)
+  await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
   const sent = chat.send({
     text, poll, preview, alsoInMain, files: outgoing.splice(0, MAX_FILES), mentions: mentionsIn(text, peopleIn(chat)),
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
@@ -117,7 +120,7 @@ const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve(text) 
  * @param {Chat} chat @param {Message} message @param {string} text
  */
 export async function edit(chat, message, text) {
-  await learnPeople(chat, text)
+  await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
   await chat.edit(message, { text: await withEmoji(text), mentions: mentionsAfterEdit(message, text, peopleIn(chat)) })
   // Another refusal stands at the message itself.
   if (current(chat, message).state === 'failed') chat.retry(message).catch(() => {})

@@ -59,7 +59,10 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     await scene.open('Three')
     await page.run(async () => { while (!await caches.match(`${FILES}messenger.js`)); })
     // No call is given up, so a page that waits for one shows nothing.
-    const undo = await page.beforeEachPage(() => { AbortSignal.timeout = () => new AbortController().signal })
+    const undo = await page.beforeEachPage(() => {
+      const { fetch } = window
+      window.fetch = (url, options) => fetch(url, { ...options, signal: null })
+    })
     await scene.whileNodeHangs(async () => {
       await page.reload()
       await undo()
@@ -67,6 +70,19 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
       await page.send('still here')
     })
     await page.see(ACCEPTED, 'still here')
+  })
+
+  test('a text with an @ is handed over although the list of members never comes', async () => {
+    const sent = await page.run(async () => {
+      const texts = []
+      const chat = {
+        conversation: { type: 'group', memberCount: 50 }, members: [], messages: [],
+        loadMembers: () => new Promise(() => {}), send: ({ text }) => texts.push(text),
+      }
+      await (await import('/chat/outgoing.js')).send(chat, { text: 'завтра@9', files: [] })
+      return texts
+    })
+    assert.deepEqual(sent, ['завтра@9'])
   })
 
   test('a store that fails is shown until it works again', async () => {
