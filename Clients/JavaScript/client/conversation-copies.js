@@ -98,11 +98,12 @@ export function expired(conversation, now) {
  * @param {ConversationRecord} known @returns {ConversationRecord}
  */
 export function withoutSeqs(known) {
-  const conversation = without(known, ['last_message', 'active_at', 'own_read', 'total_unread', 'expiring'])
+  const conversation = without(known, [
+    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'read_by_all', 'delivered_to_all',
+  ])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }
-  const bare = without(conversation, ['read_by_all', 'delivered_to_all'])
-  return { ...bare, ...seqs, members, unread: 0, mentions: 0, marks: {}, thread_marks: {} }
+  return { ...conversation, ...seqs, members, unread: 0, mentions: 0, marks: {}, thread_marks: {} }
 }
 
 /**

@@ -13,7 +13,7 @@ import { sendable } from './sendable.js'
 /** So much may wait for an answer. Beyond it something is wrong, and the user had better hear of it. */
 const MAX_PENDING = 1_024
 const FULL = { code: 'full', detail: 'too much waits to be sent' }
-/** Of two such changes from different devices, the one that the user chose later counts. */
+/** These operations are sent with their age, so that one made offline cannot undo a later one from another device. */
 const CHOICES = ['edit', 'react', 'vote', 'pin']
 
 /** What the user does: shown at once, kept until it is answered. */

@@ -16,7 +16,7 @@ const CLOSED_FOR = new Map([
 export const RESTORED = { code: 'unknown_message', detail: 'the cluster was restored' }
 
 /**
- * Returns a `send` for a cluster that was restored, and gives known seqs to other messages. A reply becomes a plain
+ * Removes the seqs from a `send`, because after a restore they may belong to other messages. A reply becomes a plain
  * message, unless it waits for one that is unsent too.
  * @param {Operation} send @returns {Operation}
  */

@@ -14,7 +14,7 @@ log = logging.getLogger("roost_client")
 
 MAX_PENDING = 1_024
 CHOICES = ("edit", "react", "vote", "pin")
-"""Of two such changes from different devices, the one that was chosen later counts."""
+"""These operations are sent with their age, so that one made offline cannot undo a later one from another device."""
 ERASE_AFTER = 1.0
 """How long the text of an answered operation may stay on disk: less than the shortest `ttl`."""
 

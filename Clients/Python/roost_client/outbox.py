@@ -22,7 +22,7 @@ def is_slow_mode(error: Frame) -> bool:
 
 
 def without_seqs(send: Frame) -> Frame:
-    """A message for a cluster that was restored, and gives known seqs to other messages. A reply becomes a plain one."""
+    """Removes the seqs, which may belong to other messages after a restore. A reply becomes a plain message."""
     plain = {key: value for key, value in send.items() if key not in ("reply_to", "thread", "also_in_main")}
     # The id of an answer is a UUIDv5 of a seq, so the answer to another message may need it now.
     if send["id"][14:15] == "5":

@@ -40,7 +40,7 @@ package struct OutgoingSend: Sendable, Equatable {
         return whole.readableBytes <= maxBytes ? whole : frame
     }
 
-    /// The send for a cluster that was restored, and gives known seqs to other messages. A reply becomes a plain message.
+    /// Removes the seqs, which may belong to other messages after a restore. A reply becomes a plain message.
     func withoutSeqs() throws(RoostError) -> OutgoingSend {
         guard !isChange else { throw RoostError(.unknownMessage, "the cluster was restored") }
         guard case .send(var send)? = try? ClientFrame(parsing: frame, contentLimit: .max) else { return self }
