@@ -1,5 +1,9 @@
 // In private windows, Safari's IndexedDB refuses every record that contains a blob. It does take the blob's bytes.
 
+/** @param {any} value @returns {boolean} */
+export const hasBlob = value => value instanceof Blob ||
+  (Array.isArray(value) || value?.constructor === Object) && Object.values(value).some(hasBlob)
+
 /**
  * A record with bytes in place of its blobs. A file that can no longer be read becomes empty, and fails at its upload.
  * @param {any} value @returns {Promise<any>}

@@ -1,4 +1,4 @@
-import { withBlobs, withoutBlobs } from './blob-records.js'
+import { hasBlob, withBlobs, withoutBlobs } from './blob-records.js'
 import { RoostError } from './errors.js'
 import { memoryStore } from './memory-store.js'
 
@@ -73,8 +73,10 @@ export function indexedDBStore(name = 'roost') {
 
   /** @param {[table: string, key: string, value: any][]} changes */
   async function write(changes) {
-    const keys = changes.map(([table, key]) => `${table}/${key}`)
-    const values = changes.map(([, , value]) => value)
+    const byKey = new Map(changes.map(([table, key, value]) => [`${table}/${key}`, value]))
+    // Blobs go first. If Safari refuses one while an earlier request is under way, the transaction never ends.
+    const keys = [...new Set([...[...byKey.keys()].filter(key => hasBlob(byKey.get(key))), ...byKey.keys()])]
+    const values = keys.map(key => byKey.get(key))
     /** @param {unknown[]} stored */
     const put = stored => transaction('readwrite', records => keys.forEach((key, index) => {
       if (latest.get(key) !== changes) return

@@ -64,4 +64,11 @@ test("the main paths work in Safari's engine", { skip: noBrowser || noCluster, t
   await page.reload()
   await page.see('roost-message:has(roost-file.loaded)', 'the lake')
   await page.see('roost-message', 'Message deleted')
+
+  const stored = await page.run(async () => {
+    const store = (await import('/client.js')).indexedDBStore('mixed')
+    await store.write([['notes', 'a', { text: 'plain' }], ['notes', 'b', { files: [new Blob(['bytes'])] }]])
+    return Promise.all((await store.read('notes', 'a', 'b')).map(([, { text, files }]) => text ?? files[0].text()))
+  })
+  assert.deepEqual(stored, ['plain', 'bytes'], 'a blob that follows another record is stored too')
 })
