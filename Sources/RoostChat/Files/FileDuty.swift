@@ -14,6 +14,8 @@ package struct FileDuty: Duty {
 
     /// In one step of a sweep.
     private static let filesAStep = 8
+    /// After this many files that are still needed, a sweep rests as it does at its end. That bounds what old files cost.
+    private static let filesBetweenRests: Int = 256
     /// Microseconds. Far more than `proposal_timeout_ms` can be.
     private static let longestSend: Int64 = 3_600_000_000
 
@@ -25,6 +27,7 @@ package struct FileDuty: Duty {
     /// Reviews of this step that have not ended.
     private var pending = 0
     private var restsUntil: UInt64 = 0
+    private var filesSinceRest: Int = 0
 
     package init(unusedSeconds: Int, sweepSeconds: Int) {
         patience = Int64(unusedSeconds) * 1_000_000
@@ -36,7 +39,9 @@ package struct FileDuty: Duty {
             || output.profiles.contains(where: \.isDeleted)
     }
 
-    package mutating func takeOver(from former: Self) { (last, restsUntil) = (former.last, former.restsUntil) }
+    package mutating func takeOver(from former: Self) {
+        (last, restsUntil, filesSinceRest) = (former.last, former.restsUntil, former.filesSinceRest)
+    }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
@@ -57,11 +62,15 @@ package struct FileDuty: Duty {
             guard pending == 0, restsUntil <= now.monotonic else { return }
             let records = state.files.page(after: last, limit: Self.filesAStep)
             last = records.last?.id
-            if records.isEmpty { restsUntil = now.monotonic + rest }
+            filesSinceRest += records.count
+            if records.isEmpty || filesSinceRest >= Self.filesBetweenRests {
+                (restsUntil, filesSinceRest) = (now.monotonic + rest, 0)
+            }
             review(records, isOfSweep: true, state, now: now, into: &effects)
         case .answered(.records(let records)): review(records, isOfSweep: false, state, now: now, into: &effects)
         case .answered(.inquired(let inquiry, let time, let isOfSweep)):
             if let command = release(after: inquiry, at: time, state) {
+                if isOfSweep { filesSinceRest -= 1 }
                 effects.append(.propose(Command(command), then: isOfSweep ? .released : nil))
             } else if isOfSweep {
                 pending -= 1

@@ -60,6 +60,23 @@ import Testing
         #expect(ticks() == ["read"])
     }
 
+    @Test func aLongSweepRestsOnTheWay() {
+        var driver = DutyDriver(FileDuty(unusedSeconds: 100, sweepSeconds: 10))
+        for number in UInt64(1)...600 {
+            let attachment = RoostModel.Attachment(file: FileID(UUID128(high: 1, low: number)), name: "a", size: 9)
+            driver.apply(Command(FileCommand(attachment.file, .announce(attachment, owner: user(1), cost: 0))))
+        }
+        let reviews = (1...4).map { _ in
+            driver.advance(seconds: 10)
+            return (1...100).reduce(0) { count, _ in
+                let reads = driver.receive(.tick)
+                driver.read(reads, asking: FileUsesRead.self, finding: nil)
+                return count + reads.count
+            }
+        }
+        #expect(reviews == [256, 256, 88, 256])
+    }
+
     @Test func aSweepReachesItsEndHoweverShortTheTerms() {
         var driver = DutyDriver(FileDuty(unusedSeconds: 100, sweepSeconds: 10))
         for number in UInt64(1)...20 {
