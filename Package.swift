@@ -187,7 +187,7 @@ let package = Package(
         .target(
             name: "RoostClient",
             dependencies: [
-                "RoostModel", "RoostProtocol", linuxTLS, "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
+                "CZip", "RoostModel", "RoostProtocol", linuxTLS, "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
                 .product(name: "GRDB", package: "GRDB.swift"),
             ], swiftSettings: cold),
         .target(

@@ -62,7 +62,7 @@ import Testing
         ),
         // Logs, peers and reads are in `RoostCore` and `RoostChat`, so an app sees none of them.
         (
-            "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP"],
+            "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP", "CZip"],
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "GRDB", "Observation",
                 "Foundation", "Dispatch", "Synchronization",

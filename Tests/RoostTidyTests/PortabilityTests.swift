@@ -23,7 +23,7 @@ import Testing
         let targets = try Manifest.targets()
         var linked: Set = ["RoostClient"]
         for _ in targets { linked.formUnion(targets.filter { linked.contains($0.name) }.flatMap(\.targets)) }
-        #expect(linked == ["RoostClient", "RoostHTTP", "RoostProtocol", "RoostModel", "RoostBase"])
+        #expect(linked == ["RoostClient", "RoostHTTP", "RoostProtocol", "RoostModel", "RoostBase", "CZip"])
         for target in targets where linked.contains(target.name) {
             #expect(target.products.isSubset(of: Self.everywhere), "\(target.name)")
         }

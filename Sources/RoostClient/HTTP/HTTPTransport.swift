@@ -69,6 +69,7 @@ package struct HTTPTransport: Sendable {
         var headers = HTTPHeaders()
         if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
         if body != nil { headers.add(name: "Content-Type", value: contentType) }
+        if method == "GET", target.hasPrefix("/api/") { headers.add(name: "Accept-Encoding", value: "gzip") }
         let first: Int = preferred.value.withLock { $0 }.flatMap(servers.firstIndex) ?? 0
         for place in first..<first + servers.count {
             let (server, next) = (servers[place % servers.count], servers[(place + 1) % servers.count])
@@ -127,8 +128,11 @@ package struct HTTPTransport: Sendable {
             timeout: timeout, maxResponseBytes: maxBody, isRepeatable: repeatable, onHead: onHead,
             onProgress: onProgress)
         let seconds = response.head.headers.retryAfterSeconds(now: Int(Date().timeIntervalSince1970))
+        let isPacked =
+            response.head.headers["content-encoding"] == ["gzip"] && headers.contains(name: "accept-encoding")
         return APIResponse(
-            status: response.status, body: Array(response.body.readableBytesView),
+            status: response.status,
+            body: isPacked ? try response.body.gunzipped(maxBytes: maxBody) : Array(response.body.readableBytesView),
             retryAfterMilliseconds: seconds.map { min($0, 3_600) * 1_000 })
     }
 

@@ -84,7 +84,7 @@ struct Inbox: Sendable {
         window = max(1, min(welcome.window, 65_536))
         defer { answers.me = welcome.user }
         guard welcome.clusterID != clusterID else { return }
-        // A restored cluster gives known seqs to other messages.
+        // After a restore, known seqs may belong to other messages.
         clusterID = welcome.clusterID
         progress.removeAll()
         messages.removeAll()

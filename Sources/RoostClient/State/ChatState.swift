@@ -228,7 +228,7 @@ struct ChatState: Sendable {
         }
     }
 
-    /// The cluster has gone back in time, and gives known seqs to other messages.
+    /// The cluster was restored, so known seqs may now belong to other messages.
     mutating func restored() {
         effects.changed.formUnion(conversations.keys)
         effects.toReload.formUnion(timelines.keys)
