@@ -9,7 +9,8 @@ import { FILES, HERE } from './storage.js'
 export async function keepPage() {
   if (!navigator.serviceWorker) return
   const isServed = navigator.serviceWorker.controller && await registration()
-  await navigator.serviceWorker.register('worker.js')
+  // Browsers look for a new worker by themselves.
+  if (!isServed) await navigator.serviceWorker.register('worker.js')
   const cache = await caches.open('roost')
   keepNodes(cache)
   // The worker cannot read which language the user has chosen.

@@ -8,11 +8,14 @@ import { lastSeen } from './text/time.js'
 /** @typedef {import('/client.js').Person} Person */
 /** @typedef {{ id: string, name: string, avatar: string | null, username?: string, bot?: boolean }} Shown */
 
-/** @type {boolean | undefined} */
+/** @type {Promise<boolean | undefined> | undefined} */
 let isListed
 
 /** Whether the operator has turned the list of people on. A node that did not answer is asked again next time. */
-export const listsPeople = async () => isListed ??= (await admission()).list_people
+export const listsPeople = () => isListed ??= admission().then(({ list_people }) => {
+  if (list_people === undefined) isListed = undefined
+  return list_people
+})
 
 /**
  * Writes a name, and behind it the emoji of a status or the mark of a bot or a disabled account. A long name is cut,

@@ -74,7 +74,9 @@ async function newest(request) {
   const cache = await caches.open(CACHE)
   const copy = await cache.match(key)
   if (isPage) hasFailed = false
-  if (copy && (hasFailed || (isPage && VERSION.test(await copy.clone().text())))) return copy
+  // The manifest and its icon have no version. The page drops their copies when it updates itself.
+  const page = isPage ? copy?.clone() : /(webmanifest|icon\.svg)$/.test(key) && await cache.match(registration.scope)
+  if (copy && (hasFailed || (page && VERSION.test(await page.text())))) return copy
   const fallBack = () => {
     hasFailed = true
     return copy ?? fromAnotherNode(request, cache)

@@ -137,10 +137,7 @@ export class Connection {
    */
   #withAge({ chosen_at, ...frame }) {
     if (chosen_at === undefined) return frame
-    const [now, { by, after }] = [this.core.now(), this.clockCorrection]
-    // An impossible time shows that the device's clock had been changed before the choice.
-    const time = chosen_at > now || chosen_at < after ? chosen_at + by : chosen_at
-    return { ...frame, age_ms: Math.max(0, Math.round(now - time)) }
+    return { ...frame, age_ms: ageOf(chosen_at, this.core.now(), this.clockCorrection) }
   }
 
   #schedule() {
@@ -154,4 +151,13 @@ export class Connection {
       this.feed({ type: 'wake' })
     }, Math.max(0, wakeAt - this.environment.now()))
   }
+}
+
+/**
+ * An impossible time shows that the device's clock had been changed before the choice.
+ * @param {number} chosenAt @param {number} now @param {{ by: number, after: number }} correction
+ */
+export function ageOf(chosenAt, now, { by, after }) {
+  const time = chosenAt > now || chosenAt < after ? chosenAt + by : chosenAt
+  return Math.max(0, Math.round(now - time))
 }

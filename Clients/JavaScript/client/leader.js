@@ -224,7 +224,7 @@ export class Leader {
   }
 
   /**
-   * The cluster has gone back in time, and gives known seqs to other messages.
+   * The cluster was restored, so known seqs may now belong to other messages.
    * @param {Frame[]} errors
    */
   async #restored(errors) {

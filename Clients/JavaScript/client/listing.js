@@ -45,7 +45,7 @@ export class Listing {
     for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
     const listed = [...state.conversations.values()].filter(({ left }) => !left)
     const named = listed.filter(({ name }) => !name || !this.#core.isLean)
-    people.doubtAllBut(new Set(named.flatMap(({ members }) => members.map(({ user_id }) => user_id))))
+    people.doubtAllBut(new Set([state.me, ...named.flatMap(({ members }) => members.map(({ user_id }) => user_id))]))
     for (const { id, last_message, own_read, read_seq = 0, thread_unread } of listed) {
       // The user's own message moves the main line's mark, but reads no reply.
       const mayLackReplies = thread_unread && !state.hasThreads

@@ -14,6 +14,7 @@ export class Rosters {
   #due = new Set()
   /** @type {Map<string, Promise<void>>} the last load of each conversation, so that none overtakes another */
   #loading = new Map()
+  #isConnecting = false
 
   /** @param {import('./core.js').Core} core */
   constructor(core) {
@@ -22,13 +23,16 @@ export class Rosters {
 
   /** @param {string} id */
   opened(id) {
+    // The welcome loads the members of all open chats.
+    if (this.#isConnecting) return
     if (this.#isUntold(id)) this.#core.catalog.fetch(id).catch(() => this.#core.catalog.refetch(id))
   }
 
   /** @param {import('./wire').Frame} frame which the state has taken */
-  hear({ op, kind, marks, conversation, conversation_id: id = conversation?.id }) {
+  hear({ op, kind, marks, status, conversation, conversation_id: id = conversation?.id }) {
     const { catalog, state: { conversations, timelines }, tabs } = this.#core
     const [known, all] = [conversations.get(id), this.everybody.get(id)]
+    if (op === 'status' || op === 'welcome') this.#isConnecting = status === 'connecting'
     if (op === 'cleared') this.everybody.clear()
     if (op === 'welcome') for (const open of timelines.keys()) this.#refresh(open)
     if ((op === 'reload' || kind === 'members') && timelines.has(id)) this.#refresh(id)

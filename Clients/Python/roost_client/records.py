@@ -301,8 +301,8 @@ class Conversation(Record, Streamable):
     visibility: Visibility = "private"
     history: Readable = "joined"
     slow_seconds: int = 0
-    members_add: bool = False
     """How long plain members wait between two messages."""
+    members_add: bool = False
     silenced_until: float | None = None
     """Until when the user may not send, edit, react or pin. It may be past."""
     created_at: str = ""
@@ -327,6 +327,10 @@ class Conversation(Record, Streamable):
     last_message: Message | None = None
     active_at: float | None = None
     """Its place in the list: when the last message was sent, even if that has expired or was cleared since."""
+    delivered_to_all: int | None = None
+    """In a lean list: the `seq` of the user's own last message once all members have it, until all have read it."""
+    read_by_all: int | None = None
+    """In a lean list: that `seq` once all members have read it."""
     left: bool = False
     """From `conversations.update_own`: the user is no longer a member, so only `id` and their settings are known."""
     revision: int = field(default=0, compare=False)

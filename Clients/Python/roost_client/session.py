@@ -298,7 +298,7 @@ class Session:
             self.tell(frame)
 
     def _restored(self) -> None:
-        """The cluster has gone back in time, and gives known seqs to other messages."""
+        """The cluster was restored, so known seqs may now belong to other messages."""
         self.inbox = Inbox()
         self._actions.append(Deliver({"op": "restored"}))
         for id in self.outbox.changes:

@@ -19,7 +19,7 @@ const NAMES = [
 ]
 const VISITED = own('roost.visited')
 
-const isFirstVisit = !onDevice.getItem(VISITED)
+export const isFirstVisit = !onDevice.getItem(VISITED)
 /** A browser does not ask twice for a module that has failed, so the next try has another address. */
 const failures = new Map()
 const loading = new Map()
@@ -67,7 +67,9 @@ export const withModule = (name, use) => loaded.has(name) ? use(loaded.get(name)
  */
 export async function preload(...more) {
   keep(VISITED, 'true')
-  if (!isFirstVisit) await Promise.allSettled([...NAMES, ...more].map(load))
+  if (isFirstVisit) return
+  // One at a time, or the chat's own requests would wait behind a hundred others.
+  for (const name of [...NAMES, ...more]) await load(name).catch(() => {})
 }
 
 /** Dialogs are loaded when they are wanted. They open each other through this too, which can try again. */

@@ -62,7 +62,7 @@ export class PinBar extends Follower {
       roost.on('status', status => status === 'online' && this.#load()),
       chat.on('change', () => this.#lines.extend()),
       () => [this.#hits, this.#asked].forEach(hits => hits?.close()))
-    this.#load()
+    if (roost.status !== 'connecting') this.#load()
   }
 
   #load() {

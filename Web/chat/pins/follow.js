@@ -1,10 +1,10 @@
-import { loaded, withModule } from '../dialogs/show.js'
+import { isFirstVisit, loaded, withModule } from '../dialogs/show.js'
 import { roost } from '../roost.js'
 
 const BAR = '../pins/bar'
 
 /**
- * Puts the bar for pinned messages above a list. Its code is loaded only for a chat in which something was pinned.
+ * Puts the bar for pinned messages above a list. A first visit loads its code only if something was pinned.
  * Returns what takes it away.
  * @param {import('/client.js').Chat} chat @param {import('../chat/message-list.js').MessageList} list
  */
@@ -16,7 +16,7 @@ export function followPins(chat, list) {
     if (!bar && !isOver) list.before(bar = new PinBar(chat, list))
   })
   async function look() {
-    if (loaded.has(BAR)) return add()
+    if (!isFirstVisit || loaded.has(BAR)) return add()
     const counts = await Promise.all([
       chat.pinned({ limit: 1 }).then(({ messages }) => messages.length, () => 0),
       chat.pinChanges({ limit: 1 }).then(({ changes }) => changes.length, () => 0),
