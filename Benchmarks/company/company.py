@@ -79,7 +79,7 @@ class Day:
         await self.office.settle(5)
         self.idle = min([await self.cost(asyncio.sleep(1), 0) for _ in range(5)])
         report("ms a second while idle", self.idle)
-        for part in self.pushes, self.lists, self.visits, self.members, self.reading, self.threads:
+        for part in self.pushes, self.lists, self.visits, self.members, self.reading, self.threads, self.deletion:
             await part()
             report("ms by which the event loop was late at worst meanwhile", await self.office.worst_lag())
         report("MB of memory for a node", self.office.megabytes())
@@ -154,6 +154,12 @@ class Day:
         for which, root in ("a new", new), ("the long", 1):
             costs = [await self.cost(self.writer.send(group, "I agree", thread=root)) for _ in range(3)]
             report(f"ms for a reply in {which} thread", *costs)
+
+    async def deletion(self) -> None:
+        group = id_of("online")
+        report(f"ms for a message to {len(self.sessions)} sessions", await self.cost(self.writer.send(group, "Oops")))
+        frame = {"op": "delete", "id": id_of("deletion"), "conversation_id": group, "seq": self.writer.last_seq}
+        report("ms to delete it while it is unread", await self.cost(self.writer.socket.send_json(frame)))
 
 
 async def come_back(company: Company, office: Office, writer: Session) -> None:

@@ -218,7 +218,9 @@ class Chatters:
 
     def message(self, conversation: str) -> str:
         text = self.chance.choice(self.texts)
-        return f'{{"op":"send","id":"{uuid.uuid4()}","conversation_id":"{conversation}","content":{text}}}'
+        # The SDKs say how far the sender has read. Nobody else writes in these conversations.
+        fields = f'"conversation_id":"{conversation}","content":{text},"read_seq":0'
+        return f'{{"op":"send","id":"{uuid.uuid4()}",{fields}}}'
 
     @staticmethod
     def receive(session: Session, reads: bool) -> tuple[int, int]:

@@ -14,7 +14,8 @@ extension SQLiteStore {
         partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64],
         at time: Int64
     ) throws(StoreError) -> (messages: UInt64, mentions: UInt64) {
-        try readSnapshot { db in
+        guard range.after < range.through ?? .max else { return (0, 0) }
+        return try readSnapshot { db in
             guard let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) else {
                 return (0, 0)
             }

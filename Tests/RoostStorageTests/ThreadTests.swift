@@ -79,7 +79,7 @@ struct LedGroup {
 }
 
 extension LedGroup {
-    fileprivate mutating func reply(
+    mutating func reply(
         to seq: UInt64, by sender: UserID, mentioning users: [UserID] = [], inMain: Bool = false, ttl: UInt32? = nil
     ) throws {
         var details = MessageDetails(mentions: users, ttl: ttl)

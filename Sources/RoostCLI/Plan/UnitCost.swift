@@ -17,8 +17,8 @@ enum UnitCost: String, CaseIterable {
         switch self {
         case .messageMicroseconds: 1_600
         case .deliveryMicroseconds: 29
-        case .returningVisitMicroseconds: 19_000
-        case .wholeListVisitMicroseconds: 40_000
+        case .returningVisitMicroseconds: 18_000
+        case .wholeListVisitMicroseconds: 32_000
         case .sessionMicroseconds: 1.7
         case .nodeMegabytes: 130
         case .sessionKilobytes: 31

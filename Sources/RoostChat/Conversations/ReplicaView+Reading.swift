@@ -99,13 +99,10 @@ struct ReadingLookup: Sendable {
     func reading(from store: any ChatStore, blocked: Set<UserID>) throws
         -> (reading: ReadingState, summary: ConversationSummary)
     {
-        let counts: (messages: UInt64, mentions: UInt64) =
-            try unread.after >= unread.through ?? .max
-            ? (0, 0)
-            : store.unread(
-                partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
-                hidden: reader.hidden,
-                at: reader.time)
+        let counts: (messages: UInt64, mentions: UInt64) = try store.unread(
+            partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
+            hidden: reader.hidden,
+            at: reader.time)
         // In a direct conversation every reply concerns both members.
         let isFiltered: Bool = reader.hasReplies && !reader.isDirect
         var reading = ReadingState(

@@ -59,13 +59,10 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
             let (id, range) = (reader.conversation, SeqRange(after: reader.read, through: reader.received.through))
             let isOrdinary = reader.hidden.isEmpty && particular[id]?.contains(reader.user) == false
             if isOrdinary, let count = shared[id]?[reader.read] { return count }
-            var count: UInt64 = 0
-            if range.after < range.through ?? .max {
-                count = try store.unread(
-                    partition: reader.partition, conversation: id, by: reader.user, in: range, hidden: reader.hidden,
-                    at: reader.time
-                ).messages
-            }
+            var count = try store.unread(
+                partition: reader.partition, conversation: id, by: reader.user, in: range, hidden: reader.hidden,
+                at: reader.time
+            ).messages
             if isOrdinary {
                 shared[id, default: [:]][reader.read] = count
             } else if reader.hasReplies {

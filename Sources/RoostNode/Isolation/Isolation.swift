@@ -27,7 +27,9 @@ final class Isolation: NodePart {
 
     init(_ life: NodeLife, _ links: Links, _ users: Users) {
         (self.life, self.links, self.users) = (life, links, users)
-        policy = IsolationPolicy(capacity: 2 * life.context.configuration.limits.maxConnections)
+        policy = IsolationPolicy(
+            capacity: 2 * life.context.configuration.limits.maxConnections,
+            electionMilliseconds: life.context.configuration.timing.electionMilliseconds)
     }
 
     static func of(_ node: isolated Node) -> Isolation { node.isolation }

@@ -10,8 +10,6 @@ struct IsolationPolicy: Sendable {
         var device: DeviceID
     }
 
-    /// The node is isolated after this many ticks without a majority, which is longer than an election or a redial.
-    private static let delay: Int = 25
     /// A device is sent away once in this many ticks.
     private static let interval: Int = 300
     /// For this many ticks afterwards it may be refused, because a load balancer may bring it straight back.
@@ -21,12 +19,16 @@ struct IsolationPolicy: Sendable {
 
     /// The most devices that are remembered. Further ones are not sent away.
     private let capacity: Int
+    /// The node is isolated after this many ticks without a majority, which is longer than an election or a redial.
+    private let delay: Int
     private var ticksWithoutMajority: Int = 0
     private var sentAway: [DeviceKey: (tick: Int, refusalsLeft: Int)] = [:]
 
-    init(capacity: Int) { self.capacity = capacity }
+    init(capacity: Int, electionMilliseconds: Int = 0) {
+        (self.capacity, delay) = (capacity, max(25, 2 * electionMilliseconds / 100))
+    }
 
-    var isIsolated: Bool { ticksWithoutMajority >= Self.delay }
+    var isIsolated: Bool { ticksWithoutMajority >= delay }
 
     mutating func tick(hearsMajority: Bool) {
         ticksWithoutMajority = hearsMajority ? 0 : ticksWithoutMajority + 1

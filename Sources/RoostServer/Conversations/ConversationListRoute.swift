@@ -21,12 +21,7 @@ struct ConversationListRoute: FeaturePart {
 
     private func list(_ request: Request) async throws -> Response {
         var page: ConversationListRead = try request.conversationPage(of: request.caller().user)
-        guard let onlyPinned = Bool(request.query("pinned") ?? "false") else {
-            throw Problem.invalid("pinned must be true or false")
-        }
-        guard let isLean = Bool(request.query("lean") ?? "false") else {
-            throw Problem.invalid("lean must be true or false")
-        }
+        let (onlyPinned, isLean) = try (request.flag("pinned"), request.flag("lean"))
         if onlyPinned { page.isPinned = true }
         if let text = request.query("q"), !text.isEmpty {
             return try await offLoop { [page] in try await find(text, from: page, isLean: isLean, request) }

@@ -71,7 +71,7 @@ package final class CallLimits: Sendable {
     package func admitLogin(from address: ClientAddress) throws(Problem) {
         let now = node.now()
         if isLimited(address), let wait = tables.withLockedValue({ $0.logins.take(address, now: now) }) {
-            throw .rateLimited("too many logins", wait)
+            throw .rateLimited("too many logins (limits.logins_per_minute_address)", wait)
         }
     }
 
@@ -96,7 +96,7 @@ package final class CallLimits: Sendable {
         guard isLimited(address) else { return }
         let now = node.now()
         if let wait = tables.withLockedValue({ $0.registrations.take(address, now: now) }) {
-            throw .rateLimited("too many registrations", wait)
+            throw .rateLimited("too many registrations (limits.registrations_per_minute_address)", wait)
         }
     }
 
@@ -105,7 +105,7 @@ package final class CallLimits: Sendable {
         let now = node.now()
         let (isTaken, wait) = tables.withLockedValue { $0.calls.reserve(user, within: hold, now: now) }
         if wait > 0 { try await Task.sleep(for: .nanoseconds(min(wait, hold))) }
-        if !isTaken { throw Problem.rateLimited("too many calls", wait) }
+        if !isTaken { throw Problem.rateLimited("too many calls (limits.calls_per_second_user)", wait) }
     }
 
     /// Holds an admitted call back if it is part of a burst.
