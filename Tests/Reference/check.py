@@ -164,9 +164,12 @@ def main():
         # Two invites, so that revoking the one does not end the other.
         known["invite"] = call("POST", f"{path}/invites", {}, headers)["id"]
         known["code"] = call("POST", f"{path}/invites", {}, headers)["code"]
+        call("POST", f"{admin}/admin/team", {"name": "Reference", "username": "alice"})
+        call("PUT", f"{client}/api/team", {"registration": "open"}, headers)
+        call("POST", f"{client}/api/team/invites", {}, headers)
         # Each of the skipped calls would make all later ones fail.
-        failed = check_calls(client, headers, known, "deleteAccount", folder)
-        return failed | check_calls(admin, {}, known, "drain|deleteUser", folder)
+        failed = check_calls(client, headers, known, "deleteAccount|deleteGroup", folder)
+        return failed | check_calls(admin, {}, known, "drain|deleteUser|deleteGroup", folder)
 
 
 if __name__ == "__main__":
