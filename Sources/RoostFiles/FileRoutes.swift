@@ -10,8 +10,8 @@ struct FileRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/files", .user) { try await announce($0, $0.caller().user) }
-        table.get("/api/files/:id", .user) { try await locate($0.id("id"), $0, $0.caller().user) }
+        table.post("/api/files", .userOrGuest) { try await announce($0, $0.caller().user) }
+        table.get("/api/files/:id", .userOrGuest) { try await locate($0.id("id"), $0, $0.caller().user) }
     }
 
     private func announce(_ request: Request, _ user: UserID) async throws -> Response {

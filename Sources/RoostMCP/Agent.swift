@@ -18,6 +18,7 @@ struct Agent: Sendable {
     let node: any NodeService
     let user: UserID
     let token: AgentToken
+    let isGuest: Bool
 
     // MARK: Reading
 
@@ -83,7 +84,7 @@ struct Agent: Sendable {
 
     func findPeople(_ arguments: JSONBody) async throws -> JSONText {
         let people: [Person] = try await node.people(
-            named: arguments.required("query"), as: "query", for: user, limit: Self.maxFound)
+            named: arguments.required("query"), as: "query", for: user, isGuest: isGuest, limit: Self.maxFound)
         return .object { $0.field("people", people) }
     }
 
@@ -95,7 +96,9 @@ struct Agent: Sendable {
         guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
             throw Problem.invalid("text must not be blank, and may have \(limit) bytes")
         }
-        var details = MessageDetails(mentions: try await node.people(Self.named(in: text)).keys.sorted())
+        let named = try await node.visible(
+            Array(node.people(Self.named(in: text)).values), toGuest: isGuest ? user : nil)
+        var details = MessageDetails(mentions: named.map(\.user).sorted())
         (details.thread, details.agent) = (try seq("thread", in: arguments).map { ThreadReply(root: $0) }, token.name)
         var send = ClientSend(
             id: nil, conversation: try arguments.optional("conversation"), type: MarkdownWords.type, content: content,

@@ -49,14 +49,14 @@ struct AgentTokenRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/me/tokens", .user) { try await create($0.json(), by: $0.caller()) }
-        table.get("/api/me/tokens", .user) { request in
+        table.post("/api/me/tokens", .userOrGuest) { try await create($0.json(), by: $0.caller()) }
+        table.get("/api/me/tokens", .userOrGuest) { request in
             guard node.configuration.features.offersMCP else { throw Problem.mcpOff }
             let tokens: [AgentToken] = try await services.gate.confirm(request.caller()).agentTokens(
                 validAt: node.wall())
             return .object { $0.objects("tokens", tokens) { $0.fields(of: $1) } }
         }
-        table.delete("/api/me/tokens/:id", .user) { request in
+        table.delete("/api/me/tokens/:id", .userOrGuest) { request in
             try await node.apply(
                 ChangeAccountCommand(request.caller().user, .removeAgent(request.id("id"))),
                 explaining: [.unknownKey: Problem(.notFound, "unknown_token", "you have no token with this id")])
@@ -83,7 +83,8 @@ struct AgentTokenRoutes: FeaturePart {
         let account: AccountRecord = try await services.gate.confirm(caller)
         var stamp = TokenStamp(id: secret.id.uuid, generation: account.revocations.generation, expires: end)
         let hasOldPassword: Bool = !node.configuration.auth.allowsPasswords && !account.passwordHash.isEmpty
-        if !caller.isRenewable || caller.credential == .provider || hasOldPassword {
+        let lacksFactor: Bool = caller.credential == .own ? try await node.lacksFactor(account) : false
+        if !caller.isRenewable || caller.credential == .provider || hasOldPassword || lacksFactor {
             (stamp.id, stamp.expires) = (caller.token.id, min(end, caller.token.expires))
         }
         let token = AgentToken(

@@ -48,11 +48,12 @@ struct MCPRoute: FeaturePart {
 
     /// The leader is asked each time, so a token that was ended stops at once.
     private func agent(with secret: AgentSecret) async throws -> Agent {
-        let tokens: [AgentToken]? = try await node.ask(AccountRead(secret.user))?.agentTokens(validAt: node.wall())
-        guard let token = tokens?.first(where: { $0.id == secret.id }) else {
+        guard let account = try await node.ask(AccountRead(secret.user)),
+            let token = account.agentTokens(validAt: node.wall()).first(where: { $0.id == secret.id })
+        else {
             throw Problem.unauthorized("the token has ended: make a new one in the chat's settings")
         }
-        return Agent(node: node, user: secret.user, token: token)
+        return Agent(node: node, user: secret.user, token: token, isGuest: account.isGuest)
     }
 
     private func answer(_ message: MCPMessage, for agent: Agent) async throws -> Response {

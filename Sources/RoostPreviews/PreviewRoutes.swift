@@ -29,7 +29,7 @@ struct PreviewRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         // The link is in the body because it may be a secret, and proxies log URLs.
-        table.post("/api/previews", .user) { try await answer($0, $0.caller().user) }
+        table.post("/api/previews", .userOrGuest) { try await answer($0, $0.caller().user) }
     }
 
     private func answer(_ request: Request, _ user: UserID) async throws -> Response {

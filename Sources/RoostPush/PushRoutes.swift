@@ -16,14 +16,14 @@ final class PushRoutes: FeaturePart {
     init(services: Services) { self.services = services }
 
     func add(to table: RouteTable) {
-        table.get("/api/push", .user) { [self] _ in
+        table.get("/api/push", .userOrGuest) { [self] _ in
             let key = try await VAPIDKey(stored: key())
             return .object { $0.field("vapid_public_key", key.publicKey) }
         }
-        table.put("/api/devices/:id/push", .user) { [self] in
+        table.put("/api/devices/:id/push", .userOrGuest) { [self] in
             try await subscribe($0.device("id"), subscription($0.json()), $0.caller())
         }
-        table.delete("/api/devices/:id/push", .user) { [self] request in
+        table.delete("/api/devices/:id/push", .userOrGuest) { [self] request in
             try await node.apply(UnsubscribePushCommand(user: request.caller().user, device: request.device("id")))
             return .object { $0.field("status", "unsubscribed") }
         }

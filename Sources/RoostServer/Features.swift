@@ -62,6 +62,7 @@ package final class Services: Sendable {
     package let tokens: TokenAuthority
     package let gate: AccountGate
     package let accounts: Accounts
+    package let audit: AccountAudit
     package let authenticator: Authenticator
     private let sharedValues: NIOLockedValueBox<[ObjectIdentifier: any Sendable]> = NIOLockedValueBox([:])
 
@@ -77,7 +78,8 @@ package final class Services: Sendable {
         let security = node.configuration.security
         let passwords = PasswordHasher(
             logN: security.scryptLogN, threads: security.scryptThreads, maxQueued: security.maxQueuedPasswordChecks)
-        accounts = Accounts(node: node, passwords: passwords, limits: limits)
+        audit = AccountAudit(node: node, logger: logger)
+        accounts = Accounts(node: node, passwords: passwords, limits: limits, audit: audit)
         authenticator = Authenticator(node: node, tokens: tokens, accounts: gate, outbound: outbound, logger: logger)
     }
 

@@ -48,7 +48,7 @@ enum Schema {
             for part in [replacedChanges, threadSightings, identityLinks, incomingHooks] { try db.execute(sql: part) }
         }
         migrator.registerMigration("1.4") { db in
-            for part in [messagesAboveMarks, choiceTimes, frozenTotals] { try db.execute(sql: part) }
+            for part in [messagesAboveMarks, choiceTimes, frozenTotals, teams] { try db.execute(sql: part) }
         }
         return migrator
     }
@@ -237,6 +237,13 @@ enum Schema {
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, kind INTEGER NOT NULL,
             device INTEGER NOT NULL, chosen_at INTEGER NOT NULL, seq INTEGER NOT NULL, sent_at INTEGER NOT NULL,
             crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, user, kind)) WITHOUT ROWID;
+        """
+
+    private static let teams: String = """
+        CREATE TABLE teams (partition INTEGER PRIMARY KEY, team BLOB NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE group_erasures (
+            partition INTEGER NOT NULL, conversation BLOB NOT NULL, seq INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, conversation)) WITHOUT ROWID;
         """
 
     private static let frozenTotals: String = """

@@ -10,7 +10,7 @@ struct IceRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/calls/ice", .user) { try servers(for: $0.caller().user) }
+        table.get("/api/calls/ice", .userOrGuest) { try servers(for: $0.caller().user) }
     }
 
     private func servers(for user: UserID) -> Response {

@@ -26,7 +26,7 @@ import Testing
     private func schemes(_ access: Route.Access) -> [String] {
         switch access {
         case .anybody, .probe, .visitor: []
-        case .user: ["actingAs", "apiKey", "token"]
+        case .user, .userOrGuest, .enrolling: ["actingAs", "apiKey", "token"]
         case .apiKey: ["apiKey"]
         case .admin: ["adminToken"]
         }

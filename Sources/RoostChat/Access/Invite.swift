@@ -12,6 +12,12 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     package static let maxGroups: Int = 50
     private static let maxLatest = 16
 
+    /// What somebody becomes who signs up with it, if not a plain user.
+    package enum Grant: UInt8, Sendable, WireTag {
+        case guest = 1
+        case admin = 2
+    }
+
     package var id: InviteID
     package var creator: UserID?
     package var createdAt: Int64
@@ -22,6 +28,10 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     var latest: [UserID] = []
     /// The groups and channels that those join who sign up with it. They need version 3 of the peer protocol.
     package var groups: [ConversationID] = []
+    package var grant: Grant?
+
+    /// The user who has made it. It is nil for an operator's.
+    package var sponsor: UserID? { creator == ChangeMembersCommand.theOperator ? nil : creator }
 
     package init(
         id: InviteID, creator: UserID? = nil, createdAt: Int64, expiresAt: Int64? = nil, maxUses: UInt32? = nil,
@@ -35,13 +45,13 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
         FieldList(
             {
                 (
-                    $0.id, $0.creator, $0.createdAt, $0.expiresAt,
+                    $0.id, $0.creator, $0.createdAt, Widened($0.expiresAt, $0.grant),
                     Widened($0.maxUses, $0.groups.isEmpty ? nil : $0.groups), $0.uses, $0.latest
                 )
             },
             {
-                var invite = Self(id: $0, creator: $1, createdAt: $2, expiresAt: $3, maxUses: $4.first, uses: $5)
-                (invite.latest, invite.groups) = ($6, $4.second ?? [])
+                var invite = Self(id: $0, creator: $1, createdAt: $2, expiresAt: $3.first, maxUses: $4.first, uses: $5)
+                (invite.latest, invite.groups, invite.grant) = ($6, $4.second ?? [], $3.second)
                 return invite
             })
     }
@@ -49,7 +59,7 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     /// A revoked invite to sign up keeps its row, as one that expired in 1970, so that no import brings it back.
     var revoked: Self { Self(id: id, createdAt: createdAt, expiresAt: 0) }
     var isRevoked: Bool { expiresAt == 0 }
-    var isUsedUp: Bool { uses >= maxUses ?? .max }
+    package var isUsedUp: Bool { uses >= maxUses ?? .max }
     func isExpired(at now: Int64) -> Bool { now >= expiresAt ?? .max }
 
     func admits(_ user: UserID?, at now: Int64) -> Bool {

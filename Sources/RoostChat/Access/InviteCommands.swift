@@ -8,7 +8,7 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
         case revoke(InviteID)
     }
 
-    /// Nil for the invites to sign up, which only an operator's routes change.
+    /// Nil for the invites to sign up, whose routes check who may change them.
     package var conversation: ConversationID?
     package var actor: UserID
     package var step: Step
@@ -20,7 +20,8 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
     package static let tag = CommandTag(140, "changeInvites")
     package static var since: UInt16 { 2 }
     package var neededVersion: UInt16 {
-        if case .create(let invite) = step, !invite.groups.isEmpty { 3 } else { Self.since }
+        guard case .create(let invite) = step else { return Self.since }
+        return invite.grant != nil ? Team.since : invite.groups.isEmpty ? Self.since : 3
     }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { conversation.map { .of($0) } ?? .first }

@@ -28,7 +28,8 @@ package struct Newcomer: Sendable, Equatable, StoredCommand, WireRecord, BinaryC
     package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.groups) }, Self.init(key:groups:)) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        guard groups.count <= Invite.maxGroups else { return .rejected(.invalid) }
+        // The team's default groups come on top of the invite's.
+        guard groups.count <= 2 * Invite.maxGroups else { return .rejected(.invalid) }
         guard state.newcomers.count < Self.capacity else { return .rejected(.limitExceeded) }
         state.resident[Self.self].write(self, into: &output)
         return .done

@@ -128,6 +128,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.passwordHash = ""
             record.profile = UserProfile()
             record.blocked = []
+            record.security = AccountSecurity()
             (record.signOn, record.quiet, record.agentTokens) = (SignOn(), QuietRule(), [])
             record.reachability = .nobody
             output.revoked.append(user)

@@ -73,6 +73,8 @@ package struct Welcome: Sendable, Equatable, WireValue {
     package var reachability: Reachability
     /// They have blocked the guest, who must not find out.
     package var isBlocked: Bool
+    /// `user` has a guest's account, and so cannot write to anybody first.
+    package var isGuestAccount: Bool = false
     package init(user: UserID, reachability: Reachability, isBlocked: Bool = false) {
         (self.user, self.reachability, self.isBlocked) = (user, reachability, isBlocked)
     }
@@ -80,17 +82,20 @@ package struct Welcome: Sendable, Equatable, WireValue {
         self.init(
             user: account.user, reachability: account.signOn.isReplaced ? .nobody : account.reachability,
             isBlocked: account.blocked.contains(guest))
+        isGuestAccount = account.isGuest
     }
 
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeID(user)
         reachability.encode(into: &buffer)
-        buffer.writeFlag(isBlocked)
+        buffer.writeByte((isBlocked ? 1 : 0) | (isGuestAccount ? 2 : 0))
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        try self.init(user: buffer.read(), reachability: buffer.read(), isBlocked: buffer.read())
+        try self.init(user: buffer.read(), reachability: buffer.read())
+        let bits: UInt8 = try buffer.readBits("flag", below: 4)
+        (isBlocked, isGuestAccount) = (bits & 1 != 0, bits & 2 != 0)
     }
 }
 
@@ -210,6 +215,7 @@ extension Person: WireValue {
             isDeleted: account.isDeleted)
         (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
         (isDisabled, status) = (account.disabled && !account.isDeleted, account.profile.status)
+        isGuest = account.isGuest
     }
 
     /// Leaves out what a node that speaks `version` could not read.
@@ -224,7 +230,9 @@ extension Person: WireValue {
         buffer.writeText(username)
         Widened(name, about).encode(into: &buffer)
         Widened(avatar, isBot ? true : nil).encode(into: &buffer)
-        buffer.writeByte((isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0) | (status == nil ? 0 : 8))
+        let guestBit: UInt8 = isGuest ? 16 : 0
+        buffer.writeByte(
+            (isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0) | (status == nil ? 0 : 8) | guestBit)
         status?.encode(into: &buffer)
         if revision > 0 { buffer.writeVarint(revision) }
     }
@@ -236,9 +244,9 @@ extension Person: WireValue {
         let avatarAndBot: Widened<String, Bool> = try buffer.read()
         (name, about) = (nameAndAbout.first, nameAndAbout.second)
         (avatar, isBot) = (avatarAndBot.first, avatarAndBot.second == true)
-        let bits: UInt8 = try buffer.readBits("flag", below: 16)
+        let bits: UInt8 = try buffer.readBits("flag", below: 32)
         if bits & 8 != 0 { status = try UserStatus(reading: &buffer) }
-        isDisabled = bits & 4 != 0
+        (isDisabled, isGuest) = (bits & 4 != 0, bits & 16 != 0)
         (isDeleted, revision) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : 0)
     }
 }

@@ -30,6 +30,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     package var signOn = SignOn()
     package var quiet = QuietRule()
     package var agentTokens: [AgentToken] = []
+    package var security = AccountSecurity()
     package init(
         user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
         hidesLastSeen: Bool = false, hidesReceipts: Bool = false, reachability: Reachability = .everyone,
@@ -56,6 +57,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     package static let tag = CommandTag(2, "createAccount")
     package var neededVersion: UInt16 {
         max(
+            security != AccountSecurity() || revocations.spared != nil ? Team.since : 1,
             signOn != SignOn() || quiet != QuietRule() || !agentTokens.isEmpty ? 4 : mayStream ? 2 : 1,
             profile.neededVersion)
     }
@@ -70,7 +72,8 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
                     WidenedFlag($0.hidesLastSeen, $0.signOn, unless: SignOn()),
                     WidenedFlag($0.hidesReceipts, $0.quiet, unless: QuietRule()),
                     $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations,
-                    Widened($0.cleanup, $0.mayStream ? true : nil), $0.isDeleted
+                    Widened($0.cleanup, $0.mayStream ? true : nil),
+                    WidenedFlag($0.isDeleted, $0.security, unless: AccountSecurity())
                 )
             },
             {
@@ -78,7 +81,8 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
                     user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4.first, hidesLastSeen: $5.first,
                     hidesReceipts: $6.first, reachability: $7, profile: $8, blocked: $9, createdAt: $10,
                     revocations: $11,
-                    cleanup: $12.first, isDeleted: $13)
+                    cleanup: $12.first, isDeleted: $13.first)
+                record.security = $13.second ?? AccountSecurity()
                 record.mayStream = $12.second == true
                 record.signOn = $5.second ?? SignOn()
                 record.quiet = $6.second ?? QuietRule()

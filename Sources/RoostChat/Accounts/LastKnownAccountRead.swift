@@ -42,6 +42,7 @@ extension Command {
     package func mayRevoke(_ user: UserID) -> Bool {
         if let command = self.as(RevokeTokensCommand.self) { return command.user == user }
         if let command = self.as(SetRoleCommand.self) { return command.user == user && command.role == .user }
+        if let command = self.as(ChangeSecurityCommand.self) { return command.user == user }
         guard let command = self.as(ChangeAccountCommand.self), command.user == user else { return false }
         switch command.change {
         case .disabled, .passwordHash, .deleted: return true

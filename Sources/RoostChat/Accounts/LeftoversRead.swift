@@ -56,11 +56,11 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
     package var mustLeave: Bool
     /// Seqs of the user's messages.
     package var messages: [UInt64]
-    package var unfitHeirs: [UserID] = []
+    package var unfitHeirs = UnfitHeirs()
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.place, WidenedFlag($0.mustLeave, $0.unfitHeirs, unless: []), $0.messages) }) {
-            Self(place: $0, mustLeave: $1.first, messages: $2, unfitHeirs: $1.second ?? [])
+        FieldList({ ($0.place, WidenedFlag($0.mustLeave, $0.unfitHeirs, unless: UnfitHeirs()), $0.messages) }) {
+            Self(place: $0, mustLeave: $1.first, messages: $2, unfitHeirs: $1.second ?? UnfitHeirs())
         }
     }
 

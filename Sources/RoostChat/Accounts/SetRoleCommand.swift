@@ -1,13 +1,17 @@
 package import RoostCore
 package import RoostModel
+internal import RoostProtocol
 
 /// An operator makes an account an admin's or a plain user's.
-package struct SetRoleCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var user: UserID
     package var role: AccountRole
+    /// From revision 5 on, the account remembers a demotion, and the user's sessions are told of a promotion.
+    package var revision: UInt16 = Team.since
     package init(_ user: UserID, _ role: AccountRole) { (self.user, self.role) = (user, role) }
 
     package static let tag = CommandTag(150, "setRole")
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(Team.since, CommandTag(114, "setRole5"))]
     package static var since: UInt16 { 2 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(user) }
@@ -17,7 +21,13 @@ package struct SetRoleCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard var record = state[user: user].record, !record.isDeleted else { return .rejected(.unknownUser) }
         guard record.role != role else { return .done }
+        guard !record.isGuest else { return .rejected(.conflict) }
         record.role = role
+        record.security.resetLink?.id = nil
+        if revision >= Team.since {
+            record.security.wasAdmin = role == .user
+            if role == .admin { output.blockers.append(Person(record).current(at: stamp)) }
+        }
         state[user: user].record = record
         output.changes.append(.account(record))
         guard role == .user, !state.limits.planted.contains(.demotedKeepsTokens) else { return .done }

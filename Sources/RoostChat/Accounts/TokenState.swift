@@ -46,6 +46,8 @@ package struct TokenRevocations: Sendable, Equatable {
     package private(set) var tokens: [TokenStamp] = []
     /// Ascending by generation.
     package private(set) var devices: [Device] = []
+    /// This one token is valid although it is below the floor.
+    package private(set) var spared: UUID128?
 
     package init() {}
 
@@ -59,7 +61,9 @@ package struct TokenRevocations: Sendable, Equatable {
 
     /// - Parameter device: the device that presents the token.
     package func permits(_ token: TokenStamp, on device: DeviceID?) -> Bool {
-        guard token.generation >= floor, !tokens.contains(where: { $0.id == token.id }) else { return false }
+        guard token.generation >= floor || token.id == spared, !tokens.contains(where: { $0.id == token.id }) else {
+            return false
+        }
         guard let device, let removed = devices.first(where: { $0.device == device }) else { return true }
         return token.generation >= removed.generation
     }
@@ -75,10 +79,11 @@ package struct TokenRevocations: Sendable, Equatable {
     mutating func skip(to generation: UInt64) { self.generation = max(self.generation, generation) }
 
     /// All tokens issued so far.
-    package mutating func revokeAll() {
+    package mutating func revokeAll(sparing token: UUID128? = nil) {
         generation += 1
         // A revoked token from a provider whose clock is ahead is above the floor, and must stay on the list.
         raise(to: generation)
+        spared = token
     }
 
     /// Revokes the device's own tokens, and bars all other existing tokens from using its id.
@@ -98,6 +103,7 @@ package struct TokenRevocations: Sendable, Equatable {
     }
 
     private mutating func refuse(_ token: TokenStamp, _ now: Int64) {
+        if token.id == spared { spared = nil }
         guard token.expires > now, token.generation >= floor, !tokens.contains(where: { $0.id == token.id }) else {
             return
         }
@@ -113,6 +119,7 @@ package struct TokenRevocations: Sendable, Equatable {
 
     private mutating func raise(to generation: UInt64) {
         floor = max(floor, generation)
+        spared = nil
         let lowest = floor
         tokens.removeAll { $0.generation < lowest }
         devices.removeAll { $0.generation <= lowest }
@@ -164,11 +171,18 @@ package struct UserRevocations: FrameItem, Sendable, Equatable, WireRecord {
 }
 
 extension TokenRevocations: WireValue, BinaryCodable {
-    package func encode(into buffer: inout ByteBuffer) { buffer.write(generation, floor, tokens, devices) }
+    package func encode(into buffer: inout ByteBuffer) {
+        // No floor is above its generation, so these two numbers can announce the newer field.
+        if let spared { buffer.write(UInt64(0), UInt64(1), spared) }
+        buffer.write(generation, floor, tokens, devices)
+    }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         generation = try buffer.readVarint()
         floor = try buffer.readVarint()
+        if generation == 0, floor == 1 {
+            (spared, generation, floor) = try (buffer.readUUID(), buffer.readVarint(), buffer.readVarint())
+        }
         tokens = try buffer.readArray()
         devices = try buffer.readArray()
         guard tokens.count <= Self.capacity, devices.count <= Self.capacity, floor <= generation else {

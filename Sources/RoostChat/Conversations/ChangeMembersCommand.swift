@@ -9,8 +9,8 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     /// From revision 2 on, only admins inherit a channel, and the actor may be an operator. From revision 3 on, a
     /// silence that has ended does not affect who inherits.
     package var revision: UInt16 = 3
-    /// These inherit only if nobody else can. They are stored with the `HandOverCommand` that sets them.
-    var unfitHeirs: [UserID] = []
+    /// They are stored with the `HandOverCommand` that sets them.
+    var unfitHeirs = UnfitHeirs()
     package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
         (self.conversation, self.actor, self.users, self.action) = (conversation, actor, users, action)
     }
@@ -62,6 +62,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
             case .add where role == .member && conversation.access[actor].isSilenced(at: now): .notAllowed
             case .add: state.refusal(ofAdding: users, by: role, to: conversation)
             case .remove: leaving ? nil : refusalOfRemoving(users, by: role, from: conversation)
+            case .demote where users == [actor] && unfitHeirs.guests.contains(actor): nil
             case .promote, .demote: refusalOfRole(users, by: role, in: conversation, at: now)
             }
         return refusal.map(CommandResult.rejected)
@@ -97,8 +98,12 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
             let silenced: [Restraint] = conversation.access.restrictions.filter {
                 revision < 3 || $0.isSilenced(at: now)
             }
-            let passedOver: [[UserID]] = [unfitHeirs + silenced.map(\.user), unfitHeirs, []]
-            guard let next = passedOver.lazy.compactMap({ members.successor(without: Set(users + $0)) }).first else {
+            let passedOver: [[UserID]] = [unfitHeirs.lastResort + silenced.map(\.user), unfitHeirs.lastResort, []]
+            guard
+                let next = passedOver.lazy.compactMap({
+                    members.successor(without: Set(users + unfitHeirs.guests + $0))
+                }).first
+            else {
                 return nil
             }
             return needsAdmin && members.role(of: next) != .admin ? nil : next

@@ -5,7 +5,7 @@ internal import RoostProtocol
 /// A change by which an owner leaves or steps down, and the members who should not take their place.
 package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var change: ChangeMembersCommand
-    package var unfitHeirs: [UserID]
+    package var unfitHeirs: UnfitHeirs
 
     package static let tag = CommandTag(244, "handOver")
     package static var since: UInt16 { 4 }
@@ -25,15 +25,15 @@ package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
 }
 
 extension ChangeMembersCommand {
-    package func passingOver(_ unfitHeirs: [UserID]) -> Command {
+    package func passingOver(_ unfitHeirs: UnfitHeirs) -> Command {
         unfitHeirs.isEmpty ? Command(self) : Command(HandOverCommand(change: self, unfitHeirs: unfitHeirs))
     }
 }
 
-/// The bots and disabled people who would inherit a group after a change, before anybody who can look after it. Their
+/// The bots, guests and disabled people who would inherit a group after a change, before anybody who can look after it. Their
 /// accounts are in other partitions, so the command itself cannot know.
 package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    /// The most members who are passed over.
+    /// The most members who are passed over, apart from guests.
     private static let limit: Int = 200
 
     package var change: ChangeMembersCommand
@@ -46,20 +46,26 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var needs: StateNeeds { .conversations([change.conversation], for: change.actor) }
     package static var fields: some WireFields<Self> { FieldList({ $0.change }, Self.init(after:)) }
 
-    package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
-        let (state, unfit): (PartitionState, [UserID]) = (replica.state, change.unfitHeirs)
-        guard replica.spoken >= Self.since, unfit.count < Self.limit,
+    package func answer(in replica: ReplicaView) -> ReadStep<UnfitHeirs> {
+        let (state, unfit): (PartitionState, UnfitHeirs) = (replica.state, change.unfitHeirs)
+        guard replica.spoken >= Self.since, unfit.lastResort.count < Self.limit,
             change.earlyAnswer(in: state, at: replica.time) == nil,
             let position = state.position(of: change.conversation),
             let heir = change.heir(after: change.users, in: state.conversations[position], at: replica.time),
-            !unfit.contains(heir)
+            !unfit.lastResort.contains(heir), !unfit.guests.contains(heir)
         else { return .answer(unfit) }
         let read = AccountRead(heir)
         return .ask(read.request) { answer in
             guard case .success(let account) = read.result(answer) else { return { _ in .refuse(.unavailable) } }
-            guard let account, account.disabled || account.profile.isBot else { return { _ in .answer(unfit) } }
+            guard let account, account.disabled || account.profile.isBot || account.isGuest else {
+                return { _ in .answer(unfit) }
+            }
             var next: Self = self
-            next.change.unfitHeirs.append(heir)
+            if account.isGuest {
+                next.change.unfitHeirs.guests.append(heir)
+            } else {
+                next.change.unfitHeirs.lastResort.append(heir)
+            }
             return { [next] in next.answer(in: $0) }
         }
     }

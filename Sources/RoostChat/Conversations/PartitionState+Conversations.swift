@@ -57,6 +57,7 @@ extension PartitionState {
     }
 
     func refusal(ofAdding users: [UserID], by role: MemberRole, to conversation: ConversationState) -> Rejection? {
+        guard !conversation.isDeleted else { return .unknownConversation }
         guard role != .member || conversation.access.rules.membersAdd else { return .notAllowed }
         let members = conversation.members
         let added = users.filter { !members.isCurrent($0) }

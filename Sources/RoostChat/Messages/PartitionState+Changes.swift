@@ -67,6 +67,8 @@ extension PartitionState {
             return .noConversation(command.conversation)
         }
         let conversation = conversations[position]
+        // Not even the end of a streamed answer may bring text into a deleted group.
+        guard !conversation.isDeleted else { return .unknownMessage }
         // Its sender need not be a member any more.
         if command.isExpiry { return message == nil || message?.state?.isDeleted == true ? .unknownMessage : nil }
         if Features.extensions.contains(where: { $0.isOwn(command) }) {

@@ -49,7 +49,7 @@ extension PartitionState {
         if retention.idFloor > retention.floor { problems.append("ids forgotten above the floor") }
         let users = Array(conversation.members.users)
         let owners = users.count { conversation.members.role(of: $0) == .owner }
-        // Its readers do not inherit a channel.
+        // Its readers do not inherit a channel. Nor do guests inherit, but the simulator leaves no group to them alone.
         let heirs = users.count { conversation.type != .channel || conversation.members.role(of: $0) != .member }
         if owners != min(1, heirs) { problems.append("\(owners) owners of \(users.count) members") }
         if conversation.isDirect {

@@ -84,8 +84,10 @@ extension Device {
     }
 
     private func mustKnock(at peer: UserID?, in conversation: ConversationID) -> Bool {
-        guard let peer, peer != user.id, !pipelines.knows(conversation) else { return false }
-        return !node.onCore { $0.knowsConversation(conversation) }
+        guard let peer, peer != user.id, !pipelines.isWelcome(in: conversation) else { return false }
+        guard node.onCore({ $0.knowsConversation(conversation) }) else { return true }
+        pipelines.noteWelcome(in: conversation)
+        return false
     }
 
     /// A client that ignores this many refusals in a row is disconnected.
@@ -116,6 +118,7 @@ extension Device {
 
     private func checked(_ conversation: ConversationID, _ answer: Reception) {
         guard socket != nil, let waiting = held.removeValue(forKey: conversation) else { return }
+        if answer == .welcome { pipelines.noteWelcome(in: conversation) }
         for (command, given) in waiting {
             pendingSends -= command.weight
             switch answer {

@@ -91,7 +91,9 @@ extension Device {
         let conversation = told.conversation
         switch told.kind {
         case .text(let text, let needsFocus):
-            if socket.isWritable, !needsFocus || focus == conversation, !isRepeatedProfile(text) { write(text) }
+            if socket.isWritable, !needsFocus || focus == conversation, !isRepeatedProfile(text, in: conversation) {
+                write(text)
+            }
         case .typing(let users):
             let others = users.filter { $0 != request.user }
             // Send an empty list only if the last one was not empty.

@@ -10,6 +10,8 @@ struct SendPipeline: Sendable {
     /// Counters not yet answered, ascending, with the call that carries each.
     private(set) var unanswered: [(counter: UInt64, call: UInt64)] = []
     private var halt: SendHalt?
+    /// The recipient has let the user write to them. A send that names only the conversation does not ask that.
+    var isWelcome: Bool = false
 
     /// Whether it can be dropped, provided that its successor uses a later run.
     func isForgettable(now: UInt64, isBehind: Bool) -> Bool {

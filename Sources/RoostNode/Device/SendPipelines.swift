@@ -15,6 +15,9 @@ struct SendPipelines: Sendable {
 
     func knows(_ conversation: ConversationID) -> Bool { pipelines[conversation] != nil }
 
+    func isWelcome(in conversation: ConversationID) -> Bool { pipelines[conversation]?.isWelcome ?? false }
+    mutating func noteWelcome(in conversation: ConversationID) { change(conversation) { $0.isWelcome = true } }
+
     /// Makes the pipeline if there is none. Changing an optional element of a dictionary would allocate twice.
     private mutating func change<Value>(_ conversation: ConversationID, _ body: (inout SendPipeline) -> Value) -> Value
     {

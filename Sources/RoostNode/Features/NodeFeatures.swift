@@ -44,6 +44,7 @@ struct NodeFeatures {
             Assignment(CleanupDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(ErasureDuty()),
             Assignment(NewcomerDuty()),
+            Assignment(GroupErasureDuty()),
             removals.assignment(holders: ofFeatures.compactMap { $0.duty as? any RetentionHolder }),
             Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
             Assignment(FootprintDuty()),

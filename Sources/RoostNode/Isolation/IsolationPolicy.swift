@@ -24,7 +24,7 @@ struct IsolationPolicy: Sendable {
     private var ticksWithoutMajority: Int = 0
     private var sentAway: [DeviceKey: (tick: Int, refusalsLeft: Int)] = [:]
 
-    init(capacity: Int, electionMilliseconds: Int = 0) {
+    init(capacity: Int, electionMilliseconds: Int) {
         (self.capacity, delay) = (capacity, max(25, 2 * electionMilliseconds / 100))
     }
 

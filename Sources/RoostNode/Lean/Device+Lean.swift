@@ -9,9 +9,12 @@ extension Device {
     /// So many `user` frames are remembered.
     private static let maxToldProfiles: Int = 8
 
-    /// Every partition in which two people meet tells of a new profile, but a lean session is told once.
-    func isRepeatedProfile(_ text: ByteBuffer) -> Bool {
-        guard isLean, text.readableBytesView.starts(with: #"{"op":"user""#.utf8) else { return false }
+    /// Every partition in which two people meet tells of a new profile, but a lean session is told once. The user's own comes from
+    /// one partition, and comes again unchanged to say that their blocks or their account have changed.
+    func isRepeatedProfile(_ text: ByteBuffer, in conversation: ConversationID) -> Bool {
+        guard isLean, text.readableBytesView.starts(with: #"{"op":"user""#.utf8),
+            conversation != ConversationID(direct: user.id, user.id)
+        else { return false }
         let hash = StableHash.of(text.readableBytesView)
         guard !toldProfiles.contains(hash) else { return true }
         toldProfiles = toldProfiles.suffix(Self.maxToldProfiles - 1) + [hash]

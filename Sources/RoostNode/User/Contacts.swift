@@ -115,6 +115,7 @@ struct Contacts: NodePart {
             callback { contacts, result in
                 guard case .success(let found) = result else { return answer(.unavailable) }
                 guard found.first?.isBlocked != true else { return answer(.blocked) }
+                guard found.first?.isGuestAccount != true else { return contacts.enterKnown(guest, to: host, answer) }
                 contacts.leaders.ask(
                     WelcomesRead(by: [host], of: guest), of: contacts.context.partition(of: host),
                     contacts.callback { $0.enter(guest, to: host, by: $1, answer) })

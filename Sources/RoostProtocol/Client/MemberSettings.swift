@@ -10,7 +10,8 @@ package struct MemberSettings: Sendable, Hashable {
     package var hiddenAbove: UInt64?
     /// Seqs of the messages that they have deleted for themselves; sorted.
     package var hidden: [UInt64]
-    /// Their account is deleted. Nobody leaves a direct conversation, so this closes it instead.
+    /// Their account is deleted. Nobody leaves a direct conversation, so this closes it instead. In a group, it says that the
+    /// group is deleted.
     package var isGone: Bool
     package init(
         mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,

@@ -12,6 +12,7 @@ package struct Person: Sendable, Equatable {
     package var status: UserStatus?
     /// They cannot sign in. It is not set for a deleted account.
     package var isDisabled: Bool = false
+    package var isGuest: Bool = false
     /// It rises with each change of the other fields.
     package var revision: UInt64 = 0
     package init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
@@ -39,6 +40,7 @@ extension Person: JSONRecord {
         json.field("revision", revision)
         if let about { json.field("about", about) }
         if isBot { json.field("bot", true) }
+        if isGuest { json.field("guest", true) }
         json.field("status", ifPresent: status)
         if isDisabled { json.field("disabled", true) }
         if isDeleted { json.field("deleted", true) }

@@ -34,6 +34,7 @@ package struct ConversationFrame: TextFrame, Sendable {
             $0.field("id", conversation)
             $0.field("revision", ifPresent: revision)
             settings?.writeFields(to: &$0)
+            if settings?.isGone == true, !conversation.isDerived { $0.field("deleted", true) }
         }
         json.field("left", true)
     }

@@ -6,42 +6,71 @@ internal import RoostProtocol
 package import RoostServer
 
 extension ServerFeature {
-    package static let access = ServerFeature(parts: [InviteRoutes.self, AccessRoutes.self])
+    package static let access = ServerFeature(parts: [InviteRoutes.self, InviteCodeRoutes.self, AccessRoutes.self])
 }
 
-/// Invite links: to a conversation, by its owner and admins, and to sign up, by operators.
+/// Invite links: to a conversation, by its owner and admins, and to sign up, by operators and a team's people.
 struct InviteRoutes: FeaturePart {
     /// Up to a year.
     private static let lifetimes: ClosedRange<UInt32> = 1...31_622_400
     private static let uses: ClosedRange<UInt32> = 1...1_000_000
+    /// The most invites to sign up that a member has, so that nobody takes the room of the admins'.
+    private static let maxOfMember: Int = 20
 
     let services: Services
 
     func add(to table: RouteTable) {
         let (path, admin) = ("/api/conversations/:id/invites", ChangeMembersCommand.theOperator)
         table.post(path, .user) { try await create($0, to: $0.id("id"), by: $0.caller().user) }
-        table.get(path, .user) { try await list(to: $0.id("id"), for: $0.caller().user) }
+        table.get(path, .user) { try await list(invites(to: $0.id("id"), for: $0.caller().user), to: $0.id("id")) }
         table.delete(path + "/:invite", .user) { try await revoke($0, to: $0.id("id"), by: $0.caller().user) }
         table.post("/admin/invites", .admin) { try await create($0, to: nil, by: admin) }
-        table.get("/admin/invites", .admin) { _ in try await list(to: nil, for: admin) }
+        table.get("/admin/invites", .admin) { _ in try await list(invites(to: nil, for: admin), to: nil) }
         table.delete("/admin/invites/:invite", .admin) { try await revoke($0, to: nil, by: admin) }
-        table.get("/api/invites/:code", .anybody) { try await preview($0) }
-        table.post("/api/invites/:code/join", .user) { try await join($0, $0.caller().user) }
+        table.post(
+            "/api/team/invites", .user, .plain,
+            services.forTeam(isInviting: true) { request, caller in
+                if caller.account.role != .admin,
+                    try await invites(for: caller).count(where: { !$0.isUsedUp }) >= Self.maxOfMember
+                {
+                    throw Problem.limitExceeded("a member may have \(Self.maxOfMember) invites: revoke one first")
+                }
+                return try await create(request, to: nil, by: caller.account.user)
+            })
+        table.get(
+            "/api/team/invites", .user, .plain,
+            services.forTeam(isInviting: true) { try await list(invites(for: $1), to: nil) }
+        )
+        table.delete(
+            "/api/team/invites/:invite", .user, .plain,
+            services.forTeam(isInviting: true) { request, caller in
+                guard try await invites(for: caller).map(\.id).contains(request.id("invite")) else {
+                    throw Problem(.unknownInvite)
+                }
+                return try await revoke(request, to: nil, by: caller.account.user)
+            })
     }
 
     private func create(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response
     {
         let body = try request.json(mayBeEmpty: true)
+        let isOfTeam: Bool = conversation == nil && user != ChangeMembersCommand.theOperator
         // A typo would silently make a link that never ends.
-        try body.refuseFields(except: ["expires_in", "max_uses"] + (conversation == nil ? ["conversation_ids"] : []))
-        let (code, now) = (InviteCode(to: conversation), node.wall())
+        try body.refuseFields(
+            except: ["expires_in", "max_uses"] + (conversation == nil ? ["conversation_ids"] : [])
+                + (isOfTeam ? ["guest"] : []))
+        let grant: Invite.Grant? = try body.optional("guest") == true ? .guest : nil
+        let (code, now) = (conversation.map(InviteCode.init(to:)) ?? InviteCode(granting: grant), node.wall())
         let lifetime = try body.optional("expires_in", in: Self.lifetimes)
         var invite = Invite(
             id: code.id, creator: user, createdAt: now, expiresAt: lifetime.map { now + Int64($0) * 1_000_000 },
             maxUses: try body.optional("max_uses", in: Self.uses))
-        invite.groups = try await groups(body.optional("conversation_ids") ?? [])
+        invite.grant = grant
+        invite.groups = try await groups(body.optional("conversation_ids") ?? [], by: invite.sponsor)
         let listed: String = invite.groups.map(\.description).joined(separator: ",")
-        request.audit.set("invite=\(invite.id)" + (listed.isEmpty ? "" : " conversations=\(listed)"))
+        request.audit.set(
+            "invite=\(invite.id)" + (listed.isEmpty ? "" : " conversations=\(listed)")
+                + (grant == nil ? "" : " guest=true"))
         try await node.apply(
             ChangeInvitesCommand(of: conversation, by: user, .create(invite)),
             explaining: [
@@ -49,19 +78,21 @@ struct InviteRoutes: FeaturePart {
                     "a group may have \(Invite.maxOfConversation) invites, and the cluster \(Invite.maxSignUps) to sign up: revoke one first"
                 )
             ])
-        var response = Response.object {
+        return .secret {
             $0.fields(of: invite, to: conversation)
             $0.field("code", code.text)
         }
-        response.headers.add(name: "cache-control", value: "no-store")
-        return response
     }
 
     /// - Throws: 400 or 404 naming a conversation that nobody can join, 503.
-    private func groups(_ written: [String]) async throws -> [ConversationID] {
+    private func groups(_ written: [String], by sponsor: UserID?) async throws -> [ConversationID] {
         let groups: [ConversationID] = try ids(written, "conversation_ids", atMost: Invite.maxGroups)
         if let direct = groups.first(where: \.isDerived) {
             throw Problem.invalid("conversation_ids may name only groups and channels, and \(direct) is neither")
+        }
+        if let sponsor {
+            try await node.require(groups.map { SponsoredGroup($0, by: sponsor) }, as: "conversation_ids")
+            return groups
         }
         let found: [ConversationSnapshot?] = try await concurrently(groups) { [node] in
             try await node.ask(ConversationRead($0, for: nil))
@@ -73,9 +104,20 @@ struct InviteRoutes: FeaturePart {
         return groups
     }
 
-    private func list(to conversation: ConversationID?, for user: UserID) async throws -> Response {
-        let invites = try await node.ask(InvitesRead(of: conversation, for: user))
-        return Response.object { $0.objects("invites", invites) { $0.fields(of: $1, to: conversation) } }
+    /// A setup link is left out. Those of disabled users are not, because they work again unless they are revoked.
+    private func invites(to conversation: ConversationID?, for user: UserID) async throws -> [Invite] {
+        try await node.ask(InvitesRead(of: conversation, for: user)).filter { $0.grant != .admin }
+    }
+
+    private func invites(for caller: TeamCaller) async throws -> [Invite] {
+        let account = caller.account
+        return try await invites(to: nil, for: account.user).filter {
+            account.role == .admin || $0.creator == account.user
+        }
+    }
+
+    private func list(_ invites: [Invite], to conversation: ConversationID?) -> Response {
+        Response.object { $0.objects("invites", invites) { $0.fields(of: $1, to: conversation) } }
             .withCredential()
     }
 
@@ -83,24 +125,6 @@ struct InviteRoutes: FeaturePart {
     {
         try await node.apply(ChangeInvitesCommand(of: conversation, by: user, .revoke(request.id("invite"))))
         return .object { $0.field("status", "revoked") }
-    }
-
-    private func preview(_ request: Request) async throws -> Response {
-        var user: UserID?
-        if let token = request.bearerToken { user = try? await services.tokens.verify(token).user }
-        let listing = try await services.trying(code: request.code, by: user, from: request.address) {
-            try await node.ask(InviteRead($0.id, to: $0.conversation, for: user))
-        }
-        var response = Response.object { $0.field("conversation", listing) }
-        response.headers.add(name: "cache-control", value: "no-store")
-        return response
-    }
-
-    private func join(_ request: Request, _ user: UserID) async throws -> Response {
-        try await services.trying(code: request.code, by: user, from: request.address) { code in
-            guard let conversation = code.conversation else { throw Problem(.unknownInvite) }
-            return try await node.join(JoinCommand(conversation, as: user, by: code.id))
-        }
     }
 }
 
@@ -111,6 +135,9 @@ extension JSONText {
         field("expires_at", microseconds: invite.expiresAt)
         field("max_uses", invite.maxUses)
         field("uses", invite.uses)
-        if conversation == nil { field("conversation_ids", invite.groups) }
+        guard conversation == nil else { return }
+        field("conversation_ids", invite.groups)
+        field("guest", invite.grant == .guest)
+        field("creator_id", invite.sponsor)
     }
 }

@@ -10,7 +10,7 @@ extension ServerFeature {
     package static let accounts = ServerFeature(
         parts: [
             AccountRoutes.self, PasswordRoutes.self, ServerUserRoutes.self, AdminUserRoutes.self, PeopleListRoute.self,
-            LoginRoutes.self,
+            LoginRoutes.self, SecondFactorRoutes.self, ResetLinkRoutes.self,
         ], readKeys: AuthKeys.read)
 }
 
@@ -33,22 +33,26 @@ struct AccountRoutes: FeaturePart {
     func add(to table: RouteTable) {
         table.post("/api/register", .anybody) { try await register($0) }
         table.post("/api/login", .anybody) { try await login($0) }
-        table.get("/api/auth", .anybody) { _ in ways() }
+        table.get("/api/auth", .anybody) { _ in await ways() }
     }
 
-    private func ways() -> Response {
+    private func ways() async -> Response {
+        // The page must open even if nobody can say.
+        let team: Team? = await node.within(milliseconds: 2_500) { try? await node.team() }
         let auth = node.configuration.auth
         return .object {
             $0.field("passwords", auth.allowsPasswords)
-            $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
-            $0.field("list_people", auth.listsPeople)
+            $0.field("registration", node.isRegistrationOpen(with: team) ? "open" : "closed")
+            $0.field("list_people", auth.listsPeople || team != nil)
+            $0.field("team", team?.nameAndLogo)
+            if team?.membersInvite == true { $0.field("members_invite", true) }
             $0.field("previews", node.configuration.features.previews.isEnabled)
             $0.issuers(of: auth)
         }
     }
 
     private func register(_ request: Request) async throws -> Response {
-        let code = try requiredCode(in: request)
+        let code = try await requiredCode(in: request)
         try services.limits.admitRegistration(from: request.address)
         let credentials = try Credentials(request.json())
         let user: UserID? = UsernameRules.userID(of: credentials.username)
@@ -77,6 +81,7 @@ struct AccountRoutes: FeaturePart {
         let account = try await services.accounts.create(
             username: credentials.username, password: credentials.password, role: role, from: request.address,
             invite: invite)
+        services.audit.record(.registered, of: account, from: request.address, what: invite.map { "invite=\($0.id)" })
         return .object {
             $0.field("message", "user \(account.username) is registered")
             $0.field("user_id", account.user.description)
@@ -85,8 +90,8 @@ struct AccountRoutes: FeaturePart {
     }
 
     /// Nil while anybody may register. Any user can invite to a group, so such a code does not open the cluster.
-    private func requiredCode(in request: Request) throws -> String? {
-        guard !node.configuration.auth.isRegistrationOpen else { return nil }
+    private func requiredCode(in request: Request) async throws -> String? {
+        guard try await !node.isRegistrationOpen(with: node.team()) else { return nil }
         let code: String? = try? request.json().optional("invite")
         guard let code, node.configuration.auth.allowsPasswords, InviteCode(code)?.conversation == nil else {
             throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
@@ -108,7 +113,9 @@ struct AccountRoutes: FeaturePart {
         guard role == .user || account.role == .admin else {
             throw Problem.forbidden("the account does not have this role")
         }
-        let issued = try await services.tokens.issue(to: account, role: role, device: device)
+        try await services.requireCode(of: account, in: request)
+        let issued = try await services.tokenAfterPassword(of: account, role: role, device: device)
+        services.audit.record(.login, of: account, from: request.address)
         return .json { $0.token(issued, of: account.user) }
     }
 
@@ -123,12 +130,17 @@ struct AccountRoutes: FeaturePart {
 extension JSONText {
     mutating func token(_ issued: TokenAuthority.Issued, of user: UserID, username: String? = nil) {
         object {
-            $0.field("access_token", issued.token)
-            $0.field("token_type", "bearer")
-            $0.field("expires_in", issued.expiresIn)
-            $0.field("user_id", user.description)
+            $0.fields(of: issued, for: user)
             $0.field("username", ifPresent: username)
         }
+    }
+
+    mutating func fields(of issued: TokenAuthority.Issued, for user: UserID) {
+        field("access_token", issued.token)
+        field("token_type", "bearer")
+        field("expires_in", issued.expiresIn)
+        field("user_id", user.description)
+        if issued.mustEnrol { field("totp_required", true) }
     }
 }
 

@@ -39,8 +39,7 @@ struct AdminUserRoutes: FeaturePart {
     private func list(_ request: Request) async throws -> Response {
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
         let after = try request.query("after", as: UserID.self)
-        let accounts = try await node.askAll { _ in AccountsRead(after: after, limit: limit) }
-        let page = Array(accounts.joined().sorted { $0.user < $1.user }.prefix(Int(limit)))
+        let page = try await node.accounts(after: after, limit: limit)
         var response = Response.json { $0.objects(page) { $0.fields(of: $1) } }
         if page.count == Int(limit), let last = page.last {
             let next = "</admin/users?after=\(last.user)&limit=\(limit)>; rel=\"next\""
@@ -72,7 +71,7 @@ struct AdminUserRoutes: FeaturePart {
         let isBot: Bool = try request.json().optional("bot") ?? false
         var account = try await services.accounts.create(
             username: credentials.username, password: credentials.password,
-            role: credentials.role ?? .user, from: request.address, byOperator: true)
+            role: credentials.role ?? .user, from: request.address, byOperator: true, isBot: isBot)
         if isBot {
             try await node.changeAccount(of: account.user, .profile(ProfileChange(isBot: true)))
             account.profile.isBot = true
@@ -112,7 +111,7 @@ struct AdminUserRoutes: FeaturePart {
     private func setRole(of user: UserID, _ request: Request) async throws -> Response {
         let role: AccountRole = try request.json().required("role")
         request.audit.set("role=\(role.name)")
-        try await node.apply(SetRoleCommand(user, role))
+        try await node.apply(SetRoleCommand(user, role), explaining: [.conflict: .guestAsAdmin])
         services.gate.forget(user)
         return .object { $0.field("status", "updated") }
     }
@@ -202,6 +201,8 @@ extension JSONText {
         field("role", account.role.name)
         field("disabled", account.disabled)
         field("deleted", account.isDeleted)
+        if account.isGuest { field("guest", true) }
+        if account.security.factor != nil { field("totp", true) }
         field("linked_to", ifPresent: account.signOn.linkedTo)
         field("created_at", Timestamps.rfc3339(account.createdAt))
     }

@@ -1,4 +1,5 @@
 internal import RoostChat
+internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
@@ -8,9 +9,9 @@ struct PasswordRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/token", .user) { try await renew($0.caller()) }
-        table.put("/api/me/password", .user) { try await change($0) }
-        table.delete("/api/me", .user) { try await delete($0) }
+        table.post("/api/token", .userOrGuest) { try await renew($0.caller()) }
+        table.put("/api/me/password", .userOrGuest) { try await change($0) }
+        table.delete("/api/me", .userOrGuest) { try await delete($0) }
     }
 
     /// Issues a token like the caller's, with a fresh lifetime.
@@ -23,10 +24,7 @@ struct PasswordRoutes: FeaturePart {
         guard node.configuration.auth.allowsPasswords || account.passwordHash.isEmpty else {
             throw Problem.forbidden("this server no longer takes passwords: sign in another way")
         }
-        return try await token(for: account, caller)
-    }
-
-    private func token(for account: AccountRecord, _ caller: Caller) async throws -> Response {
+        if caller.credential == .own, try await node.lacksFactor(account) { throw Problem.factorRequired }
         let issued = try await services.tokens.issue(to: account, role: caller.role, device: caller.device)
         return .json { $0.token(issued, of: caller.user) }
     }
@@ -36,17 +34,19 @@ struct PasswordRoutes: FeaturePart {
         let caller = try request.caller()
         let body = try request.json()
         let new: String = try body.required("new")
-        let account = try await account(of: caller, with: body.required("old"), as: "old", request)
+        let account = try await services.account(confirmedBy: body.required("old"), as: "old", request)
         try services.accounts.require(new, of: account.role)
         let hash = try await services.accounts.passwords.hash(new, for: .init(request.address, caller.user))
         // Hashing is slow, and the token may have been revoked or the password reset in the meantime.
         try await services.gate.confirm(caller)
         try await node.apply(ChangeAccountCommand(caller.user, .passwordHash(hash, replacing: account.passwordHash)))
         services.gate.forget(caller.user)
+        services.audit.record(.passwordChanged, of: account, from: request.address)
         guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash,
             !changed.disabled
         else { throw Problem.unauthorized("the account was changed meanwhile: log in again") }
-        return try await token(for: changed, caller)
+        let issued = try await services.tokenAfterPassword(of: changed, role: caller.role, device: caller.device)
+        return .json { $0.token(issued, of: caller.user) }
     }
 
     /// One log entry ends the account. Its leader cleans up afterwards, whatever happens to this node.
@@ -55,19 +55,24 @@ struct PasswordRoutes: FeaturePart {
         let body = try request.json(mayBeEmpty: true)
         let cleanup: AccountCleanup = try request.accountCleanup()
         if let password: String = try body.optional("password") {
-            _ = try await account(of: caller, with: password, as: "password", request)
+            _ = try await services.account(confirmedBy: password, as: "password", request)
         }
-        try await services.gate.confirm(caller)
+        let account = try await services.gate.confirm(caller)
+        if account.role == .admin, try await node.team() != nil { try await node.requireAdmin(besides: account.user) }
+        try await services.requireCode(of: account, in: request)
         defer { services.gate.forget(caller.user) }
         try await node.changeAccount(of: caller.user, .deleted(cleanup))
+        services.audit.record(.accountDeleted, of: account, from: request.address)
         return .object { $0.field("status", "deleted") }
     }
+}
 
-    private func account(
-        of caller: Caller, with password: String, as field: String, _ request: Request
-    ) async throws -> AccountRecord {
+extension Services {
+    /// Returns the caller's account if this is its password.
+    func account(confirmedBy password: String, as field: String, _ request: Request) async throws -> AccountRecord {
+        let caller = try request.caller()
         let guesser = Guesser(user: caller.user, address: request.address, token: caller.token.id)
-        guard let account = try await services.accounts.account(with: password, by: guesser) else {
+        guard let account = try await accounts.account(with: password, by: guesser, failure: .passwordFailed) else {
             throw Problem.forbidden("\(field) is not the password")
         }
         return account

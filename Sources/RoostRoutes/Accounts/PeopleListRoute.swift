@@ -18,7 +18,7 @@ struct PeopleListRoute: FeaturePart {
     }
 
     private func list(_ request: Request) async throws -> Response {
-        guard node.configuration.auth.listsPeople else {
+        if !node.configuration.auth.listsPeople, try await node.team() == nil {
             throw Problem(.notFound, "people_off", "this server lists no people: its operator can set auth.list_people")
         }
         let caller: Caller = try request.caller(calls: node.callsOfAll)

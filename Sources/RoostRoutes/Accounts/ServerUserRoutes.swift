@@ -65,7 +65,9 @@ struct ServerUserRoutes: FeaturePart {
         }
 
         defer { services.gate.forget(user) }
-        if former == nil, try await !node.ensureAccount(user, username: username, name: shown.name) {
+        if former == nil,
+            try await !node.ensureAccount(user, username: username, name: shown.name, isBot: profile.isBot == true)
+        {
             // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
             return try await upsert(request)
         }

@@ -8,7 +8,7 @@ package import RoostServer
 
 extension ServerFeature {
     package static let adminConversations: ServerFeature = ServerFeature(
-        parts: [AdminConversationRoutes.self, AdminGroupsRoute.self])
+        parts: [AdminConversationRoutes.self, AdminGroupsRoute.self, GroupDeletionRoutes.self])
 }
 
 /// Conversations as an operator sees them.

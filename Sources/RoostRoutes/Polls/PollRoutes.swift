@@ -13,7 +13,7 @@ struct PollRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/conversations/:id/messages/:seq/votes", .user) { try await votes($0) }
+        table.get("/api/conversations/:id/messages/:seq/votes", .userOrGuest) { try await votes($0) }
     }
 
     private func votes(_ request: Request) async throws -> Response {

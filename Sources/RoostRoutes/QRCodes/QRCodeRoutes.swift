@@ -16,7 +16,7 @@ struct QRCodeRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         // The text is in the body because an invite link is a secret, and proxies log URLs.
-        table.post("/api/qr-code", .user) { try encode($0) }
+        table.post("/api/qr-code", .enrolling) { try encode($0) }
     }
 
     private func encode(_ request: Request) throws -> Response {

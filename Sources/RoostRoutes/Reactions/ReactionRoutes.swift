@@ -12,7 +12,7 @@ struct ReactionRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/conversations/:id/messages/:seq/reactions", .user) {
+        table.get("/api/conversations/:id/messages/:seq/reactions", .userOrGuest) {
             try await reactions($0.seq("seq"), $0.id("id"), $0.caller())
         }
     }

@@ -22,7 +22,7 @@ struct ReportRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/reports", .user) { try await report($0, $0.caller()) }
+        table.post("/api/reports", .userOrGuest) { try await report($0, $0.caller()) }
         table.get("/admin/reports", .admin) {
             try await list(limit: $0.query("limit", in: 0...Self.maxListed) ?? Self.maxListed)
         }

@@ -20,7 +20,7 @@ struct LinkRoutes: FeaturePart {
     func add(to table: RouteTable) {
         table.put("/admin/users/:id/link", .admin) { try await link($0.user("id"), to: identity("to", in: $0)) }
         table.delete("/admin/users/:id/link", .admin) { request in
-            try await unlink(account(request.user("id")))
+            try await unlink(node.livingAccount(request.user("id")))
             return .object { $0.field("status", "unlinked") }
         }
         table.post("/admin/readmissions", .admin) { try await readmit(identity("username", in: $0)) }
@@ -40,15 +40,8 @@ struct LinkRoutes: FeaturePart {
         return (name, id)
     }
 
-    private func account(_ user: UserID) async throws -> AccountRecord {
-        guard let account = try await node.ask(AccountRead(user)), !account.isDeleted else {
-            throw Problem(.unknownUser)
-        }
-        return account
-    }
-
     private func link(_ user: UserID, to identity: Identity) async throws -> Response {
-        let account: AccountRecord = try await account(user)
+        let account: AccountRecord = try await node.livingAccount(user)
         let other: AccountRecord? = try await node.account(behind: identity.id).flatMap {
             $0.user == user || $0.isDeleted ? nil : $0
         }
@@ -103,7 +96,9 @@ struct LinkRoutes: FeaturePart {
             var account = AccountRecord(
                 user: user, username: name, passwordHash: "", role: .user, createdAt: node.wall())
             account.signOn.linkedTo = identity.name
-            try await node.apply(account)
+            let signUp = try await SignUp(account, at: node)
+            try await node.apply(signUp.account)
+            await signUp.joinGroups(at: node)
             return try await link(user, to: identity)
         }
         throw Problem.limitExceeded("no further name can be made for \(identity.name): create an account, and link it")

@@ -46,6 +46,7 @@ struct LoginRoutes: FeaturePart {
         let issued = try await services.tokens.issue(
             to: account, role: .user, device: device, isRenewable: false,
             lifetimeSeconds: outcome.issuer.login?.lifetimeSeconds)
+        services.audit.record(.login, of: account, from: request.address, what: "issuer=\(outcome.issuer.name)")
         return .json { $0.token(issued, of: account.user, username: account.username) }
     }
 

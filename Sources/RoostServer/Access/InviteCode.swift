@@ -5,13 +5,19 @@ package import RoostCore
 package import RoostModel
 
 /// The secret in an invite link: the conversation's id, which says whom to ask, and 128 random bits. A code to sign up
-/// has only the random bits.
+/// has only the random bits, and one more byte if it grants something.
 package struct InviteCode: Sendable, Equatable {
     private static let secretBytes = 16
 
     package let text: String
     package let conversation: ConversationID?
     package let id: InviteID
+    /// Whether it was made for a guest or an admin. That is known even after the invite is forgotten.
+    let hasGrant: Bool
+
+    package init(granting grant: Invite.Grant?) {
+        self.init(bytes: randomBytes(Self.secretBytes) + (grant.map { [$0.rawValue] } ?? []))
+    }
 
     package init(to conversation: ConversationID?) {
         self.init(bytes: (conversation?.uuid.bytes ?? []) + randomBytes(Self.secretBytes))
@@ -19,7 +25,7 @@ package struct InviteCode: Sendable, Equatable {
 
     package init?(_ text: some StringProtocol) {
         guard let bytes = Base64URL.decode(text.utf8.prefix(64)),
-            bytes.count == Self.secretBytes || bytes.count == 16 + Self.secretBytes
+            [0, 1, 16].contains(bytes.count - Self.secretBytes)
         else { return nil }
         self.init(bytes: Array(bytes))
     }
@@ -30,7 +36,8 @@ package struct InviteCode: Sendable, Equatable {
             return (try? buffer.readUUID()) ?? .zero
         }
         text = Base64URL.encode(bytes)
-        conversation = bytes.count > Self.secretBytes ? ConversationID(uuid(bytes)) : nil
+        hasGrant = bytes.count == Self.secretBytes + 1
+        conversation = bytes.count == 16 + Self.secretBytes ? ConversationID(uuid(bytes)) : nil
         id = InviteID(uuid(SHA256.hash(data: bytes)))
     }
 }

@@ -1,34 +1,43 @@
 internal import NIOHTTP1
 package import RoostChat
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 package import RoostNode
 internal import RoostProtocol
 
-/// An operator's invite that was valid a moment ago, and the groups that it leads into.
+/// An invite to sign up that was valid a moment ago, and the groups that it leads into.
 package struct SignUpInvite: Sendable {
-    /// How long the answer to a sign-up waits for its groups.
-    private static let joiningMilliseconds: Int = 3_000
-
-    let id: InviteID
+    package let id: InviteID
+    package let grant: Invite.Grant?
+    /// It is nil for an operator's invite, which does not show its groups.
+    package let listings: [Listing]?
     let groups: [ConversationID]
     /// Whether the sign-up fails without it.
     private var isRequired: Bool = true
 
-    /// Uses nothing up.
+    /// Uses nothing up. What a user has made counts only as far as they could still make it.
     /// - Throws: 404 if the invite does not admit the user, 503.
     package init(_ id: InviteID, for user: UserID?, at node: any NodeService) async throws {
         _ = try await node.ask(InviteRead(id, to: nil, for: user))
-        let all: [Invite] = try await node.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator))
-        (self.id, groups) = (id, all.first { $0.id == id }?.groups ?? [])
+        guard let invite = try await node.backedInvite(id, to: nil) else { throw Problem(.inviteEnded) }
+        (self.id, grant) = (id, invite.grant)
+        guard let sponsor = invite.sponsor else {
+            (groups, listings) = (invite.groups, nil)
+            return
+        }
+        let open = try await node.listings(of: invite.groups.map { SponsoredGroup($0, by: sponsor) })
+        // A guest would find nothing at all.
+        if grant == .guest, open.isEmpty, !invite.groups.isEmpty { throw Problem(.inviteEnded) }
+        (groups, listings) = (open.map(\.id), open)
     }
 
-    /// Where nobody needs one, an invite counts only if it leads into groups. Any other code is ignored.
+    /// Where nobody needs one, an invite counts only if it leads into groups or grants something. Any other code is ignored.
     package static func intoGroups(in request: Request, for user: UserID?, at node: any NodeService) async throws
         -> SignUpInvite?
     {
         let text: String? = try? request.json().optional("invite")
         guard let code = text.flatMap({ InviteCode($0) }), code.conversation == nil else { return nil }
+        if code.hasGrant { return try await SignUpInvite(code.id, for: user, at: node) }
         do {
             var invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
             invite.isRequired = false
@@ -51,23 +60,26 @@ package struct SignUpInvite: Sendable {
             if isRequired || error.status != .notFound { throw error }
             return nil
         }
-        guard !groups.isEmpty else { return self }
-        let busy: Problem = .unavailable("too many new users are waiting to join their groups: try again later")
-        try await node.apply(Newcomer(account, joining: groups), explaining: [.limitExceeded: busy])
         return self
     }
+}
 
-    /// Call this after the account is stored, so that the user's first list has the groups. It cannot fail, because
-    /// `NewcomerDuty` does what is left.
-    func admit(_ account: AccountRecord, at node: any NodeService) async {
-        guard !groups.isEmpty else { return }
-        let newcomer: Newcomer = Newcomer(account, joining: groups)
-        await node.within(milliseconds: Self.joiningMilliseconds) {
-            let results: [CommandResult]? = try? await concurrently(newcomer.admissions) {
-                await node.propose(Command($0))
-            }
-            guard results?.allSatisfy(AdmitNewcomerCommand.isFinal) == true else { return }
-            _ = await node.propose(Command(ForgetNewcomerCommand(newcomer.key)))
+extension NodeService {
+    /// The result is nil for an invite that is unknown or has expired.
+    /// - Throws: 404 if its maker could not make it any more.
+    @discardableResult
+    package func backedInvite(_ id: InviteID, to conversation: ConversationID?) async throws -> Invite? {
+        let unknown = Problem(.unknownInvite)
+        let all = try await ask(
+            InvitesRead(of: conversation, for: ChangeMembersCommand.theOperator),
+            explaining: [.unknownConversation: unknown, .notMember: unknown, .notAllowed: unknown])
+        guard let invite = all.first(where: { $0.id == id }) else { return nil }
+        // An import may have left the maker out.
+        guard let sponsor = invite.sponsor, let maker = try await ask(AccountRead(sponsor)) else { return invite }
+        guard maker.backs(invite), conversation == nil ? try await team()?.letsInvite(maker) == true : true else {
+            throw Problem(
+                .notFound, "unknown_invite", "whoever made this invite may no longer invite: ask for a new one")
         }
+        return invite
     }
 }

@@ -16,6 +16,7 @@ package final class AccountGate: Sendable {
         package var disabled: Bool
         var revocations: TokenRevocations
         var signOn: SignOn
+        var isGuest: Bool
         /// Never cached, because a list must show a conversation as soon as it is made.
         var footprint: PartitionSet?
     }
@@ -31,12 +32,13 @@ package final class AccountGate: Sendable {
 
     init(node: any NodeService) { self.node = node }
 
-    /// Returns the user's footprint if it has just been read.
     /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token.
-    func check(_ caller: Caller, onlyReading: Bool) async throws(Problem) -> PartitionSet? {
-        let standing = try await account(caller.user, onlyReading: onlyReading)
+    func check(_ caller: Caller, onlyReading: Bool) async throws(Problem) -> Standing {
+        guard let standing = try await account(caller.user, onlyReading: onlyReading) else {
+            throw Problem(.accountDisabled)
+        }
         try Self.check(caller, against: standing)
-        return standing?.footprint
+        return standing
     }
 
     /// Like `check`, but always asks the leader. For calls whose effect would outlast a revocation, such as a new token.
@@ -47,8 +49,8 @@ package final class AccountGate: Sendable {
         return account
     }
 
-    private static func check(_ caller: Caller, against standing: Standing?) throws(Problem) {
-        guard let standing, !standing.disabled else { throw .unauthorized("the account is disabled") }
+    private static func check(_ caller: Caller, against standing: Standing) throws(Problem) {
+        guard !standing.disabled else { throw .unauthorized("the account is disabled") }
         if case .apiKey = caller.credential { return }
         guard standing.revocations.permits(caller.token, on: caller.device) else {
             let isUndated = caller.credential == .provider && caller.token.generation == 0
@@ -86,8 +88,12 @@ package final class AccountGate: Sendable {
 
     private static func standing(of account: AccountRecord) -> Standing {
         Standing(
-            role: account.role, disabled: account.disabled, revocations: account.revocations, signOn: account.signOn)
+            role: account.role, disabled: account.disabled, revocations: account.revocations, signOn: account.signOn,
+            isGuest: account.isGuest)
     }
+
+    /// Waits until no node has an entry from before now.
+    package func outwait() async throws { try await Task.sleep(for: .microseconds(Self.lifetime)) }
 
     /// Drops the cached entry after the account was changed through this node.
     package func forget(_ user: UserID) { entries.withLockedValue { $0[user] = nil } }

@@ -14,6 +14,7 @@ package struct Accounts: Sendable {
     let node: any NodeService
     package let passwords: PasswordHasher
     let limits: CallLimits
+    let audit: AccountAudit
 
     /// - Parameters:
     ///   - address: who asks for it.
@@ -22,7 +23,7 @@ package struct Accounts: Sendable {
     /// - Throws: 400, 409 where the name is taken, 503.
     package func create(
         username: String, password: String, role: AccountRole, from address: ClientAddress, byOperator: Bool = false,
-        invite: SignUpInvite? = nil
+        invite: SignUpInvite? = nil, isBot: Bool = false
     ) async throws -> AccountRecord {
         guard let folded = UsernameRules.fold(username) else {
             throw Problem.invalid(
@@ -31,7 +32,7 @@ package struct Accounts: Sendable {
                     + "single spaces in between; not a UUID"
             )
         }
-        try require(password, of: role, byOperator: byOperator)
+        try require(password, of: invite?.grant == .admin ? .admin : role, byOperator: byOperator)
         let user = UserID(foldedUsername: folded)
         // Asked first so that a taken name costs no password hash.
         guard try await node.ask(AccountRead(user)) == nil else { throw Self.taken }
@@ -39,9 +40,9 @@ package struct Accounts: Sendable {
             user: user, username: UsernameRules.shown(username),
             passwordHash: try await passwords.hash(password, for: .init(address, user)), role: role,
             createdAt: node.wall())
-        let used: SignUpInvite? = try await invite?.use(for: account, at: node)
-        let stored: AccountRecord = try await store(account)
-        await used?.admit(stored, at: node)
+        let signUp = try await SignUp(account, invite: invite, isBot: isBot, at: node)
+        let stored: AccountRecord = try await store(signUp.account)
+        await signUp.joinGroups(at: node)
         return stored
     }
 
@@ -75,10 +76,10 @@ package struct Accounts: Sendable {
 
     /// Nil for a wrong password, an unknown name and a disabled account alike, after the same work.
     /// - Throws: 403, 429, 503.
-    package func account(with password: String, by guesser: Guesser) async throws -> AccountRecord? {
-        guard node.configuration.auth.allowsPasswords else {
-            throw Problem(.forbidden, "passwords_disabled", "passwords are turned off: sign in through the application")
-        }
+    package func account(with password: String, by guesser: Guesser, failure: AccountAudit.Event = .loginFailed)
+        async throws -> AccountRecord?
+    {
+        try requirePasswords()
         guard password.utf8.count <= Self.passwordLength.upperBound else { return nil }
         let wait = try limits.admitLogin(of: guesser)
         var account: AccountRecord?
@@ -88,8 +89,15 @@ package struct Accounts: Sendable {
         let matches = try await passwords.verify(
             password, against: account?.passwordHash, for: .init(guesser.address, account?.user))
         if let account, matches, !account.disabled { return account }
+        audit.record(failure, of: account, from: guesser.address)
         if wait == nil { limits.loginFailed(of: guesser) }
         return nil
+    }
+
+    package func requirePasswords() throws(Problem) {
+        guard node.configuration.auth.allowsPasswords else {
+            throw Problem(.forbidden, "passwords_disabled", "passwords are turned off: sign in through the application")
+        }
     }
 
     /// A password would be a way in that the user's identity provider cannot close.

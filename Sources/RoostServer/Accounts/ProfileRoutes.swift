@@ -14,11 +14,11 @@ struct ProfileRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/me", .user, .light) { try await get($0.caller()) }
-        table.put("/api/me", .user) { try await change($0) }
-        table.get("/api/settings", .user) { try await settings(of: $0.caller()) }
-        table.put("/api/settings", .user) { try await changeSettings($0, $0.caller()) }
-        table.post("/api/settings", .user) { try await changeSettings($0, $0.caller()) }
+        table.get("/api/me", .enrolling, .light) { try await get($0.caller()) }
+        table.put("/api/me", .userOrGuest) { try await change($0) }
+        table.get("/api/settings", .userOrGuest) { try await settings(of: $0.caller()) }
+        table.put("/api/settings", .userOrGuest) { try await changeSettings($0, $0.caller()) }
+        table.post("/api/settings", .userOrGuest) { try await changeSettings($0, $0.caller()) }
     }
 
     private func get(_ caller: Caller) async throws -> Response {
@@ -26,6 +26,7 @@ struct ProfileRoutes: FeaturePart {
         return .object {
             $0.profile(of: account, at: node.wall())
             $0.fields(of: account.quiet, at: node.wall())
+            $0.security(of: account, at: node.wall())
             $0.uploadLimit(of: node.configuration)
             $0.field("group_call_url", ifPresent: node.configuration.features.calls.groupURL)
         }

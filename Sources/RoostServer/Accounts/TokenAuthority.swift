@@ -24,6 +24,7 @@ package final class TokenAuthority: Sendable {
     package struct Issued: Sendable {
         package var token: String
         package var expiresIn: Int
+        package var mustEnrol: Bool = false
     }
 
     private struct Keys {
@@ -51,7 +52,7 @@ package final class TokenAuthority: Sendable {
     ///   - isRenewable: false if an identity provider must vouch for the user again when the token expires.
     package func issue(
         to account: AccountRecord, role: AccountRole, device: DeviceID? = nil, isRenewable: Bool = true,
-        lifetimeSeconds: Int? = nil
+        lifetimeSeconds: Int? = nil, mustEnrol: Bool = false
     ) async throws -> Issued {
         let lifetimeSeconds: Int = lifetimeSeconds ?? self.lifetimeSeconds
         await sync(always: true)
@@ -63,11 +64,11 @@ package final class TokenAuthority: Sendable {
         let claims = TokenClaims(
             iss: Self.issuer, aud: audience, sub: account.user.description, iat: now, exp: now + lifetimeSeconds,
             jti: await node.makeUUID().description, gen: account.revocations.generation, role: role.name,
-            device: device?.text, isRenewable: isRenewable)
+            device: device?.text, isRenewable: isRenewable, mustEnrol: mustEnrol)
         let token: String = ServiceKey.jwt(header: TokenHeader.text(kid: kid), claims: claims.text) { signed in
             signed.withUnsafeBytes { Data(authenticator.code(for: $0)) }
         }
-        return Issued(token: token, expiresIn: lifetimeSeconds)
+        return Issued(token: token, expiresIn: lifetimeSeconds, mustEnrol: mustEnrol)
     }
 
     /// Whether a token names this issuer. That proves nothing, but says who has to verify it.
@@ -124,7 +125,7 @@ package final class TokenAuthority: Sendable {
         return Caller(
             user: user, role: role, device: device,
             token: TokenStamp(id: id, generation: claims.gen, expires: Int64(claims.exp)), issued: Double(claims.iat),
-            isRenewable: claims.isRenewable)
+            isRenewable: claims.isRenewable, mustEnrol: claims.mustEnrol)
     }
 
     // MARK: Keys

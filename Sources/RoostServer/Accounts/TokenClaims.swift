@@ -20,6 +20,7 @@ struct TokenClaims: Equatable {
     /// If set, the token is valid only for this device.
     var device: String?
     var isRenewable: Bool = true
+    var mustEnrol: Bool = false
 }
 
 extension TokenClaims {
@@ -30,7 +31,7 @@ extension TokenClaims {
                 iss: json.required("iss"), aud: json.required("aud"), sub: json.required("sub"),
                 iat: json.required("iat"), exp: json.required("exp"), jti: json.required("jti"),
                 gen: json.required("gen"), role: json.required("role"), device: json.optional("device_id"),
-                isRenewable: json.optional("renewable") ?? true)
+                isRenewable: json.optional("renewable") ?? true, mustEnrol: json.optional("totp_required") ?? false)
         }
         guard let claims else { return nil }
         self = claims
@@ -48,6 +49,7 @@ extension TokenClaims {
             $0.field("role", role)
             $0.field("device_id", ifPresent: device)
             if !isRenewable { $0.field("renewable", false) }
+            if mustEnrol { $0.field("totp_required", true) }
         }
     }
 }

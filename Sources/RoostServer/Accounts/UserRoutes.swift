@@ -15,30 +15,37 @@ struct UserRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/users", .user) { try await list($0) }
-        table.get("/api/blocks", .user, .light) { try await blocked(by: $0.caller()) }
-        table.put("/api/blocks/:user", .user) { try await set($0.user("user"), true, $0.caller()) }
-        table.delete("/api/blocks/:user", .user) { try await set($0.user("user"), false, $0.caller()) }
+        table.get("/api/users", .userOrGuest) { try await list($0) }
+        table.get("/api/blocks", .userOrGuest, .light) { try await blocked(by: $0.caller()) }
+        table.put("/api/blocks/:user", .userOrGuest) { try await set($0.user("user"), true, $0.caller()) }
+        table.delete("/api/blocks/:user", .userOrGuest) { try await set($0.user("user"), false, $0.caller()) }
     }
 
     /// Looks up users by the beginning of a name, by id, or one by name.
     private func list(_ request: Request) async throws -> Response {
+        let guest: UserID? = try request.caller().guest
         if let beginning = request.query("q") {
             let found: [Person] = try await node.people(
-                named: beginning, as: "q", for: request.caller(calls: node.callsOfAll).user,
+                named: beginning, as: "q", for: request.caller(calls: node.callsOfAll).user, isGuest: guest != nil,
                 limit: request.query("limit", in: 1...Self.maxFound) ?? 20)
             return .json { $0.value(found) }
         }
         if request.query("ids") != nil {
             let users = try request.users("ids", atMost: Self.maxListed)
             let people = try await node.people(users)
-            return .json { $0.value(users.compactMap { people[$0] }) }
+            let shown = try await node.visible(users.compactMap { people[$0] }, toGuest: guest)
+            return .json { $0.value(shown) }
         }
         guard let name = request.query("username") else { throw Problem.missing("username") }
-        guard let user = UsernameRules.userID(of: name), let person = try await node.people([user])[user] else {
+        guard let user = UsernameRules.userID(of: name), let person = try await person(user, for: request.caller())
+        else {
             throw Problem(.unknownUser)
         }
         return .json { $0.value(person) }
+    }
+
+    private func person(_ user: UserID, for caller: Caller) async throws -> Person? {
+        try await node.visible(Array(node.people([user]).values), toGuest: caller.guest).first
     }
 
     private func blocked(by caller: Caller) async throws -> Response {
@@ -50,7 +57,7 @@ struct UserRoutes: FeaturePart {
     /// Changes the account first, which stops first messages and group invitations. Safe to retry after a failure.
     private func set(_ other: UserID, _ isBlocked: Bool, _ caller: Caller) async throws -> Response {
         guard other != caller.user else { throw Problem.invalid("nobody can block themselves") }
-        if isBlocked, try await node.people([other]).isEmpty { throw Problem(.unknownUser) }
+        if isBlocked, try await person(other, for: caller) == nil { throw Problem(.unknownUser) }
         try await node.changeAccount(of: caller.user, isBlocked ? .block(other) : .unblock(other))
         try await node.apply(SetBlockedCommand(other, by: caller.user, isBlocked))
         return .object { $0.field("status", isBlocked ? "blocked" : "unblocked") }
@@ -58,7 +65,8 @@ struct UserRoutes: FeaturePart {
 }
 
 extension NodeService {
-    package func people(named beginning: String, as field: String, for viewer: UserID, limit: UInt32) async throws
+    package func people(named beginning: String, as field: String, for viewer: UserID, isGuest: Bool, limit: UInt32)
+        async throws
         -> [Person]
     {
         let beginning = beginning.split(separator: " ", omittingEmptySubsequences: true).joined(separator: " ")
@@ -69,13 +77,14 @@ extension NodeService {
                 "\(field) must have at least \(UserRoutes.minBeginning) letters, and at most \(DisplayName.maxBytes) bytes"
             )
         }
-        let read = FindPeopleRead(named: beginning, for: viewer, limit: limit)
+        // Most of those who are found may be hidden from a guest.
+        let read = FindPeopleRead(named: beginning, for: viewer, limit: isGuest ? 200 : limit)
         // An exact match of the username comes first in the results.
         let exact = UsernameRules.userID(of: String(beginning.trimmingPrefix("@")))
         func rank(_ person: Person) -> (Int, String, UserID) {
             (person.user == exact ? 0 : 1, person.name ?? person.username, person.user)
         }
         let found = try await askAll { _ in read }.joined().sorted { rank($0) < rank($1) }
-        return Array(found.prefix(Int(limit)))
+        return try await Array(visible(found, toGuest: isGuest ? viewer : nil).prefix(Int(limit)))
     }
 }

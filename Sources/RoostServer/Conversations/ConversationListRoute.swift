@@ -17,7 +17,7 @@ struct ConversationListRoute: FeaturePart {
 
     let services: Services
 
-    func add(to table: RouteTable) { table.get("/api/conversations", .user, .light) { try await list($0) } }
+    func add(to table: RouteTable) { table.get("/api/conversations", .userOrGuest, .light) { try await list($0) } }
 
     private func list(_ request: Request) async throws -> Response {
         var page: ConversationListRead = try request.conversationPage(of: request.caller().user)

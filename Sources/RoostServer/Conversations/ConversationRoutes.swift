@@ -16,9 +16,11 @@ struct ConversationRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.post("/api/conversations", .user) { try await create($0) }
-        table.get("/api/conversations/:id", .user, .light) { try await node.answer($0.id("id"), for: $0.caller().user) }
-        table.get("/api/conversations/:id/members", .user) { try await members($0, $0.id("id"), $0.caller()) }
-        table.post("/api/conversations/:id/members", .user) { try await change($0, $0.id("id")) }
+        table.get("/api/conversations/:id", .userOrGuest, .light) {
+            try await node.answer($0.id("id"), for: $0.caller().user)
+        }
+        table.get("/api/conversations/:id/members", .userOrGuest) { try await members($0, $0.id("id"), $0.caller()) }
+        table.post("/api/conversations/:id/members", .userOrGuest) { try await change($0, $0.id("id")) }
     }
 
     /// Each member is a row on every replica.
@@ -100,6 +102,9 @@ struct ConversationRoutes: FeaturePart {
     private func change(_ request: Request, _ id: ConversationID) async throws -> Response {
         let change = try MembersRequest(request.json(), atMost: node.configuration.limits.maxMembers)
         let caller = try request.caller(calls: Self.calls(changing: change.written.count)).user
+        if try request.caller().isGuest, change.action != .change(.remove) || change.users != [caller] {
+            throw Problem.closedToGuests
+        }
         switch change.action {
         case .change(.add):
             try await node.requireWelcome(caller, by: change.users.filter { $0 != caller }, as: change.written)

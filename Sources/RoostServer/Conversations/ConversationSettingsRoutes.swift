@@ -9,12 +9,12 @@ struct ConversationSettingsRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.put("/api/conversations/:id", .user) { try await change($0, $0.id("id"), $0.caller()) }
-        table.get("/api/conversations/:id/me", .user) {
+        table.get("/api/conversations/:id/me", .userOrGuest) {
             try await own($0.id("id"), of: $0.caller().user) { conversation in
                 .object { $0.settings(conversation.settings, in: conversation.id, hasLeft: false) }
             }
         }
-        table.put("/api/conversations/:id/me", .user) { try await arrange($0, $0.id("id"), $0.caller()) }
+        table.put("/api/conversations/:id/me", .userOrGuest) { try await arrange($0, $0.id("id"), $0.caller()) }
     }
 
     private func change(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {
@@ -79,6 +79,7 @@ extension JSONText {
         field("id", conversation.description)
         field("left", hasLeft)
         settings.writeFields(to: &self)
+        if hasLeft, settings.isGone, !conversation.isDerived { field("deleted", true) }
     }
 }
 

@@ -57,10 +57,11 @@ package struct MembersRequest {
         switch action {
         case .change(let action):
             change.action = action
+            try await refuseGuests(in: change, at: node)
             try await node.apply(change.passingOver(unfitHeirs(after: change, at: node)), explaining: explaining)
         case .restrict(let restriction):
             if restriction == .ban, change.isByOperator {
-                let unfit: [UserID] = try await unfitHeirs(after: change, at: node)
+                let unfit: UnfitHeirs = try await unfitHeirs(after: change, at: node)
                 if !unfit.isEmpty { try await node.apply(change.passingOver(unfit)) }
             }
             try await node.apply(
@@ -70,10 +71,19 @@ package struct MembersRequest {
         }
     }
 
-    private func unfitHeirs(after change: ChangeMembersCommand, at node: any NodeService) async throws -> [UserID] {
+    /// A guest is never promoted, nor made the owner of a group that has none.
+    private func refuseGuests(in change: ChangeMembersCommand, at node: any NodeService) async throws {
+        guard change.action == .promote || change.action == .add && change.isByOperator,
+            try await node.people(users).values.contains(where: \.isGuest)
+        else { return }
+        if change.action == .add, try await node.ask(UnfitHeirsRead(after: change)).guests.isEmpty { return }
+        throw Problem(.forbidden, "not_allowed", "user_ids: a guest cannot be an admin or the owner of a group")
+    }
+
+    private func unfitHeirs(after change: ChangeMembersCommand, at node: any NodeService) async throws -> UnfitHeirs {
         guard [.remove, .demote].contains(change.action), change.isByOperator || users.contains(change.actor),
             await node.speaks(HandOverCommand.since)
-        else { return [] }
+        else { return UnfitHeirs() }
         return try await node.ask(UnfitHeirsRead(after: change))
     }
 

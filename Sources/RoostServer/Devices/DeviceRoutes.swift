@@ -12,10 +12,12 @@ struct DeviceRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/devices", .user) { try await list($0.caller()) }
+        table.get("/api/devices", .userOrGuest) { try await list($0.caller()) }
         // This drops its cursors in every partition.
-        table.delete("/api/devices/:id", .user) { try await remove($0.device("id"), $0.caller(calls: node.callsOfAll)) }
-        table.post("/api/logout", .user) { try await logout($0, $0.caller()) }
+        table.delete("/api/devices/:id", .userOrGuest) {
+            try await remove($0.device("id"), $0.caller(calls: node.callsOfAll))
+        }
+        table.post("/api/logout", .enrolling) { try await logout($0, $0.caller()) }
     }
 
     private func list(_ caller: Caller) async throws -> Response {

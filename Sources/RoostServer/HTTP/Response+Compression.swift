@@ -1,6 +1,7 @@
 internal import CZip
 internal import NIOCore
 internal import NIOHTTP1
+package import RoostProtocol
 
 extension Response {
     /// A smaller body takes only a few packets anyway.
@@ -11,6 +12,13 @@ extension Response {
     package func withCredential() -> Response {
         var response = self
         response.holdsCredential = true
+        return response
+    }
+
+    /// A JSON object that holds a new secret, which no cache may keep.
+    package static func secret(_ fields: (inout JSONText) -> Void) -> Response {
+        var response = object(fields).withCredential()
+        response.headers.add(name: "cache-control", value: "no-store")
         return response
     }
 

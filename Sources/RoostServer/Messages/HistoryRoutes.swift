@@ -16,16 +16,16 @@ struct HistoryRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/conversations/:id/messages", .user, .light) {
+        table.get("/api/conversations/:id/messages", .userOrGuest, .light) {
             let only: HistoryFilter? = try HistoryFilter($0)
             let filter: ThreadFilter? = try ThreadFilter($0, besides: only)
             if let seqs = $0.query("seqs") { return try await some(seqs, $0.id("id"), $0) }
             return try await page($0, $0.id("id"), $0.caller(), only, filter)
         }
-        table.delete("/api/conversations/:id/messages/:seq", .user) {
+        table.delete("/api/conversations/:id/messages/:seq", .userOrGuest) {
             try await hide($0, $0.seq("seq"), $0.id("id"), $0.caller())
         }
-        table.get("/api/conversations/:id/messages/:seq/receipts", .user) {
+        table.get("/api/conversations/:id/messages/:seq/receipts", .userOrGuest) {
             try await receipts($0, $0.seq("seq"), $0.id("id"), $0.caller())
         }
     }

@@ -16,7 +16,7 @@ struct SyncRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/sync", .user) { try await sync($0, $0.caller()) }
+        table.get("/api/sync", .userOrGuest) { try await sync($0, $0.caller()) }
     }
 
     private func sync(_ request: Request, _ caller: Caller) async throws -> Response {

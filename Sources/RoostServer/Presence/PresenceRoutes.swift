@@ -17,7 +17,7 @@ struct PresenceRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/api/presence/nodes", .user) { try await byNode($0, $0.caller()) }
-        table.get("/api/presence/:user", .user) { try await ofUser($0.user("user"), $0) }
+        table.get("/api/presence/:user", .userOrGuest) { try await ofUser($0.user("user"), $0) }
         table.get("/admin/presence", .admin) { try await everybody($0) }
     }
 

@@ -42,12 +42,16 @@ package struct AuditLog: Sendable {
     }
 
     package static func record(_ request: Request, by name: String, _ status: HTTPResponseStatus, level: Logger.Level) {
+        request.logger.log(level: level, "audit", metadata: details(of: request, by: name, status))
+    }
+
+    static func details(of request: Request, by name: String, _ status: HTTPResponseStatus) -> Logger.Metadata {
         var metadata: Logger.Metadata = [
             "by": "\(name)", "from": "\(request.address.text)", "method": "\(request.method.rawValue)",
             "path": "\(request.loggedPath)", "status": "\(status.code)",
         ]
         if let user = request.head.actingAs { metadata["as"] = "\(user.prefix(UsernameRules.maxBytes))" }
         if let note = request.audit.value { metadata["what"] = "\(note)" }
-        request.logger.log(level: level, "audit", metadata: metadata)
+        return metadata
     }
 }

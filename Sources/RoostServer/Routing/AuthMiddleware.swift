@@ -19,7 +19,9 @@ struct AuthMiddleware: Middleware {
 
     private func admit(_ token: String, _ request: Request, _ next: Handler) async throws -> Response {
         let caller = try await node.withinHTTPTimeout {
-            try await authenticator.caller(token, as: request.head.actingAs, needing: request.isRead ? .read : .write)
+            try await authenticator.caller(
+                token, as: request.head.actingAs, needing: request.isRead ? .read : .write,
+                toEnrol: request.access == .enrolling)
         }
         try await limits.admitCall(of: caller.user)
         request.credential.set(true)
@@ -42,7 +44,10 @@ struct TurnMiddleware: Middleware {
         let caller = try request.caller()
         return try await gate.run(for: caller.user) {
             var request = request
-            request.footprint = try await accounts.check(caller, onlyReading: request.isRead)
+            let standing = try await accounts.check(caller, onlyReading: request.isRead)
+            if standing.isGuest, request.access == .user { throw Problem.closedToGuests }
+            request.footprint = standing.footprint
+            request.authenticated?.isGuest = standing.isGuest
             try await limits.spaceCall(of: caller.user)
             let response = try await next(request)
             limits.charge(caller.user, calls: response.body.readableBytes / Self.bytesOfACall)

@@ -18,15 +18,16 @@ package struct ClientAPI: HTTPService {
         let maxBody = node.configuration.limits.maxHTTPBody
         let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
         let tracing = TraceMiddleware(node: node)
+        let forUsers: [any Middleware] = [
+            AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
+            tracing,
+            MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
+            TurnMiddleware(accounts: services.gate, limits: limits),
+        ]
         let middleware: [Route.Access: [any Middleware]] = [
             // Anybody can call these, so the body is limited to what a long name and password need.
             .anybody: [MemoryMiddleware(node: node, maxBytes: min(8_192, maxBody))],
-            .user: [
-                AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
-                tracing,
-                MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
-                TurnMiddleware(accounts: services.gate, limits: limits),
-            ],
+            .user: forUsers, .userOrGuest: forUsers, .enrolling: forUsers,
             .apiKey: [apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody)],
         ]
         self.node = node

@@ -19,6 +19,7 @@ package struct Request: Sendable {
     var body = ByteBuffer()
     /// Of its route.
     var kind = Route.Kind.plain
+    var access: Route.Access = .user
     /// Path parameters, such as `:id`.
     package var parameters: PathParameters = PathParameters()
     /// Set by `AuthMiddleware`.
@@ -70,6 +71,10 @@ package struct Caller: Sendable, Equatable {
     package var credential: Credential = .own
     /// False for the token that ends a login at an identity provider.
     package var isRenewable: Bool = true
+    /// The token is good only for enrolling a second factor.
+    package var mustEnrol: Bool = false
+    /// `TurnMiddleware` sets this from the account.
+    package var isGuest: Bool = false
     /// UNIX seconds.
     var expires: Double { Double(token.expires) }
 }

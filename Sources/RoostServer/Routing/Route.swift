@@ -9,8 +9,12 @@ package struct Route: Sendable {
     package enum Access: Sendable {
         /// On the client port, without a credential.
         case anybody
-        /// By a token, or by an API key and `Roost-As`.
+        /// By a token, or by an API key and `Roost-As`. Guests are refused.
         case user
+        /// Like `user`, and open to guests.
+        case userOrGuest
+        /// Like `userOrGuest`, and open to a token that is good only for enrolling a second factor.
+        case enrolling
         /// An application's back end. The handler says which scope it needs, by `Request.apiKey`.
         case apiKey
         /// On the admin port, without a token.

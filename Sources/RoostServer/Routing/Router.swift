@@ -96,7 +96,7 @@ struct Router: HTTPService {
                 .adding(["allow": allowed])
         }
         var request = request
-        (request.kind, request.parameters) = (route.kind, parameters)
+        (request.kind, request.access, request.parameters) = (route.kind, route.access, parameters)
         guard route.kind == .light else { return try await handler(request) }
         let running: Int = countLightCalls(1)
         defer { countLightCalls(-1) }

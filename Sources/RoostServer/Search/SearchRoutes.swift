@@ -27,7 +27,7 @@ package struct SearchRoutes: FeaturePart {
     }
 
     package func add(to table: RouteTable) {
-        table.get("/api/search", .user) { try await search($0, $0.caller()) }
+        table.get("/api/search", .userOrGuest) { try await search($0, $0.caller()) }
     }
 
     private func search(_ request: Request, _ caller: Caller) async throws -> Response {

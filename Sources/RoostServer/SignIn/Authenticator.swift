@@ -30,9 +30,12 @@ package struct Authenticator: Sendable {
     /// - Parameters:
     ///   - user: the header `Roost-As`.
     ///   - scope: what an API key needs for the call. `.read` only for a call that changes nothing.
-    func caller(_ token: String, as user: String?, needing scope: APIKey.Scope) async throws(Problem) -> Caller {
+    func caller(_ token: String, as user: String?, needing scope: APIKey.Scope, toEnrol: Bool = false)
+        async throws(Problem) -> Caller
+    {
         if token.hasPrefix(APIKey.prefix) { return try await caller(apiKeys.key(token), as: user, needing: scope) }
         let caller = try await verify(token, onlyReading: scope == .read)
+        guard toEnrol || !caller.mustEnrol else { throw .factorRequired }
         guard user == nil else { throw .forbidden("Roost-As needs an API key") }
         return caller
     }
@@ -85,14 +88,14 @@ extension NodeService {
     /// - Parameter invite: the new account joins its groups.
     @discardableResult
     package func ensureAccount(
-        _ user: UserID, username: String, name: String?, invite: SignUpInvite? = nil
+        _ user: UserID, username: String, name: String?, invite: SignUpInvite? = nil, isBot: Bool = false
     ) async throws(Problem) -> Bool {
         let account = AccountRecord(
             user: user, username: username, passwordHash: "", role: .user, profile: UserProfile(name: name),
             createdAt: wall())
-        let used: SignUpInvite? = try await invite?.use(for: account, at: self)
-        guard case .rejected(let rejection) = await propose(Command(account)) else {
-            await used?.admit(account, at: self)
+        let signUp = try await SignUp(account, invite: invite, isBot: isBot, at: self)
+        guard case .rejected(let rejection) = await propose(Command(signUp.account)) else {
+            await signUp.joinGroups(at: self)
             return true
         }
         if rejection == .conflict { return false }

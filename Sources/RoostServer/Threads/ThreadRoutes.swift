@@ -16,10 +16,10 @@ struct ThreadRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/threads", .user) { try await list($0) }
-        table.post("/api/threads/read", .user) { try await markAllRead($0) }
-        table.get("/api/conversations/:id/threads/:seq", .user) { try await thread(root(in: $0)) }
-        table.put("/api/conversations/:id/threads/:seq/me", .user) { try await follow($0) }
+        table.get("/api/threads", .userOrGuest) { try await list($0) }
+        table.post("/api/threads/read", .userOrGuest) { try await markAllRead($0) }
+        table.get("/api/conversations/:id/threads/:seq", .userOrGuest) { try await thread(root(in: $0)) }
+        table.put("/api/conversations/:id/threads/:seq/me", .userOrGuest) { try await follow($0) }
     }
 
     private func root(in request: Request) throws -> ThreadRootRead {

@@ -21,6 +21,7 @@ struct LostRows {
         "api_keys": "all API keys",
         "descriptions": "the description",
         "feeds": "the position of a webhook, which may have missed events",
+        "group_erasures": "the note that a deleted group's messages were still being erased",
         "newcomers": "the groups that a new user had yet to join",
         "invites": "an invite link",
         "sign_up_invites": "an invite link",
@@ -68,6 +69,9 @@ struct LostRows {
         case "conversation_rules": try closeConversation(row)
         case "names": try db.run("INSERT OR REPLACE INTO stale_names VALUES (?, zeroblob(16))", partition)
         case "receipts_hidden": if let user = row.uuid(1) { try db.insert(table, partition, UserID(user)) }
+        case "teams":
+            try db.insert(table, 0, Team.strictest.encoded)
+            note("the team's settings, so registration is closed and a second factor is required")
         case "ring":
             let facts = try db.rows(CheckedTable.facts.lookup, 1).next().flatMap { $0.isWhole(.facts) ? $0 : nil }
             if let facts, !facts.isNull(5) { try db.insert(table, 0, facts.buffer(5)) }
@@ -129,11 +133,12 @@ struct LostRows {
             let isThere = try db.firstInteger("SELECT 1 FROM accounts WHERE partition = ? AND user = ?", home, user)
             guard isThere == nil, home == partition || user == owner else { continue }
             let isDeleted = user != owner || claimed?.isDeleted == true
-            let record = AccountRecord(
+            var record = AccountRecord(
                 user: user, username: user == owner ? name : "", passwordHash: "", role: .user, disabled: true,
                 hidesLastSeen: true, reachability: claimed?.reachability ?? .everyone, createdAt: time,
                 revocations: TokenRevocations(ofAllBefore: time), cleanup: isDeleted ? claimed?.cleanup : nil,
                 isDeleted: isDeleted)
+            record.security.isGuest = claimed?.isGuest == true
             try db.insert(.accounts, home, user, record.encoded, record.cleanup == nil ? 0 : 1)
             try SearchKey.write(record, home, db)
             if home != partition { changed.append(home) }

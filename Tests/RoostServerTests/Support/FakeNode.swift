@@ -195,7 +195,8 @@ final class FakeNode: NodeService {
         switch request.read {
         case let read as AccountRead: return read.answer(state.accounts[read.user])
         case let read as IdentityLinkRead: return read.answer(nil)
-        case let read as UnfitHeirsRead: return read.answer([])
+        case let read as UnfitHeirsRead: return read.answer(UnfitHeirs())
+        case let read as TeamRead: return read.answer(nil)
         case let read as APIKeysRead: return read.answer(state.apiKeys)
         case let read as AccountsRead:
             let mine = state.accounts.values.filter {

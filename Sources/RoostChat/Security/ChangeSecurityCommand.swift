@@ -1,0 +1,113 @@
+package import NIOCore
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+package struct ChangeSecurityCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package enum Change: Sendable, Equatable {
+        /// It is refused as a `conflict` for an admin.
+        case guest(Bool)
+        case beginFactor(secret: ByteBuffer)
+        /// It ends all other tokens. It is refused as a `conflict` unless the factor has the pending secret.
+        case confirmFactor(SecondFactor, sparing: UUID128?)
+        case removeFactor
+        /// It replaces an earlier link.
+        case addResetLink(ResetLink)
+        case endResetLink
+        /// It is refused as an `unknownInvite` if the link has ended.
+        case resetPassword(link: InviteID, hash: String)
+    }
+
+    package var user: UserID
+    package var change: Change
+
+    package init(_ user: UserID, _ change: Change) { (self.user, self.change) = (user, change) }
+
+    package static let tag = CommandTag(113, "changeSecurity")
+    package static var since: UInt16 { Team.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let former = state.account(user), !former.isDeleted else { return .rejected(.unknownUser) }
+        var record = former
+        if let refusal = apply(to: &record, at: stamp) { return .rejected(refusal) }
+        guard record != former else { return .done }
+        state[user: user].record = record
+        output.changes.append(.account(record))
+        if record.revocations != former.revocations {
+            state.changeDevices(of: user, into: &output) { [spared = record.revocations.spared] device in
+                if spared.map(device.tokens.contains) != true { device.signOut() }
+            }
+            output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))
+        }
+        // Everybody sees that somebody is a guest. Of the rest, only the user's own sessions are told.
+        let person = Person(record).current(at: stamp)
+        if record.isGuest != former.isGuest { output.profiles.append(person) } else { output.blockers.append(person) }
+        return .done
+    }
+
+    private func apply(to record: inout AccountRecord, at time: Int64) -> Rejection? {
+        switch change {
+        case .guest(record.isGuest): break
+        case .guest(let isGuest):
+            guard record.role == .user else { return .conflict }
+            record.security.isGuest = isGuest
+            record.security.resetLink?.id = nil
+            record.profile.revision += 1
+            if isGuest { (record.security.invitesEndedAt, record.agentTokens) = (time, []) }
+        case .beginFactor(let secret): record.security.pendingSecret = secret
+        case .confirmFactor(let factor, let spared):
+            guard record.security.pendingSecret == factor.secret else { return .conflict }
+            (record.security.factor, record.security.pendingSecret, record.agentTokens) = (factor, nil, [])
+            record.revocations.revokeAll(sparing: spared)
+        case .removeFactor: (record.security.factor, record.security.pendingSecret) = (nil, nil)
+        case .addResetLink(let link): record.security.resetLink = link
+        case .endResetLink: record.security.resetLink?.id = nil
+        case .resetPassword(let id, let hash):
+            guard record.resetLink(validAt: time)?.id == id else { return .unknownInvite }
+            record.security.resetLink?.isUsed = true
+            (record.passwordHash, record.security.pendingSecret) = (hash, nil)
+            record.dateRevocations(time)
+            record.revocations.revokeAll()
+        }
+        return nil
+    }
+}
+
+extension ChangeSecurityCommand.Change: WireValue {
+    private enum Kind: UInt8, WireTag {
+        case guest = 1
+        case beginFactor = 2
+        case confirmFactor = 3
+        case removeFactor = 4
+        case addResetLink = 5
+        case endResetLink = 6
+        case resetPassword = 7
+    }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .guest(let isGuest): buffer.write(Kind.guest, isGuest)
+        case .beginFactor(let secret): buffer.write(Kind.beginFactor, secret)
+        case .confirmFactor(let factor, let spared): buffer.write(Kind.confirmFactor, factor, spared)
+        case .removeFactor: buffer.write(Kind.removeFactor)
+        case .addResetLink(let link): buffer.write(Kind.addResetLink, link)
+        case .endResetLink: buffer.write(Kind.endResetLink)
+        case .resetPassword(let link, let hash): buffer.write(Kind.resetPassword, link, hash)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("security change", as: Kind.self) {
+        case .guest: self = try .guest(buffer.read())
+        case .beginFactor: self = try .beginFactor(secret: buffer.read())
+        case .confirmFactor: self = try .confirmFactor(buffer.read(), sparing: buffer.read())
+        case .removeFactor: self = .removeFactor
+        case .addResetLink: self = try .addResetLink(buffer.read())
+        case .endResetLink: self = .endResetLink
+        case .resetPassword: self = try .resetPassword(link: buffer.read(), hash: buffer.read())
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package import RoostCore
+internal import RoostModel
+
+/// Returns those of `among` who are in one of the guest's present conversations in a partition, or were in the part of it
+/// that the guest can read.
+package struct FellowMembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var guest: UserID
+    package var among: [UserID]
+
+    package init(of guest: UserID, among: [UserID]) { (self.guest, self.among) = (guest, among) }
+
+    static var tag: UInt8 { 62 }
+    static var since: UInt16 { Team.since }
+    var needs: StateNeeds { .lists([guest]) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.guest, $0.among) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
+        var ids: [ConversationID] = []
+        replica.state.forEachConversation(of: guest) { if $0.members.isCurrent(guest) { ids.append($0.id) } }
+        return .load(.conversations(ids, for: guest)) { [ids] replica in
+            var strangers = Set(among)
+            for id in ids {
+                guard let shared = replica.state.position(of: id).map({ replica.state.conversations[$0] }) else {
+                    continue
+                }
+                let start = shared.history(for: guest, after: 0).first?.after ?? shared.lastSeq
+                strangers.subtract(replica.state.hooks(of: id).map(\.user))
+                strangers = strangers.filter { user in
+                    !shared.members.ranges(of: user).contains { $0.through ?? .max > start }
+                }
+            }
+            return .answer(among.filter { !strangers.contains($0) })
+        }
+    }
+}

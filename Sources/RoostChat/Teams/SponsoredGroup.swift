@@ -1,0 +1,37 @@
+package import RoostCore
+package import RoostModel
+
+/// A group that newcomers join by somebody's right. That right is checked each time, or an admin could get into a private
+/// group by making an account.
+package struct SponsoredGroup: Sendable, Equatable, WireRecord {
+    package var id: ConversationID
+    package var sponsor: UserID
+
+    package init(_ id: ConversationID, by sponsor: UserID) { (self.id, self.sponsor) = (id, sponsor) }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.sponsor) }, Self.init) }
+}
+
+/// The answer is nil unless the group is open to its sponsor, or they may add people to it.
+package struct SponsoredGroupRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var group: SponsoredGroup
+
+    package init(_ group: SponsoredGroup) { self.group = group }
+
+    static var tag: UInt8 { 61 }
+    static var since: UInt16 { Team.since }
+    var home: HomePartition { .of(group.id) }
+    var needs: StateNeeds { .conversations([group.id], for: group.sponsor) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.group }, Self.init(_:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Listing?> {
+        let (state, id, sponsor) = (replica.state, group.id, group.sponsor)
+        guard let found = state.position(of: id).map({ state.conversations[$0] }), found.canBeJoined,
+            !found.access[sponsor].isBanned
+        else { return .answer(nil) }
+        let mayAdd =
+            state.refusal(ofManaging: id, by: sponsor) == nil
+            || state.mayInvite(sponsor, to: id) && !state.isSilenced(sponsor, in: id, at: replica.time)
+        return .answer(found.isOpen || mayAdd ? Listing(found) : nil)
+    }
+}

@@ -1,0 +1,66 @@
+package import RoostCore
+internal import RoostModel
+
+/// Lets admins run a cluster from the chat. See docs/internals/decisions/0067-teams.md.
+enum TeamsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [SetUpTeamCommand.self, ChangeTeamCommand.self]
+    static let reads: [any DeclaredRead.Type] = [TeamRead.self, SponsoredGroupRead.self, FellowMembersRead.self]
+    static let rows: [any TableRow.Type] = [Team.self]
+}
+
+/// The settings of the cluster's one team. They are in partition 0.
+package struct Team: Sendable, Equatable, WireRecord, BinaryCodable {
+    package static let since: UInt16 = 5
+
+    package var name: String
+    package var logo: String?
+    package var isRegistrationOpen: Bool = false
+    package var membersInvite: Bool = false
+    package var defaultGroups: [SponsoredGroup] = []
+    package var requiresFactor: Bool = false
+
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups, $0.requiresFactor) },
+            Self.init)
+    }
+
+    package func letsInvite(_ account: AccountRecord) -> Bool {
+        !account.disabled && !account.isGuest && (account.role == .admin || membersInvite)
+    }
+}
+
+extension Team: SortedRow {
+    package static let table = CheckedTable(76, "teams", key: ["partition"], values: ["team"])
+
+    package var keyCells: [Cell] { [] }
+    package var valueCells: [Cell] { [.blob(encoded)] }
+    package init(columns row: some StoredColumns) throws { self = try row.decoded(1) }
+    package func precedes(_ other: Self) -> Bool { false }
+
+    /// Stands in for settings that are damaged beyond repair. It allows as little as a team can.
+    package static let strictest = Team(name: "Roost", requiresFactor: true)
+}
+
+extension PartitionState {
+    package var team: Team? { resident[Team.self].rows.first }
+}
+
+package struct TeamRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    /// Whether any replica may answer, so that people can sign in while partition 0 has no leader.
+    package var mayBeStale: Bool
+
+    package init(mayBeStale: Bool = false) { self.mayBeStale = mayBeStale }
+
+    static var tag: UInt8 { 60 }
+    static var since: UInt16 { Team.since }
+    static var isExport: Bool { true }
+    var home: HomePartition { .first }
+    func audience(in state: PartitionState) -> ReadAudience { mayBeStale ? .anyReplica : .provenLeader }
+    package static var fields: some WireFields<Self> { FieldList({ $0.mayBeStale }, Self.init(mayBeStale:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Team?> {
+        // A replica that is still empty must not say that there is no team.
+        mayBeStale && replica.state.signingKeys.isEmpty ? .refuse(.unavailable) : .answer(replica.state.team)
+    }
+}

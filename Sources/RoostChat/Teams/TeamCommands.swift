@@ -1,0 +1,61 @@
+package import RoostCore
+internal import RoostModel
+
+/// An operator makes or renames the team. It closes registration, and ends all earlier setup links.
+package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var name: String
+    /// The new setup link, unless an existing account becomes the admin.
+    package var link: Invite?
+
+    package init(name: String, link: Invite?) { (self.name, self.link) = (name, link) }
+
+    package static let tag = CommandTag(110, "setUpTeam")
+    package static var since: UInt16 { Team.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.link) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for former in state.invites(to: nil) where former.grant == .admin {
+            state.delete(former, to: nil, into: &output)
+        }
+        if let link { state.write(link, to: nil, into: &output) }
+        var team = state.team ?? Team(name: name)
+        (team.name, team.isRegistrationOpen) = (name, false)
+        state.resident[Team.self].write(team, into: &output)
+        return .done
+    }
+}
+
+/// A nil field is kept, so two admins who change different settings do not undo each other.
+package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var name: String?
+    package var logo: String??
+    package var isRegistrationOpen: Bool?
+    package var membersInvite: Bool?
+    package var defaultGroups: [SponsoredGroup]?
+    package var requiresFactor: Bool?
+
+    package static let nothing = ChangeTeamCommand()
+
+    package static let tag = CommandTag(111, "changeTeam")
+    package static var since: UInt16 { Team.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups, $0.requiresFactor) },
+            Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let team = state.team, defaultGroups?.count ?? 0 <= Invite.maxGroups else { return .rejected(.invalid) }
+        let changed = Team(
+            name: name ?? team.name, logo: logo ?? team.logo,
+            isRegistrationOpen: isRegistrationOpen ?? team.isRegistrationOpen,
+            membersInvite: membersInvite ?? team.membersInvite, defaultGroups: defaultGroups ?? team.defaultGroups,
+            requiresFactor: requiresFactor ?? team.requiresFactor)
+        state.resident[Team.self].write(changed, into: &output)
+        return .done
+    }
+}

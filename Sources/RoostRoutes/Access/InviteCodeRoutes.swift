@@ -1,0 +1,61 @@
+internal import RoostChat
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import RoostServer
+
+/// Whoever has an invite's code sees where it leads, and follows it.
+struct InviteCodeRoutes: FeaturePart {
+    let services: Services
+
+    func add(to table: RouteTable) {
+        table.get("/api/invites/:code", .anybody) { request in
+            var user: UserID?
+            if let token = request.bearerToken { user = try? await services.tokens.verify(token).user }
+            return try await services.trying(code: request.code, by: user, from: request.address) {
+                try await preview($0, for: user)
+            }
+        }
+        table.post("/api/invites/:code/join", .user) { request in
+            let user = try request.caller().user
+            return try await services.trying(code: request.code, by: user, from: request.address) {
+                try await join($0, as: user)
+            }
+        }
+    }
+
+    private func preview(_ code: InviteCode, for user: UserID?) async throws -> Response {
+        if let conversation = code.conversation {
+            let listing = try await node.ask(InviteRead(code.id, to: conversation, for: user))
+            try await node.backedInvite(code.id, to: conversation)
+            return .secret { $0.field("conversation", listing) }
+        }
+        let invite = try await SignUpInvite(code.id, for: user, at: node)
+        return .secret {
+            $0.field("conversation", Listing?.none)
+            $0.field("conversations", ifPresent: invite.listings)
+            if invite.grant == .guest { $0.field("guest", true) }
+            if invite.grant == .admin { $0.field("setup", true) }
+        }
+    }
+
+    private func join(_ code: InviteCode, as user: UserID) async throws -> Response {
+        if let conversation = code.conversation {
+            try await node.backedInvite(code.id, to: conversation)
+            return try await node.join(JoinCommand(conversation, as: user, by: code.id))
+        }
+        // A team's link also works for colleagues who have an account already.
+        let invite = try await SignUpInvite(code.id, for: user, at: node)
+        guard invite.grant == nil, let groups = invite.listings?.map(\.id), let first = groups.first else {
+            throw Problem(.unknownInvite)
+        }
+        let own = try await node.byPartition(groups, of: \.uuid) { [node] in
+            try await node.ask(ConversationsRead($0, for: user), of: $1)
+        }
+        if own.count < groups.count {
+            try await node.apply(UseSignUpInviteCommand(invite.id, for: user))
+            for group in groups { try await node.apply(AdmitNewcomerCommand(user, to: group)) }
+        }
+        return try await node.answer(first, for: user)
+    }
+}

@@ -1,0 +1,115 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import RoostServer
+
+/// `/me/totp`: a user adds, replaces and removes their second factor. See docs/internals/decisions/0068-a-second-factor.md.
+struct SecondFactorRoutes: FeaturePart {
+    private static let noFactor = Problem.conflict("the account has no second factor")
+    private static let notBegun = Problem.conflict("no factor is waiting for its first code: POST /api/me/totp first")
+
+    let services: Services
+
+    func add(to table: RouteTable) {
+        table.post("/api/me/totp", .enrolling) { try await begin($0) }
+        table.put("/api/me/totp", .enrolling) { try await confirm($0) }
+        table.delete("/api/me/totp", .userOrGuest) { try await remove(from: provenAccount($0), $0) }
+        table.delete("/admin/users/:id/totp", .admin) { try await remove(from: node.livingAccount($0.user("id")), $0) }
+    }
+
+    /// Checks the password, and a code if the account has a factor.
+    private func provenAccount(_ request: Request) async throws -> AccountRecord {
+        let body = try request.json()
+        try body.refuseFields(except: ["password", "code"])
+        let account = try await services.account(confirmedBy: body.required("password"), as: "password", request)
+        try await services.gate.confirm(request.caller())
+        try await services.requireCode(of: account, in: request)
+        return account
+    }
+
+    /// A factor that the account has stays in force until the new one is confirmed.
+    private func begin(_ request: Request) async throws -> Response {
+        let (account, secret) = (try await provenAccount(request), OneTimeCode.makeSecret())
+        let issuer = try await node.team()?.name ?? node.configuration.cluster
+        try await node.apply(ChangeSecurityCommand(account.user, .beginFactor(secret: secret)))
+        return .secret { $0.field("uri", OneTimeCode.uri(of: secret, issuer: issuer, username: account.username)) }
+    }
+
+    private func confirm(_ request: Request) async throws -> Response {
+        let (body, caller) = try (request.json(), request.caller(calls: 10))
+        try body.refuseFields(except: ["code"])
+        let (code, account) = try await (OneTimeCode(body.required("code")), services.gate.confirm(caller))
+        guard let secret = account.security.pendingSecret else { throw Self.notBegun }
+        guard let step = code.step(with: secret, at: node.wall()) else { throw Problem.wrongCode }
+        let codes = OneTimeCode.makeRecoveryCodes()
+        let factor = SecondFactor(secret: secret, recoveryCodes: codes.map { OneTimeCode($0).hash }, lastStep: step)
+        try await node.apply(
+            ChangeSecurityCommand(
+                caller.user, .confirmFactor(factor, sparing: caller.mustEnrol ? nil : caller.token.id)),
+            explaining: [.conflict: Self.notBegun])
+        services.gate.forget(caller.user)
+        services.audit.record(.factorEnabled, of: account, from: request.address)
+        // The codes are shown only now, so a failure here must not lose them. The user can then sign in again.
+        var issued: TokenAuthority.Issued?
+        if caller.mustEnrol, let changed = try? await node.livingAccount(caller.user),
+            changed.passwordHash == account.passwordHash, !changed.disabled
+        {
+            issued = try? await services.tokens.issue(to: changed, role: changed.role, device: caller.device)
+        }
+        return .secret {
+            $0.field("recovery_codes", codes)
+            if let issued { $0.fields(of: issued, for: caller.user) }
+        }
+    }
+
+    private func remove(from account: AccountRecord, _ request: Request) async throws -> Response {
+        guard account.security.factor != nil else { throw Self.noFactor }
+        try await node.apply(ChangeSecurityCommand(account.user, .removeFactor))
+        services.audit.record(.factorDisabled, of: account, from: request.address)
+        return .object { $0.field("status", "deleted") }
+    }
+}
+
+extension Services {
+    private static let enrollingSeconds: Int = 900
+
+    /// Uses up the request's `code`, if the account has a second factor.
+    func requireCode(of account: AccountRecord, in request: Request) async throws {
+        guard let factor = account.security.factor else { return }
+        guard let typed: String = try request.json(mayBeEmpty: true).optional("code"), !typed.isEmpty else {
+            throw Problem(
+                .forbidden, "code_required", "code is missing: give that of your authenticator, or a recovery code")
+        }
+        let code = OneTimeCode(typed)
+        let step = code.step(with: factor.secret, at: node.wall())
+        switch await node.propose(Command(UseCodeCommand(of: account.user, step: step ?? 0, hash: code.hash))) {
+        case .done: if step == nil { audit.record(.recoveryCodeUsed, of: account, from: request.address) }
+        case .tooSoon(let milliseconds):
+            throw Problem.rateLimited("too many wrong codes: wait, and try again", UInt64(milliseconds) * 1_000_000)
+        case .rejected(.unknownKey):
+            audit.record(.codeFailed, of: account, from: request.address)
+            throw Problem.wrongCode
+        default: throw Problem(Rejection.unavailable)
+        }
+    }
+
+    /// The token is good only for enrolling if the team requires a factor that the account lacks.
+    func tokenAfterPassword(of account: AccountRecord, role: AccountRole, device: DeviceID?) async throws
+        -> TokenAuthority.Issued
+    {
+        guard try await node.lacksFactor(account) else {
+            return try await tokens.issue(to: account, role: role, device: device)
+        }
+        return try await tokens.issue(
+            to: account, role: .user, device: device, lifetimeSeconds: Self.enrollingSeconds, mustEnrol: true)
+    }
+}
+
+extension Problem {
+    fileprivate static let wrongCode = Problem(
+        .forbidden, "wrong_code",
+        "code is wrong or was used already: wait for the next one, and check the device's clock")
+}

@@ -1,0 +1,171 @@
+internal import Foundation
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+package import RoostServer
+
+extension ServerFeature {
+    package static let teams = ServerFeature(parts: [TeamRoutes.self, TeamPeopleRoutes.self])
+}
+
+/// An operator sets the team up, and its admins change its settings.
+struct TeamRoutes: FeaturePart {
+    private static let maxName: Int = 64
+    private static let maxLogoBytes: Int = 32_768
+    private static let setupLinkMicroseconds: Int64 = 86_400_000_000
+
+    let services: Services
+
+    func add(to table: RouteTable) {
+        table.get("/api/team", .user, .plain, services.forTeam { try await show($1.team) })
+        table.put("/api/team", .user, .plain, services.forTeam { try await change($0, by: $1) })
+        table.post("/admin/team", .admin) { try await setUp($0) }
+        table.get("/admin/team", .admin) { _ in
+            let team = try await node.team()
+            return .object {
+                $0.field("team", team?.nameAndLogo)
+                $0.field("registration", node.isRegistrationOpen(with: team) ? "open" : "closed")
+            }
+        }
+    }
+
+    private func setUp(_ request: Request) async throws -> Response {
+        let body = try request.json()
+        try body.refuseFields(except: ["name", "username"])
+        let former = try await node.team()
+        guard let name = try name(in: body) ?? former?.name else { throw Problem.missing("name") }
+        let admin = try await firstAdmin(in: body)
+        // This comes first, so that no failure loses the code.
+        let admins = Set(try await node.admins().map(\.username) + (admin.map { [$0.username] } ?? []))
+        let (code, now) = (admin == nil ? InviteCode(granting: .admin) : nil, node.wall())
+        var link = code.map {
+            Invite(id: $0.id, createdAt: now, expiresAt: now + Self.setupLinkMicroseconds, maxUses: 1)
+        }
+        link?.grant = .admin
+        request.audit.set(admin.map { "admin=\($0.username)" } ?? "setup link")
+        try await node.apply(SetUpTeamCommand(name: name, link: link))
+        if let admin {
+            try await node.apply(SetRoleCommand(admin.user, .admin), explaining: [.conflict: .guestAsAdmin])
+            services.gate.forget(admin.user)
+        }
+        return .secret {
+            $0.field("name", name)
+            $0.field("code", code?.text)
+            $0.field("expires_at", microseconds: link?.expiresAt)
+            $0.field("admins", admins.sorted())
+        }
+    }
+
+    private func firstAdmin(in body: JSONBody) async throws -> AccountRecord? {
+        guard let username: String = try body.optional("username") else {
+            if node.configuration.auth.issuers.allSatisfy({ $0.login == nil }) {
+                try services.accounts.requirePasswords()
+            }
+            return nil
+        }
+        guard let user = UsernameRules.userID(named: username), let account = try await node.account(behind: user),
+            !account.isDeleted
+        else { throw Problem(.notFound, "unknown_user", "username: there is no such user. Leave it out to get a link") }
+        guard !account.disabled, !account.isGuest else {
+            throw Problem.conflict("username: this account is disabled, or a guest's")
+        }
+        return account
+    }
+
+    private func show(_ team: Team) async throws -> Response {
+        let groups = try await node.listings(of: team.defaultGroups)
+        return .object {
+            $0.field("name", team.name)
+            $0.field("logo", team.logo)
+            $0.field("registration", node.isRegistrationOpen(with: team) ? "open" : "closed")
+            if !node.configuration.auth.isRegistrationOpen { $0.field("registration_locked", true) }
+            $0.field("members_invite", team.membersInvite)
+            $0.field("default_groups", groups.map(\.id))
+            $0.field("require_totp", team.requiresFactor)
+        }
+    }
+
+    private func change(_ request: Request, by caller: TeamCaller) async throws -> Response {
+        let body = try request.json()
+        // A client may send back the settings as it got them.
+        try body.refuseFields(except: [
+            "name", "logo", "registration", "registration_locked", "members_invite", "default_groups", "require_totp",
+        ])
+        var change = ChangeTeamCommand.nothing
+        (change.name, change.logo, change.isRegistrationOpen) = try (name(in: body), logo(in: body), isOpen(in: body))
+        (change.membersInvite, change.requiresFactor) = try (
+            body.optional("members_invite"), body.optional("require_totp")
+        )
+        if let written: [String] = try body.optional("default_groups") {
+            let wanted: [ConversationID] = try ids(written, "default_groups", atMost: Invite.maxGroups)
+            let working = try await node.listings(of: caller.team.defaultGroups).map(\.id).filter(wanted.contains)
+            let added = wanted.filter { !working.contains($0) }.map { SponsoredGroup($0, by: caller.account.user) }
+            try await node.require(added, as: "default_groups")
+            change.defaultGroups = caller.team.defaultGroups.filter { working.contains($0.id) } + added
+        }
+        request.audit.set(change.summary)
+        try await node.apply(change)
+        return try await show(node.ask(TeamRead()) ?? caller.team)
+    }
+
+    private func name(in body: JSONBody) throws -> String? {
+        guard body.has("name") else { return nil }
+        guard let name = DisplayName.cleaned(try body.required("name")), name.count <= Self.maxName else {
+            throw Problem.invalid("name must have 1 to \(Self.maxName) characters")
+        }
+        return name
+    }
+
+    /// Strangers are shown the logo, so it cannot be an upload.
+    private func logo(in body: JSONBody) throws -> String?? {
+        let logo: String?? = try body.changed("logo")
+        guard case let text?? = logo else { return logo }
+        let data = text.prefixMatch(of: /data:image\/(?:png|jpeg|webp|gif);base64,/).map {
+            text[$0.range.upperBound...]
+        }
+        guard text.utf8.count <= Self.maxLogoBytes,
+            data.map({ Data(base64Encoded: String($0))?.isEmpty == false })
+                ?? (text.wholeMatch(of: /https:\/\/[!-~]+/) != nil)
+        else {
+            throw Problem.invalid(
+                "logo must be an https URL, or a data URL of a PNG, JPEG, WebP or GIF, of at most \(Self.maxLogoBytes) bytes"
+            )
+        }
+        return text
+    }
+
+    private func isOpen(in body: JSONBody) throws -> Bool? {
+        guard let wanted: String = try body.optional("registration") else { return nil }
+        guard ["open", "closed"].contains(wanted) else { throw Problem.invalid("registration must be open or closed") }
+        guard wanted == "closed" || node.configuration.auth.isRegistrationOpen else {
+            throw Problem.conflict("registration is closed in cluster.json, which only an operator can change")
+        }
+        return wanted == "open"
+    }
+}
+
+extension Team {
+    /// Anybody may know these.
+    var nameAndLogo: JSONText {
+        .object {
+            $0.field("name", name)
+            $0.field("logo", logo)
+        }
+    }
+}
+
+extension ChangeTeamCommand {
+    /// Describes it for the audit log.
+    fileprivate var summary: String {
+        let parts: [String?] = [
+            isRegistrationOpen.map { $0 ? "registration=open" : "registration=closed" },
+            membersInvite.map { "members_invite=\($0)" }, requiresFactor.map { "require_totp=\($0)" },
+            defaultGroups.map { "default_groups=" + $0.map(\.id.description).joined(separator: ",") },
+            logo.map { _ in "logo" }, name.map { "name=\($0)" },
+        ]
+        return parts.compactMap(\.self).joined(separator: " ")
+    }
+}

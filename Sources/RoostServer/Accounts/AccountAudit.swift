@@ -1,0 +1,66 @@
+internal import Logging
+internal import NIOConcurrencyHelpers
+internal import NIOHTTP1
+package import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+
+/// Logs what happens to accounts, and what a team's admins do. It names only accounts that exist, because an unknown name
+/// may be a password that was typed into the wrong field.
+package struct AccountAudit: Sendable {
+    package enum Event: String, Sendable {
+        case login, registered
+        case loginFailed = "login_failed"
+        case passwordFailed = "password_failed"
+        case codeFailed = "code_failed"
+        case passwordChanged = "password_changed"
+        case passwordReset = "password_reset"
+        case factorEnabled = "totp_enabled"
+        case factorDisabled = "totp_disabled"
+        case recoveryCodeUsed = "recovery_code_used"
+        case accountDeleted = "account_deleted"
+        case groupDeleted = "group_deleted"
+    }
+
+    /// Each has its own rate, so that a flood of wrong passwords hides nothing else.
+    private enum Lane { case failures, accounts, admins }
+
+    private static let rate = RateLimit(perSecond: 20, atOnce: 200)
+
+    let node: any NodeService
+    let logger: Logger
+    private let lanes = NIOLockedValueBox<[Lane: (bucket: TokenBucket, skipped: Int)]>([:])
+
+    package func record(_ event: Event, of account: AccountRecord?, from address: ClientAddress, what: String? = nil) {
+        var details: Logger.Metadata = ["event": "\(event.rawValue)", "from": "\(address.text)"]
+        details["user"] = account.map { "\($0.shownUsername)" }
+        details["what"] = what.map { "\($0)" }
+        write(details, in: [.loginFailed, .passwordFailed, .codeFailed].contains(event) ? .failures : .accounts)
+    }
+
+    /// Runs a request to the team's routes, and records it unless it only reads.
+    package func run(_ request: Request, by account: AccountRecord, _ work: () async throws -> Response) async throws
+        -> Response
+    {
+        // An API key's requests have their line already.
+        guard !request.isRead, request.key == nil else { return try await work() }
+        return try await observing(work) { status in
+            let lane: Lane = status.code >= 400 ? .failures : account.role == .admin ? .admins : .accounts
+            write(AuditLog.details(of: request, by: account.username, status), in: lane)
+        }
+    }
+
+    private func write(_ details: Logger.Metadata, in lane: Lane) {
+        let skipped: Int? = lanes.withLockedValue { lanes in
+            var (bucket, skipped) = lanes[lane] ?? (TokenBucket(), 0)
+            let hasRoom = bucket.take(Self.rate, now: node.now()) == nil
+            lanes[lane] = (bucket, hasRoom ? 0 : skipped + 1)
+            return hasRoom ? skipped : nil
+        }
+        guard let skipped else { return }
+        var details = details
+        if skipped > 0 { details["skipped"] = "\(skipped)" }
+        logger.log(level: lane == .admins ? .notice : .info, "audit", metadata: details)
+    }
+}

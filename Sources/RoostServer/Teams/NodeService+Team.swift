@@ -1,0 +1,92 @@
+internal import NIOHTTP1
+package import RoostChat
+internal import RoostCore
+package import RoostModel
+package import RoostNode
+package import RoostProtocol
+
+extension NodeService {
+    /// Returns the team's settings, if there is a team. If partition 0's leader takes more than a second, any of its replicas
+    /// answers, so that signing in needs only the user's own partition.
+    package func team() async throws(Problem) -> Team? {
+        guard await clusterVersion().spoken >= Team.since else { return nil }
+        let current = await within(milliseconds: 1_000) { await gather(from: [0]) { _ in TeamRead() } }
+        if let found = current.value.first { return found.answer }
+        let (stale, holders) = (TeamRead(mayBeStale: true), await partitionPlacement().holders.first ?? [])
+        for holder in holders.filter({ $0 == nodeID }) + holders.filter({ $0 != nodeID }) {
+            let answer = await within(milliseconds: 1_000) { await read(stale.request, at: holder) }
+            if case .success(let team) = stale.result(answer) { return team }
+        }
+        return try await ask(TeamRead())
+    }
+
+    package func isRegistrationOpen(with team: Team?) -> Bool {
+        configuration.auth.isRegistrationOpen && team?.isRegistrationOpen != false
+    }
+
+    /// Whether the team requires a second factor that this account does not have.
+    package func lacksFactor(_ account: AccountRecord) async throws(Problem) -> Bool {
+        guard account.isPersonWithPassword, account.security.factor == nil else { return false }
+        return try await team()?.requiresFactor == true
+    }
+
+    /// Leaves out the groups to which their sponsors cannot add people.
+    package func listings(of groups: [SponsoredGroup]) async throws(Problem) -> [Listing] {
+        var found: [Listing] = []
+        for group in groups { if let listing = try await ask(SponsoredGroupRead(group)) { found.append(listing) } }
+        return found
+    }
+
+    /// Returns those of the people whom a guest may look up, or all of them if `guest` is nil.
+    package func visible(_ people: [Person], toGuest guest: UserID?) async throws(Problem) -> [Person] {
+        guard let guest else { return people }
+        let found = await gather(from: footprint(of: guest)) { _ in
+            FellowMembersRead(of: guest, among: people.map(\.user))
+        }
+        if let failure = found.failure { throw Problem(failure) }
+        let known = Set(found.value.flatMap(\.answer) + [guest])
+        return people.filter { known.contains($0.user) }
+    }
+
+    /// Returns the groups and channels that the user is in, each with their role.
+    package func groups(of user: UserID) async throws -> [(id: ConversationID, role: MemberRole)] {
+        var (found, after): ([(id: ConversationID, role: MemberRole)], ConversationPlace?) = ([], nil)
+        repeat {
+            let read = ConversationListRead(of: user, after: after, limit: UInt32(ReadLimits.conversations))
+            let page = try await list(read, in: footprint(of: user), isLean: true).whole()
+            for group in page.conversations where !group.id.isDerived {
+                if let own = group.members.first(where: { $0.user == user }) { found.append((group.id, own.role)) }
+            }
+            after = page.places.count == Int(read.limit) ? page.places.last : nil
+        } while after != nil
+        return found
+    }
+}
+
+extension Caller {
+    /// The user, if they are a guest.
+    package var guest: UserID? { isGuest ? user : nil }
+}
+
+extension Problem {
+    static let closedToGuests = Problem.forbidden("guests cannot do this: ask a member of the team")
+    package static let factorRequired = Problem(
+        .forbidden, "totp_required", "this team requires a second factor: add one with POST /api/me/totp")
+}
+
+extension JSONText {
+    /// Writes what only the user is told of their account's security.
+    mutating func security(of account: AccountRecord, at time: Int64) {
+        if account.passwordHash.isEmpty { field("has_password", false) }
+        if let factor = account.security.factor {
+            field("totp", true)
+            field("recovery_codes_left", factor.recoveryCodes.count)
+        }
+        guard let link = account.security.resetLink, link.createdAt > time - 30 * 86_400_000_000 else { return }
+        object("reset_link") {
+            $0.field("created_at", microseconds: link.createdAt)
+            $0.field("creator_id", link.maker)
+            $0.field("used", link.isUsed)
+        }
+    }
+}
