@@ -43,6 +43,7 @@ from .records import (
     Vote,
 )
 from .roost import Roost, connect
+from .second_factor import Enrollment
 from .threads import Thread, with_reply
 
 __all__ = [
@@ -58,6 +59,7 @@ __all__ = [
     "ConversationSettings",
     "Device",
     "Disconnected",
+    "Enrollment",
     "Event",
     "Growing",
     "Invite",

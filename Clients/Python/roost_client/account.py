@@ -4,8 +4,9 @@ from typing import Literal, TypedDict, Unpack
 
 from .api import Api, segment
 from .errors import RoostError
-from .frames import Json
+from .frames import Frame, Json
 from .records import Device, Me, QuietHours, Settings, UserStatus
+from .second_factor import Enrollment
 from .sign_in import SignIn
 
 
@@ -53,6 +54,18 @@ class Account:
         """Signs out all other devices."""
         await self._sign_in.change_password(old, new)
 
+    async def begin_totp(self, password: str, *, code: str | None = None) -> Enrollment:
+        """Begins to set up a second factor. Replacing one needs a `code` of the old factor, or a recovery code."""
+        begun = await self._totp("POST", password=password, **({"code": code} if code else {}))
+        return Enrollment(begun["uri"], lambda first_code: self._totp("PUT", code=first_code))
+
+    async def remove_totp(self, password: str, code: str) -> None:
+        """Removes the second factor. A recovery code works as `code` too."""
+        await self._totp("DELETE", password=password, code=code)
+
+    async def _totp(self, method: str, **body: str) -> Frame:
+        return dict(await self._api.call(method, "/me/totp", body, repeatable=False))
+
     async def push_key(self) -> str:
         """The cluster's VAPID key, which a Web Push subscription is made for."""
         return str((await self._api.get("/push"))["vapid_public_key"])
@@ -84,6 +97,9 @@ class Account:
         """Ends its session and its tokens."""
         await self._api.delete(f"/devices/{segment(device_id)}")
 
-    async def delete(self, password: str | None = None, *, messages: Literal["keep", "remove"] = "keep") -> None:
-        """Deletes the account, for good. The password is checked if it is given."""
-        await self._api.call("DELETE", "/me", {"password": password, "messages": messages})
+    async def delete(
+        self, password: str | None = None, *, messages: Literal["keep", "remove"] = "keep", code: str | None = None
+    ) -> None:
+        """Deletes the account, for good. The password is checked if it is given. A second factor needs a `code`."""
+        body = {"password": password, "messages": messages, **({"code": code} if code else {})}
+        await self._api.call("DELETE", "/me", body, repeatable=not code)

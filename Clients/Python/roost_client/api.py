@@ -34,9 +34,16 @@ class Api:
         return await self.call("DELETE", path)
 
     async def call(
-        self, method: str, path: str, body: Frame | None = None, *, query: dict[str, str] | None = None
+        self,
+        method: str,
+        path: str,
+        body: Frame | None = None,
+        *,
+        query: dict[str, str] | None = None,
+        repeatable: bool = True,
     ) -> Any:
-        answer = await self._call(method, path, body, query)
+        """A request that is not `repeatable` goes to one node only, even if that node does not respond."""
+        answer = await self._call(method, path, body, query, repeatable)
         if path.startswith("/conversations"):
             self._note_seqs(answer)
         return answer
@@ -50,15 +57,17 @@ class Api:
                 for item in items:
                     self._note_seqs(item)
 
-    async def _call(self, method: str, path: str, body: Frame | None, query: dict[str, str] | None) -> Any:
+    async def _call(
+        self, method: str, path: str, body: Frame | None, query: dict[str, str] | None, repeatable: bool
+    ) -> Any:
         token = await self._sign_in.token()
         try:
-            return await self._http.call(method, path, body, query=query, token=token)
+            return await self._http.call(method, path, body, query=query, token=token, repeatable=repeatable)
         except RoostError as error:
             if error.status != 401:
                 raise
         token = await self._sign_in.token(refused=token)
-        return await self._http.call(method, path, body, query=query, token=token)
+        return await self._http.call(method, path, body, query=query, token=token, repeatable=repeatable)
 
     async def pages(
         self, path: str, items: str, *, cursor: str = "cursor", **query: str | int | None

@@ -8,7 +8,17 @@ from .api import Api, with_profiles
 from .errors import RoostError
 from .frames import Frame
 from .ids import new_id
-from .records import Conversation, ConversationSettings, Listing, Member, Readable, Restriction, Stream, Visibility
+from .records import (
+    Conversation,
+    ConversationSettings,
+    Listing,
+    Member,
+    Readable,
+    Restriction,
+    Stream,
+    User,
+    Visibility,
+)
 
 
 class Changes(TypedDict, total=False):
@@ -136,6 +146,10 @@ class Conversations:
         """`ttl`: messages sent from now on disappear after so many seconds."""
         return self._of(await self._api.call("PUT", f"/conversations/{conversation_id}", {**changes}))
 
+    async def delete(self, conversation_id: str) -> None:
+        """Deletes a group or channel with its messages and files, for everybody and for good. Only its owner may."""
+        await self._api.delete(f"/conversations/{conversation_id}")
+
     async def update_own(self, conversation_id: str, **settings: Unpack[OwnSettings]) -> Conversation:
         """The user's own settings. `cleared_to` hides all messages up to this `seq` from them, for good.
 
@@ -156,6 +170,10 @@ class Conversations:
     async def members(self, conversation_id: str) -> AsyncIterator[Member]:
         async for member in self._api.pages(f"/conversations/{conversation_id}/members", "members", cursor="after"):
             yield Member.of(member)
+
+    async def guests(self, conversation_id: str) -> list[User]:
+        """Returns up to 20 of the members who are guests."""
+        return [User.of(user) for user in (await self._api.get(f"/conversations/{conversation_id}/guests"))["users"]]
 
     async def change_members(
         self,

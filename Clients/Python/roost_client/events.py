@@ -117,6 +117,11 @@ class ConversationLeft:
     conversation_id: str
     settings: ConversationSettings | None = field(default=None, compare=False)
 
+    @property
+    def deleted(self) -> bool:
+        """Whether the group was deleted for everybody. If so, drop it with all of its messages."""
+        return self.settings is not None and self.settings.deleted
+
 
 @dataclass(frozen=True)
 class UserChanged:

@@ -30,7 +30,7 @@ class Invites:
         await self._api.delete(f"/conversations/{conversation_id}/invites/{segment(invite_id)}")
 
     async def preview(self, code: str) -> Listing | None:
-        """Where a code leads, without using it up. None for an operator's code, which is for `connect`."""
+        """Where a code leads, without using it up. None for a sign-up code, which is for `connect`."""
         conversation = (await self._api.get(f"/invites/{segment(code)}"))["conversation"]
         return Listing.of(conversation) if conversation else None
 

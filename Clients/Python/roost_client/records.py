@@ -64,6 +64,8 @@ class User(Record):
     about: str | None = None
     bot: bool = False
     """An operator or an API key has marked the account as that of a program."""
+    guest: bool = False
+    """They have only the conversations that they were put into."""
     disabled: bool = False
     status: UserStatus | None = field(default=None, hash=False)
     deleted: bool = False
@@ -78,6 +80,10 @@ class User(Record):
 class Me(User):
     meta: Json = None
     role: str = "user"
+    has_password: bool = True
+    totp: bool = False
+    """The account has a second factor."""
+    recovery_codes_left: int = 0
     hide_receipts: bool = False
     quiet: bool = False
     """Nothing is pushed and no call rings now, because of one of the following."""
@@ -355,6 +361,8 @@ class ConversationSettings(Record):
 
     id: str
     left: bool = False
+    deleted: bool = False
+    """The group was deleted for everybody."""
     muted_until: float | None = None
     archived: bool = False
     pinned: bool = False

@@ -42,6 +42,7 @@ from .people import People
 from .previews import preview_of
 from .read_marks import ReadMarks
 from .records import Attachment, Conversation, Message, Poll, Preview, tombstone
+from .second_factor import Enroll, GetCode, SecondStep
 from .session import Session
 from .sign_in import Function, GetToken, Password, SignIn
 from .store import Store
@@ -90,6 +91,8 @@ async def connect(
     password: str | None = None,
     register: bool = False,
     invite: str | None = None,
+    code: str | GetCode | None = None,
+    enroll: Enroll | None = None,
     get_token: GetToken | None = None,
     store: str | Path | None = None,
     device: str | None = None,
@@ -103,7 +106,9 @@ async def connect(
 
     - `nodes`: addresses such as `http://localhost:8001`. One is enough, several are safer; the client learns the rest.
     - `username` and `password`; with `register`, the account is created if it does not exist.
-    - `invite`: an operator's code, which `register` needs while registration is closed.
+    - `invite`: a sign-up code, which `register` needs while registration is closed.
+    - `code`: for an account with a second factor, a one-time code, or a function that returns one when it is needed.
+    - `enroll`: a function that confirms an `Enrollment`, if the team requires a second factor and the account has none.
     - `get_token`: instead of a password, a function that returns an access token, or None if there is no valid one.
     - `store`: a file that remembers what was handled and what is still to be sent. Without it, a program that was
       restarted only gets what arrives from then on.
@@ -120,7 +125,7 @@ async def connect(
         if get_token is not None:
             source: Function | Password = Function(get_token)
         elif username is not None and password is not None:
-            source = Password(username, password, register, memory, invite)
+            source = Password(username, password, register, memory, invite, SecondStep(code, enroll))
         else:
             raise TypeError("connect needs a username with a password, or get_token")
         async with aiohttp.ClientSession() as client:

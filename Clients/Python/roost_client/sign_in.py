@@ -6,8 +6,10 @@ from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
 from .errors import RoostError, SignedOut
+from .frames import Frame
 from .http_calls import Http
 from .ids import new_id
+from .second_factor import SecondStep
 from .store import Store
 
 GetToken: TypeAlias = Callable[[], Awaitable[str | None]]
@@ -35,10 +37,29 @@ def _claim(store: Store, user_id: str) -> None:
     store.set("user", user_id)
 
 
+async def _renew(http: Http, token: str) -> Frame | None:
+    """Exchanges a token for a new one, which needs no code. Returns None if the token is no longer valid."""
+    try:
+        return dict(await http.call("POST", "/token", token=token))
+    except RoostError as error:
+        if error.status in (401, 403):
+            return None
+        raise
+
+
 class Password:
     """Signs in with a name and a password. The token is kept for the next start."""
 
-    def __init__(self, username: str, password: str, register: bool, store: Store, invite: str | None = None) -> None:
+    def __init__(
+        self,
+        username: str,
+        password: str,
+        register: bool,
+        store: Store,
+        invite: str | None = None,
+        second_step: SecondStep | None = None,
+    ) -> None:
+        self._second_step = second_step or SecondStep()
         self._account = {"username": username, "password": password}
         self._may_register = register
         self._invite = {"invite": invite} if invite else {}
@@ -49,12 +70,14 @@ class Password:
         if token and user_id and token != refused and self._store.get("username") == self._account["username"]:
             return Grant(token, user_id)
         try:
-            answer = await self._login(http, device)
+            answer = await self._login(http, device, refused)
         except SignedOut:
             if not self._may_register:
                 raise
             await self._register(http)
-            answer = await self._login(http, device)
+            answer = await self._login(http, device, refused)
+        if answer.get("totp_required"):
+            answer = await self._second_step.enroll(http, answer["access_token"], self._account["password"])
         return self.keep(answer["access_token"], answer["user_id"])
 
     def keep(self, token: str, user_id: str, password: str | None = None) -> Grant:
@@ -64,10 +87,14 @@ class Password:
         self._store.set("token", token)
         return Grant(token, user_id)
 
-    async def _login(self, http: Http, device: str) -> dict[str, str]:
+    async def _login(self, http: Http, device: str, old_token: str | None) -> Frame:
+        login = {**self._account, "device_id": device}
         try:
-            answer: dict[str, str] = await http.call("POST", "/login", {**self._account, "device_id": device})
+            answer: Frame = await http.call("POST", "/login", login)
         except RoostError as error:
+            if error.code == "code_required":
+                renewed = await _renew(http, old_token) if old_token else None
+                return renewed or await self._second_step.log_in(http, login)
             if error.status == 401:
                 raise SignedOut(error.detail) from error
             raise
@@ -133,6 +160,7 @@ class SignIn:
         async with self._lock:
             body = {"old": old, "new": new}
             answer = await self._http.call("PUT", "/me/password", body, token=token, repeatable=False)
-            self._token = answer["access_token"]
+            # A token that is only good for enrolling is not kept. The old one is refused, which leads to a new login.
+            self._token = token = token if answer.get("totp_required") else answer["access_token"]
             if isinstance(self._source, Password):
-                self._source.keep(answer["access_token"], self.user_id, new)
+                self._source.keep(token, self.user_id, new)
