@@ -73,6 +73,7 @@ function show() {
 /** @param {import('./parts/confirm.js').Change} wanted */
 async function change(wanted) {
   if (!(await confirm(wanted, admin))) return
+  if (wanted.nextPage) location.hash = wanted.nextPage
   tell(wanted.done)
   visit.expire()
   watch.expire()

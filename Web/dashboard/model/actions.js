@@ -74,7 +74,7 @@ export const promote = (id, name) => ({
   done: `${name} is an admin.`,
   what:
     `From their next login on, ${name} can create other admins and see who is online, and on which devices. ` +
-    'It does not let them into this dashboard.',
+    'If there is a team, they can manage it in the chat at once. It does not let them into this dashboard.',
   carryOut: (admin) => admin.put(`/admin/users/${id}/role`, { role: 'admin' }),
 })
 

@@ -35,6 +35,15 @@ const deeds = {
   'DELETE /admin/users/*': (user) => [[user], 'deleted'],
   'POST /admin/users/*/logout': (user) => [[user], 'logged out'],
   'POST /admin/users/*/password': (user) => [[user], 'given a new password'],
+  'POST /admin/users/*/reset-link': (user) => [[user], 'given a reset link'],
+  'DELETE /admin/users/*/totp': (user) => [[user], 'allowed to log in without their second factor'],
+  'POST /admin/team': () => ['The team', 'set up'],
+  'PUT /api/team': () => ['A setting of the team', 'changed'],
+  'POST /api/team/invites': () => ['An invite', 'created'],
+  'DELETE /api/team/invites/*': () => ['An invite', 'revoked'],
+  'PUT /api/team/people/*': (user, what) => [[user], personChange(what)],
+  'POST /api/team/people/*/reset-link': (user) => [[user], 'given a reset link'],
+  'DELETE /admin/conversations/*': () => ['A group', 'deleted'],
   'PUT /admin/users/*/role': (user, { role }) => [
     [user],
     role ? `made ${role === 'admin' ? 'an admin' : 'a plain user'}` : 'given another role',
@@ -75,6 +84,14 @@ const deeds = {
   'POST /admin/data/import': () => ['Data', 'imported'],
   'POST /admin/data/backed-up': () => ['A backup', 'completed'],
 }
+
+/** @param {Fields} what */
+const personChange = ({ role, guest, disabled }) =>
+  [
+    role && (role === 'admin' ? 'made an admin' : 'made a plain user'),
+    guest && (guest === 'true' ? 'made a guest' : 'made a member'),
+    disabled && (disabled === 'true' ? 'disabled' : 'enabled'),
+  ].filter(Boolean).join(' and ') || 'changed'
 
 const apiKey = (/** @type {string} */ name) => (name && !isID(name) ? `The API key ${name}` : 'An API key')
 

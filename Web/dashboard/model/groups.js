@@ -28,3 +28,16 @@ export const nameOf = (group) => group.name ?? `A ${group.type} without a name`
 
 /** @param {Group} group */
 export const kindOf = (group) => `${group.visibility} ${group.type}`
+
+/** @param {Group} group @returns {import('../parts/confirm.js').Change} */
+export const deleteGroup = ({ id, type, name }) => ({
+  title: `Delete this ${type} for everybody?`,
+  button: `Delete ${type}`,
+  // The page collapses white space, so the name is typed as it is shown.
+  typed: name?.replace(/\s+/g, ' ').trim() || id.slice(0, 8),
+  isGrave: true,
+  done: `The ${type} is deleted.`,
+  what: 'Its messages, files, invites and incoming webhooks are erased. This cannot be undone.',
+  carryOut: (admin) => admin.delete(`/admin/conversations/${id}`),
+  nextPage: '#/groups',
+})

@@ -4,7 +4,8 @@ import { nameOf } from './groups.js'
 /**
  * @typedef {{
  *   user_id: string, username: string, name: string | null, role: string, disabled: boolean, deleted: boolean,
- *   about?: string | null, bot?: boolean, created_at: string
+ *   about?: string | null, bot?: boolean, guest?: boolean, totp?: boolean, linked_to?: string | null,
+ *   created_at: string
  * }} Account
  */
 

@@ -10,7 +10,7 @@ export const link = (id, name) => ({
   done: `${name} is linked.`,
   what:
     `That person then signs in to this account, and reads all that ${name} can. ` +
-    'An account that they have had until now is disabled.',
+    'An account that they have had until now is disabled, and its groups move to this one.',
   fields: [{ name: 'to', label: 'Who they are at the provider, such as acme:una', value: '' }],
   carryOut: (admin, { to }) => admin.put(`/admin/users/${id}/link`, { to: to.trim() }),
 })

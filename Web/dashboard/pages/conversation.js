@@ -1,10 +1,11 @@
 import { html } from '../draw/elements.js'
 import { bytes, count, several } from '../draw/words.js'
+import { deleteGroup } from '../model/groups.js'
 import { missing, toMessage, toNode, toUser } from '../parts/links.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
-const { section, h1, h2, p, span, code } = html
+const { section, h1, h2, p, span, code, button } = html
 
 /**
  * `current` is false of those who have left.
@@ -28,7 +29,7 @@ export const conversation = {
     const names = await people.names(told.members.map((/** @type {Member} */ member) => member.user_id))
     return { told, names, messages: latest?.messages ?? [] }
   },
-  draw(_, loaded, id) {
+  draw({ change }, loaded, id) {
     if (!loaded) return null
     const { told, names, messages } = loaded
     const { type, name, partition, leader, last_seq: last } = told
@@ -44,6 +45,12 @@ export const conversation = {
       ),
       section(h2('How far the devices are'), progressTable(told, names)),
       messages.length > 0 && section(h2('Latest messages'), messagesTable(messages)),
+      ['group', 'channel'].includes(type) &&
+        section(
+          { class: 'actions' },
+          h2('Change'),
+          button({ type: 'button', class: 'grave', onclick: () => change(deleteGroup(told)) }, `Delete ${type}…`),
+        ),
     ]
   },
 }

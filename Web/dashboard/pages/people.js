@@ -7,6 +7,7 @@ import { search } from '../parts/header.js'
 import { missing, toConversation, toUser } from '../parts/links.js'
 import { menu } from '../parts/menu.js'
 import { tableOf } from '../parts/table.js'
+import { teamSummary } from '../parts/team.js'
 import { time } from '../parts/time.js'
 
 const { section, h1, p, a, div, form, input, button, bdi, span, details, summary } = html
@@ -17,7 +18,7 @@ const pageSize = 100
  * @typedef {import('../model/people.js').Account} Account
  * @typedef {{
  *   id: string, created_at: number, expires_at: number | null, max_uses: number | null, uses: number,
- *   conversation_ids?: string[]
+ *   conversation_ids?: string[], guest?: boolean
  * }} Invite
  * @typedef {import('./visit.js').Context} Context
  */
@@ -38,16 +39,21 @@ export const people = {
   async load({ admin, people }, name) {
     // One more than is shown tells whether there is a next page.
     const query = isSearch(name) ? `q=${encodeURIComponent(name)}` : `limit=${pageSize + 1}&after=${name}`
-    const [found, open] = await Promise.all([admin.get(`/admin/users?${query}`), admin.getIfThere('/admin/invites')])
+    const [found, open, setup] = await Promise.all([
+      admin.get(`/admin/users?${query}`),
+      admin.getIfThere('/admin/invites'),
+      admin.getIfThere('/admin/team'),
+    ])
     const accounts = /** @type {Account[]} */ (found.slice(0, pageSize))
     const next = found.length > pageSize ? accounts[pageSize - 1].user_id : null
     if (next) previous.set(next, name)
     if (!isSearch(name)) accounts.sort((one, other) => one.username.localeCompare(other.username))
     const invites = /** @type {Invite[]} */ (open?.invites ?? [])
     const groups = await people.groupNames(invites.flatMap((one) => one.conversation_ids ?? []))
-    return { accounts, next, invites, groups }
+    return { accounts, next, invites, groups, setup }
   },
-  draw({ watch, change }, loaded, name) {
+  draw(context, loaded, name) {
+    const { watch, change } = context
     const look = /** @type {import('../model/look.js').Look} */ (watch.look)
     const total = look.partitions.reduce((sum, partition) => sum + (partition?.accounts ?? 0), 0)
     const text = isSearch(name) ? name : ''
@@ -63,12 +69,13 @@ export const people = {
         ),
         button({ type: 'button', class: 'main', onclick: () => change(invite(look.cluster.client_url)) }, 'Invite…'),
       ),
+      loaded?.setup && teamSummary(loaded.setup, look.cluster.client_url, change),
       open.length > 0 &&
         details({ class: 'invites' }, summary(several(open.length, 'invite')), invites(open, loaded.groups, change)),
       loaded &&
         section(
           { class: 'people', 'data-key': 'accounts' },
-          loaded.accounts.length > 0 && accounts(loaded.accounts, change),
+          loaded.accounts.length > 0 && accounts(loaded.accounts, context),
           text ? aboutSearch(loaded.accounts.length, text) : aboutPage(loaded.accounts.length, name, loaded.next),
         ),
     ]
@@ -86,19 +93,23 @@ const searchField = {
 
 /**
  * After single sign-on a username may be an opaque id, and then only "About" tells two people of one name apart.
- * @param {string | null} name @param {Account[]} list
+ * It is always shown, because the namesake may be on another page.
+ * @param {Account[]} list @param {Context} context
  */
-const isShared = (name, list) => Boolean(name) && list.filter((account) => account.name === name).length > 1
-
-/** @param {Account[]} list @param {Context['change']} change */
-const accounts = (list, change) =>
+const accounts = (list, context) =>
   tableOf('Accounts', list, (account) => account.user_id, {
-    Username: (account) => toUser(account.user_id, bdi(account.username)),
-    Name: ({ name, about }) => [bdi(name || '–'), about && isShared(name, list) && div({ class: 'hint' }, bdi(about))],
-    Role: ({ role, bot }) => (bot ? `${role}, bot` : role),
-    Account: ({ deleted, disabled }) => (deleted ? 'deleted' : disabled ? missing('disabled') : 'active'),
+    Username: ({ user_id: id, username, linked_to: identity }) => [
+      toUser(id, bdi(username)),
+      identity && div({ class: 'hint' }, 'signs in as ', bdi(identity)),
+    ],
+    Name: ({ name, about }) => [bdi(name || '–'), about && div({ class: 'hint' }, bdi(about))],
+    Role: ({ role, guest, bot }) => [guest ? 'guest' : role, bot && ', bot'],
+    Account: ({ deleted, disabled, totp }) => [
+      deleted ? 'deleted' : disabled ? missing('disabled') : 'active',
+      totp && ', second factor',
+    ],
     Created: (account) => (Date.parse(account.created_at) ? time(account.created_at) : 'by an import'),
-    '': (account) => div({ class: 'choices' }, menu(`Change ${account.username}`, accountButtons(account, change))),
+    '': (account) => div({ class: 'choices' }, menu(`Change ${account.username}`, accountButtons(account, context))),
   })
 
 /** @param {number} found @param {string} text */
@@ -129,6 +140,7 @@ const invites = (list, groups, change) =>
     Created: (one) => time(one.created_at),
     Expires: (one) => (one.expires_at ? time(one.expires_at) : 'never'),
     'Signed up': ({ uses, max_uses: most }) => (most ? `${count(uses)} of ${count(most)}` : count(uses)),
+    For: ({ guest }) => (guest ? 'guests' : 'members'),
     Joins: ({ conversation_ids: ids = [] }) =>
       ids.length ? ids.map((id, index) => [index > 0 && ', ', toConversation(id, bdi(groups.get(id)))]) : 'no group',
     '': ({ id }) =>

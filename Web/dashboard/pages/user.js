@@ -35,8 +35,9 @@ export const user = {
     ])
     return { account, list: list?.conversations ?? [], pushes: pushes?.devices }
   },
-  draw({ change }, loaded, id) {
+  draw(context, loaded, id) {
     if (!loaded) return null
+    const { change } = context
     const { account, list, pushes } = loaded
     const { username, name, about, bot, role, disabled, deleted, devices, linked_to: identity } = account
     const linking = (identity ? unlink : link)(id, username)
@@ -45,7 +46,8 @@ export const user = {
       h1({ class: 'title' }, bdi(username), span({ class: 'word' }, state)),
       p(
         name && [bdi(name), '. '],
-        role === 'admin' ? 'Admin' : 'User',
+        role === 'admin' ? 'Admin' : account.guest ? 'Guest' : 'User',
+        account.totp && ' with a second factor',
         bot && ', marked as a bot',
         Date.parse(account.created_at) ? [', signed up ', time(account.created_at)] : ', made by an import',
         '. ',
@@ -68,7 +70,7 @@ export const user = {
             bot ? 'Unmark as bot…' : 'Mark as bot…',
           ),
           button({ type: 'button', onclick: () => change(linking) }, `${linking.button}…`),
-          accountButtons(account, change),
+          accountButtons(account, context),
           button(
             { type: 'button', class: 'grave', onclick: () => change(deleteAccount(id, username)) },
             'Delete account…',

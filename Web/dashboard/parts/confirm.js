@@ -7,18 +7,18 @@ const { dialog, form, h2, p, label, input, select, option, button, strong, div }
 
 /**
  * A change by the operator. It is asked for twice, and what cannot be undone by typing a name.
- * It may ask for `fields`, and end in a `secret` that is shown only once.
+ * It may ask for `fields`, and end in a `secret` that is shown only once. Without `text`, that is just a report.
  * @typedef {{
  *   title: string, what: string, button: string, typed?: string, isGrave?: boolean, fields?: Field[],
  *   carryOut: (admin: import('../model/admin.js').Admin, values: Values) => Promise<unknown>, done: string,
- *   secret?: (answer: any, values: Values) => Secret
+ *   secret?: (answer: any, values: Values) => Secret, nextPage?: string
  * }} Change
  * @typedef {{
- *   name: string, label: string, value: string, minlength?: number, choices?: Values,
+ *   name: string, label: string, value: string, minlength?: number, isOptional?: boolean, choices?: Values,
  *   groups?: import('../model/groups.js').Group[]
  * }} Field
  * @typedef {Record<string, string>} Values
- * @typedef {{ title: string, what: string, text: string }} Secret
+ * @typedef {{ title: string, what: string, text: string | null }} Secret
  */
 
 /**
@@ -102,11 +102,11 @@ export function confirm(change, admin) {
 }
 
 /** @param {Field} field */
-function field({ name, label: words, value, minlength, choices }) {
+function field({ name, label: words, value, minlength, isOptional, choices }) {
   const options = Object.entries(choices ?? {}).map(([one, text]) =>
     option({ value: one, selected: one === value }, text),
   )
-  const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', required: true }
+  const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', required: !isOptional }
   return label(words, choices ? select({ name }, options) : input({ name, value, minlength, ...typing }))
 }
 
@@ -116,8 +116,8 @@ function reveal(box, { title, what, text }) {
     div(
       { class: 'secret' },
       h2({ id: 'change' }, title),
-      p('Copy it now: it cannot be shown again. ', what),
-      command(text),
+      p(text && 'Copy it now: it cannot be shown again. ', what),
+      text && command(text),
       div({ class: 'buttons' }, button({ type: 'button', class: 'main', onclick: () => box.close() }, 'Done')),
     ),
   )

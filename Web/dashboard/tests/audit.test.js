@@ -38,6 +38,7 @@ for (const [call, fields, expected] of [
   [`DELETE /admin/users/${daniel}`, { what: 'messages=keep' }, 'daniel was deleted'],
   ['POST /admin/apikeys', { what: `apikey:shop/${hana} scope=write` }, 'The API key shop was created'],
   ['GET /metrics', { by: 'unknown', status: '401' }, 'A call from 10.0.0.7 was refused for a wrong or missing token'],
+  [`PUT /api/team/people/${daniel}`, { what: 'guest=true', by: 'ann' }, 'daniel was made a guest by ann'],
   ['POST /admin/later', {}, 'A change was made'],
 ]) {
   test(expected, () => assert.equal(words(call, fields), expected))

@@ -187,14 +187,17 @@ test('the list marks bots', options, async () => {
   await browser.see('[data-heading=Role]', 'user, bot')
 })
 
-test('the list tells people of one name apart', options, async () => {
+test('the list tells people of one name apart, also when it shows only one of them', options, async () => {
   for (const [username, name] of [['kim1', '김 민준'], ['kim2', '김 민준'], ['kim3', '김 서연']]) {
     await call('PUT', `/api/server/users/${username}`, { name, about: `${username}@example.com` }, username)
   }
   await browser.run(() => void (location.hash = '#/people/kim'))
   await browser.see('.people tbody th', 'kim3')
   const names = await browser.run(() => [...document.querySelectorAll('[data-heading=Name]')].map((cell) => cell.innerText))
-  assert.deepEqual(names, ['김 민준\nkim1@example.com', '김 민준\nkim2@example.com', '김 서연'])
+  assert.deepEqual(names, ['김 민준\nkim1@example.com', '김 민준\nkim2@example.com', '김 서연\nkim3@example.com'])
+  await browser.run(() => void (location.hash = '#/people/kim1'))
+  await browser.seeNo('kim2')
+  await browser.see('[data-heading=Name]', 'kim1@example.com')
 })
 
 test('the list fits a phone', options, async () => {

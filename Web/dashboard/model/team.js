@@ -1,0 +1,60 @@
+import { isLoopback } from './admin.js'
+
+/**
+ * How operators set up a team, and help people back into their accounts.
+ * @typedef {import('../parts/confirm.js').Change} Change
+ */
+
+/**
+ * @param {string} chat the URL at which users reach the node
+ * @param {boolean} exists whether there is a team already
+ * @returns {Change}
+ */
+export const setUpTeam = (chat, exists) => ({
+  title: exists ? 'Add an admin' : 'Set up a team',
+  button: exists ? 'Add admin' : 'Set up team',
+  done: 'The team is set up.',
+  what: exists
+    ? 'A new link replaces the last one.'
+    : 'This closes registration and lets members list each other. All admins, including those who exist already, ' +
+      'can then invite people, disable them and reset their passwords in the chat.',
+  fields: [
+    ...(exists ? [] : [{ name: 'name', label: 'Name of the team', value: '' }]),
+    { name: 'username', label: 'The admin’s username, or nothing to get a sign-up link', value: '', isOptional: true },
+  ],
+  carryOut: (admin, { name, username }) =>
+    admin.post('/admin/team', { name: name?.trim(), username: username.trim() || undefined }),
+  secret: ({ name, code, admins }) => ({
+    title: code ? `The setup link of ${name}` : `The admins of ${name}`,
+    what:
+      (code ? `Whoever signs up with it becomes an admin. ${aboutLink(chat)} ` : '') +
+      (admins.length ? `Admins so far: ${admins.join(', ')}.` : 'There is no admin yet.'),
+    text: code && `${chat}/#invite=${code}`,
+  }),
+})
+
+/** @param {string} id @param {string} name @param {string} chat @returns {Change} */
+export const resetLink = (id, name, chat) => ({
+  title: `Create a reset link for ${name}?`,
+  button: 'Create reset link',
+  done: 'The reset link is created.',
+  what: `Whoever has the link can choose a new password. ${name} is told that it was made. A second factor stays on.`,
+  carryOut: (admin) => admin.post(`/admin/users/${id}/reset-link`),
+  secret: ({ code }) => ({ title: `The reset link of ${name}`, what: aboutLink(chat), text: `${chat}/#reset=${code}` }),
+})
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const resetSecondFactor = (id, name) => ({
+  title: `Reset the second factor of ${name}?`,
+  button: 'Reset second factor',
+  isGrave: true,
+  done: `${name} no longer has a second factor.`,
+  what: `The password alone then opens the account, so make sure that the request comes from ${name}.`,
+  carryOut: (admin) => admin.delete(`/admin/users/${id}/totp`),
+})
+
+/** @param {string} chat */
+const aboutLink = (chat) =>
+  isLoopback(new URL(chat).hostname)
+    ? 'It works once, for a day, and only on the node’s machine. For others, set client_url in cluster.json.'
+    : 'It works once, for a day.'
