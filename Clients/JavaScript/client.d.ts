@@ -140,8 +140,14 @@ export class Roost implements Live<RoostState> {
    * with `unknown_invite` or `registration_closed`. A group's code does no harm here: `acceptInvite` it afterwards.
    */
   register(username: string, password: string, options?: { invite?: string }): Promise<Me>
-  /** Signs in. The token is kept in the store: after a reload `connect` is enough. */
-  login(username: string, password: string): Promise<Me>
+  /**
+   * Signs in. The token is kept in the store: after a reload `connect` is enough. An account with a second factor
+   * needs its `code` or a recovery code, or this rejects with `code_required` or `wrong_code`. If the team requires a
+   * factor and the account has none, this and `register` reject with `totp_required`: go on with `totp.begin`.
+   */
+  login(username: string, password: string, options?: { code?: string }): Promise<Me>
+  /** Uses the code of a reset link and gives the username. It signs nobody in. Rejects with `unknown_link`. */
+  resetPassword(code: string, password: string): Promise<string>
   /**
    * Signs in at the end of a login at an identity provider, as the built-in chat does. `ticket` is from
    * `POST /api/login/begin`, and `url` is where the browser has come back.
@@ -189,6 +195,8 @@ export class Roost implements Live<RoostState> {
    * shown their group even if the code has expired or is used up.
    */
   previewInvite(code: string): Promise<Listing | null>
+  /** Like `previewInvite`, but it also tells what a code for `register` does. */
+  describeInvite(code: string): Promise<InviteDetails>
   /** Joins, unless one is a member, and opens. Also rejects with `not_allowed` (banned) and `limit_exceeded` (full). */
   acceptInvite(code: string, options?: { history?: number }): Promise<Chat>
   /**
@@ -264,6 +272,9 @@ export class Roost implements Live<RoostState> {
   /** A `Blob` is a photo: it is uploaded as it is, so scale it down first. Every signed-in user may see it. */
   updateProfile(profile: ProfileChange): Promise<Me>
   readonly agentTokens: AgentTokens
+  readonly totp: SecondFactor
+  readonly team: Team
+  /** If this rejects with `totp_required`, the password is changed and the user signed out, as after such a login. */
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
@@ -282,8 +293,11 @@ export class Roost implements Live<RoostState> {
   nameDevice(name: string): Promise<void>
   /** Signs a device out; to connect again it needs a new login. */
   removeDevice(deviceId: string): Promise<void>
-  /** Ends the account for good. The password is checked if it is given. Messages are kept by default. */
-  deleteAccount(password?: string, options?: { messages?: 'keep' | 'remove' }): Promise<void>
+  /**
+   * Ends the account for good. The password is checked if it is given. Messages are kept by default. An account with a
+   * second factor needs its `code`.
+   */
+  deleteAccount(password?: string, options?: { messages?: 'keep' | 'remove'; code?: string }): Promise<void>
 }
 
 /** The messages with a `seq` between the two, both included. */
@@ -479,6 +493,11 @@ export interface Conversation extends Rules {
   readonly silencedUntil: number | null
   /** Whether one may write here. */
   readonly canSend: boolean
+  /**
+   * The group was deleted. Only a chat that was open shows this, because the group leaves the list and the store. Its
+   * messages are `gone` up to `Number.MAX_SAFE_INTEGER`.
+   */
+  readonly deleted: boolean
 }
 
 export type Role = 'owner' | 'admin' | 'member'
@@ -737,6 +756,10 @@ declare class Chat extends MessageList<ChatState> {
   removePerson(userId: string): Promise<void>
   setRole(userId: string, role: 'admin' | 'member'): Promise<void>
   leave(): Promise<void>
+  /** Erases a group or channel for everybody. Only its owner may. */
+  deleteGroup(): Promise<void>
+  /** Up to 20 of the members who are guests, for a group whose `members` are not all loaded. */
+  guests(): Promise<User[]>
 
   // -- for owner and admins of a group or channel
 
@@ -1066,6 +1089,8 @@ export interface User {
   readonly about: string | null
   /** An operator or an API key has marked the account as that of a program. */
   readonly bot: boolean
+  /** A guest has only the conversations that others have put them into, and cannot start, join or invite to any. */
+  readonly guest: boolean
   /** They have deleted their account. Nobody can write to them. */
   readonly deleted: boolean
   /** An operator has closed their account, so they cannot sign in. */
@@ -1121,6 +1146,87 @@ export interface Me extends User {
   readonly quiet: boolean
   /** The address of the operator's meeting server, with `{room}` in place of a room's name. */
   readonly groupCallUrl: string | null
+  readonly hasPassword: boolean
+  /** The account has a second factor. */
+  readonly totp: boolean
+  readonly recoveryCodesLeft: number
+  /** A link to reset the password was made in the last 30 days: tell the user. An operator's has no `creatorId`. */
+  readonly resetLink: { readonly createdAt: number; readonly creatorId: string | null; readonly used: boolean } | null
+}
+
+/** These reject with `forbidden` for a wrong password, and with `code_required`, `wrong_code` or `rate_limited`. */
+export interface SecondFactor {
+  /** Show `uri` with `qrCode`, and `secret` as text. Replacing a factor needs a `code` of the old one. */
+  begin(password: string, options?: { code?: string }): Promise<{ uri: string; secret: string }>
+  /**
+   * Turns the new factor on, signs the other devices out, and gives the recovery codes. Within 15 minutes of a
+   * `totp_required`, it also completes that login.
+   */
+  confirm(code: string): Promise<string[]>
+  remove(password: string, code: string): Promise<void>
+}
+
+/** For admins, and `invites` for members too under `membersInvite`. These reject with `no_team` or `forbidden`. */
+export interface Team {
+  settings(): Promise<TeamSettings>
+  update(change: Partial<Omit<TeamSettings, 'registrationLocked'>>): Promise<TeamSettings>
+  readonly invites: TeamInvites
+  /** All accounts by id, with the disabled ones. A page may be short: go on until `cursor` is null. */
+  people(page?: { cursor?: string | null; limit?: number }): Promise<{ items: TeamPerson[]; cursor: string | null }>
+  /** Takes an id or a username. Rejects with `last_admin`, or with `conflict` if an admin would be a guest. */
+  updatePerson(user: string, change: Partial<Pick<TeamPerson, 'role' | 'guest' | 'disabled'>>): Promise<TeamPerson>
+  /** The code is for `resetPassword`, and the link leads to the chat of the first of `nodes`. */
+  createResetLink(user: string): Promise<{ code: string; link: string; expiresAt: number }>
+}
+
+export interface TeamSettings {
+  readonly name: string
+  /** An https URL, or a data URL of a PNG, JPEG, WebP or GIF picture, of at most 32,768 bytes. */
+  readonly logo: string | null
+  readonly registration: 'open' | 'closed'
+  /** The cluster's configuration keeps registration closed. */
+  readonly registrationLocked: boolean
+  readonly membersInvite: boolean
+  /** The ids of at most 50 groups that each new account joins, unless it is a guest's. */
+  readonly defaultGroups: readonly string[]
+  readonly requireTotp: boolean
+}
+
+export interface TeamPerson extends User {
+  readonly role: 'admin' | 'user'
+  readonly totp: boolean
+  readonly hasPassword: boolean
+  /** An admin may make a reset link for them. */
+  readonly mayReset: boolean
+  /** Who they are at an identity provider. */
+  readonly linkedTo: string | null
+  readonly createdAt: number
+}
+
+/** Links that create an account. Members see only their own. */
+export interface TeamInvites {
+  /** `expiresIn` is in seconds. Only this answer has the code. */
+  create(options?: { conversationIds?: string[]; guest?: boolean; expiresIn?: number; maxUses?: number }):
+    Promise<TeamInvite & { code: string; link: string }>
+  list(): Promise<TeamInvite[]>
+  revoke(inviteId: string): Promise<void>
+}
+
+export interface TeamInvite extends Invite {
+  readonly conversationIds: readonly string[]
+  readonly guest: boolean
+  /** It is null if an operator has made the invite. */
+  readonly creatorId: string | null
+}
+
+export interface InviteDetails {
+  /** The group of a group's invite. It is null for a code that creates an account. */
+  readonly group: Listing | null
+  /** The groups of a team's invite. Unless that is for guests, `acceptInvite` joins them with an existing account. */
+  readonly groups: readonly Listing[]
+  readonly guest: boolean
+  /** Its user becomes the team's admin. */
+  readonly setup: boolean
 }
 
 export interface Settings {

@@ -5,6 +5,7 @@ import { withProfile } from './people.js'
 /**
  * @typedef {import('./wire').UserRecord} UserRecord
  * @typedef {import('./http.js').Http} Http
+ * @typedef {{ access_token: string, user_id: string, username?: string, totp_required?: boolean }} Login
  */
 
 const DAY = 86_400
@@ -21,6 +22,8 @@ export class Account {
   #device
   /** Counts how often somebody has signed in or out. Answers to calls from before that are of no use. */
   era = 0
+  /** @type {{ token: string, username?: string } | null} a login that is complete once a second factor is enrolled */
+  enrolling = null
 
   /**
    * @param {import('./write-buffer.js').WriteBuffer} buffer @param {import('../client').RoostOptions} options
@@ -108,9 +111,9 @@ export class Account {
 
   // ---------------------------------------------------------------------------------------------------- people
 
-  /** @param {Http} http @param {string} username @param {string} password */
-  login(http, username, password) {
-    return this.enter(http, '/login', { username, password })
+  /** @param {Http} http @param {string} username @param {string} password @param {string} [code] */
+  login(http, username, password, code) {
+    return this.enter(http, '/login', { username, password, code })
   }
 
   /**
@@ -119,14 +122,32 @@ export class Account {
    */
   async enter(http, path, credentials) {
     const device = await this.deviceId()
-    const { access_token: token, user_id, username = credentials.username } = await http.post(path, {
+    this.enrolling = null
+    const answer = await http.post(path, {
       ...credentials,
       // It is for this device alone, and ends with it.
       device_id: device,
     }, {
       // The last one, ended or not: with it, others who guess at the password keep nobody from signing in.
       token: await this.buffer.get('account', 'token'),
+      // A code works once, so a second node would count it as a wrong one.
+      isRepeatable: !credentials.code,
     })
+    return this.keepLogin(this.unlessEnrolling({ username: credentials.username, ...answer }))
+  }
+
+  /**
+   * Throws if the answer's token is only for enrolling a second factor. Such a token is never stored.
+   * @param {Login} answer
+   */
+  unlessEnrolling(answer) {
+    if (!answer.totp_required) return answer
+    this.enrolling = { token: answer.access_token, username: answer.username }
+    throw new RoostError('totp_required', 'this account must enrol a second factor', { status: 403 })
+  }
+
+  /** @param {Login} answer */
+  async keepLogin({ access_token: token, user_id, username }) {
     const known = await this.buffer.get('account', 'user')
     // What waits to be sent by the same user is kept.
     if (known && known.user_id !== user_id) await this.makeRoom()
@@ -165,7 +186,7 @@ export class Account {
   /** Somebody else has signed in, or nobody is signed in any more. */
   forget() {
     this.era++
-    this.#token = null
+    this.#token = this.enrolling = null
   }
 
   // ---------------------------------------------------------------------------------------------------- device

@@ -80,6 +80,17 @@ export class Catalog {
   }
 
   /** @param {string} id */
+  async deleteGroup(id) {
+    const { http } = this.#core
+    await http.delete(`/conversations/${id}`).catch(async error => {
+      // A request that was repeated at another node finds the group deleted.
+      const own = await http.get(`/conversations/${id}/me`).catch(() => null)
+      if (!own?.deleted) throw error
+    })
+    await this.#core.learn([{ op: 'conversation', conversation: { id, deleted: true }, left: true }])
+  }
+
+  /** @param {string} id */
   async fetch(id) {
     this.learn([await this.#core.http.get(`/conversations/${id}`).catch(async error => {
       const former = !error.retryable && (await this.#former(id).catch(unlessRetryable))
@@ -95,6 +106,7 @@ export class Catalog {
   async #former(id) {
     const settings = await this.#core.http.get(`/conversations/${id}/me`)
     if (this.#core.state.conversations.has(id)) return settings
+    if (settings.deleted) return null
     const [last] = await this.messages(id, { size: 1 })
     if (this.#core.state.conversations.has(id)) return settings
     return last && {

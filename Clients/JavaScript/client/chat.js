@@ -121,6 +121,10 @@ export class Chat extends MessageList {
     return this.#members.change('remove', [this.#core.state.me])
   }
 
+  deleteGroup() { return this.#core.catalog.deleteGroup(this.id) }
+
+  guests() { return this.#members.guests() }
+
   /** @param {string} user */
   ban(user) { return this.#members.change('ban', [user]) }
 

@@ -19,6 +19,8 @@ const FORMER_FIELDS =
 export function merged(known, told) {
   const { revision = known?.revision ?? 0, members_revision: membersRevision = revision } = told
   const both = revision >= (known?.revision ?? 0) ? { ...known, ...told } : { ...told, ...known }
+  // A deleted group stays in memory, so that a late answer cannot bring it back.
+  if (both.deleted) return { ...both, left: true, members: [], member_count: 0, cleared_to: Number.MAX_SAFE_INTEGER }
   const hasNewerMembers = !known || (told.members && membersRevision >= (known.members_revision ?? 0))
   const { members, members_revision } = !hasNewerMembers ? known
     : isLeanRow(told) ? withMember(known, told.members[0]) : { ...told, members_revision: membersRevision }
@@ -99,7 +101,7 @@ export function expired(conversation, now) {
  */
 export function withoutSeqs(known) {
   const conversation = without(known, [
-    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'read_by_all', 'delivered_to_all',
+    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'read_by_all', 'delivered_to_all', 'deleted',
   ])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }

@@ -14,8 +14,8 @@ export class Conversations extends Live {
 
   /** @override @returns {import('../client').ConversationsState} */
   snapshot() {
-    const { state, views } = this.#core
-    const items = [...state.conversations.keys()].flatMap(id => views.conversation(id) ?? [])
+    const { state } = this.#core
+    const items = [...state.conversations.keys()].flatMap(id => this.get(id) ?? [])
       .filter(({ blocked, lastMessage }) => !blocked || lastMessage)
     const audible = items.filter(({ muted, archived }) => !muted && !archived)
     return {
@@ -37,7 +37,8 @@ export class Conversations extends Live {
 
   /** @param {string} id */
   get(id) {
-    return this.#core.views.conversation(id)
+    const conversation = this.#core.views.conversation(id)
+    return conversation?.deleted ? undefined : conversation
   }
 
   async loadMore() {

@@ -293,9 +293,10 @@ export class Core {
    * So that they have their name without a connection too.
    * @param {import('./people.js').Told} told
    */
-  #keepPerson({ user_id, username, name, avatar, about, bot, deleted, disabled, status }) {
+  #keepPerson({ user_id, username, name, avatar, about, bot, guest, deleted, disabled, status }) {
     if (!this.tabs.isLeader) return
-    this.buffer.put('people', user_id, { user_id, username, name, avatar, about, bot, deleted, disabled, status })
+    const person = { user_id, username, name, avatar, about, bot, guest, deleted, disabled, status }
+    this.buffer.put('people', user_id, person)
     this.buffer.flush()
   }
 }

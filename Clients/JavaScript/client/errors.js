@@ -23,6 +23,8 @@ export function unlessRetryable(error) {
   if (error.retryable) throw error
 }
 
+export const deletedGroup = () => new RoostError('unknown_conversation', 'the group was deleted', { status: 404 })
+
 export const UNSUPPORTED = { code: 'unsupported', detail: 'threads and polls need Roost 1.2: upgrade the nodes' }
 
 export const unsupported = () => new RoostError(UNSUPPORTED.code, UNSUPPORTED.detail)

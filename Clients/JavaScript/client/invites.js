@@ -35,18 +35,19 @@ export class Invites {
 /** @param {string} code as a user has pasted it */
 export const invitePath = code => `/invites/${encodeURIComponent(code)}`
 
-/** @param {Core} core @param {string} code @returns {Promise<Listing | null>} */
-export async function previewInvite({ http }, code) {
-  const { conversation } = await http.get(invitePath(code))
-  return conversation && listingOf(conversation)
+/** @param {Core} core @param {string} code @returns {Promise<import('../client').InviteDetails>} */
+export async function describeInvite({ http }, code) {
+  const { conversation, conversations = [], guest = false, setup = false } = await http.get(invitePath(code))
+  return { group: conversation && listingOf(conversation), groups: conversations.map(listingOf), guest, setup }
 }
 
 /** @param {Core} core @param {string} id */
 export const previewGroup = ({ http }, id) => http.get(`/directory/${encodeURIComponent(id)}`).then(listingOf)
 
 /** @param {Core} core @param {string} text @returns {Promise<boolean[][]>} */
-export async function qrCode({ http }, text) {
-  const { rows } = /** @type {{ rows: string[] }} */ (await http.post('/qr-code', { text }))
+export async function qrCode({ account, http }, text) {
+  const token = account.enrolling?.token
+  const { rows } = /** @type {{ rows: string[] }} */ (await http.post('/qr-code', { text }, { token }))
   return rows.map(row => [...row].map(digit => digit === '1'))
 }
 
@@ -60,7 +61,7 @@ export async function directory({ http }, { query, cursor, limit }) {
 }
 
 /** @param {any} told @returns {import('../client').Invite} */
-const inviteOf = ({ id, created_at, expires_at, max_uses: maxUses, uses }) =>
+export const inviteOf = ({ id, created_at, expires_at, max_uses: maxUses, uses }) =>
   ({ id, createdAt: milliseconds(created_at) ?? 0, expiresAt: milliseconds(expires_at), maxUses, uses })
 
 /** @param {any} told @returns {Listing} */

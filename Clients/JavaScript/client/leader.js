@@ -6,7 +6,7 @@ import { newId } from './ids.js'
 import { Lane } from './lane.js'
 import { Watcher } from './presence.js'
 import { Records } from './records.js'
-import { refresh } from './refresh.js'
+import { loadProfile, refresh } from './refresh.js'
 import { Session } from './session.js'
 import { offersState } from './state.js'
 import { timing } from './timing.js'
@@ -285,7 +285,11 @@ export class Leader {
     if (frames.some(({ operation }) => operation)) this.#dispatcher.update()
     for (const { op, refused, nodes, cluster_id, user } of frames) {
       if (op === 'subscribed') this.#watcher.refused = refused ?? []
-      if (op === 'user' && user.user_id === state.me) await account.keepUser(user)
+      if (op === 'user' && user.user_id === state.me) {
+        await account.keepUser(user)
+        // The frame has only what others may see, and not the role or a reset link.
+        loadProfile(this.#core).catch(() => {})
+      }
       if (op !== 'welcome') continue
       buffer.put('account', 'nodes', nodes ?? null)
       buffer.put('account', 'cluster', cluster_id ?? null)

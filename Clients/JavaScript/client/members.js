@@ -20,6 +20,12 @@ export class Members {
     return this.#core.views.members(everybody || members)
   }
 
+  async guests() {
+    /** @type {{ users: import('./people.js').Told[] }} */
+    const { users } = await this.#core.http.get(`/conversations/${this.#id}/guests`)
+    return users.map(user => this.#core.people.learn(user))
+  }
+
   /** @returns {Promise<import('../client').Restriction[]>} */
   async restrictions() {
     const { people, state } = this.#core

@@ -3,7 +3,7 @@
  * @typedef {import('../client').UserStatus} Status
  * @typedef {{
  *   user_id: string, username?: string, name?: string | null, avatar?: string | null, about?: string | null,
- *   bot?: boolean, deleted?: boolean, disabled?: boolean, status?: Status | null, revision?: number
+ *   bot?: boolean, guest?: boolean, deleted?: boolean, disabled?: boolean, status?: Status | null, revision?: number
  * }} Told
  */
 
@@ -143,9 +143,9 @@ const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
 /** @param {Told} told @returns {User} */
 function userOf({ user_id: id, username = '', name, avatar = null, about = null, status = null, ...marks }) {
-  const { bot = false, deleted = false, disabled = false } = marks
+  const { bot = false, guest = false, deleted = false, disabled = false } = marks
   return {
-    id, username, name: deleted ? 'Deleted account' : name || username, avatar, about, bot, deleted, disabled,
+    id, username, name: deleted ? 'Deleted account' : name || username, avatar, about, bot, guest, deleted, disabled,
     status: status && { ...status, until: status.until && status.until * 1_000 },
   }
 }
@@ -153,10 +153,13 @@ function userOf({ user_id: id, username = '', name, avatar = null, about = null,
 /** @param {Partial<Status> | null} [status] @returns {any} it with its time in seconds, as nodes have it */
 export const statusRecord = status => status && { ...status, until: status.until && status.until / 1_000 }
 
+/** Only the user's own account has these fields. */
+const OWN_DEFAULTS = { group_call_url: null, has_password: true, totp: false, recovery_codes_left: 0, reset_link: null }
+
 /**
  * A stored profile after a newer one, in which nodes leave out some fields unless they are set.
  * @template {Partial<Told>} Stored @param {Stored | undefined} stored @param {Stored} told @returns {Stored}
  */
 export const withProfile = (stored, told) => ({
-  ...stored, about: null, bot: false, status: null, ...('role' in told && { group_call_url: null }), ...told,
+  ...stored, about: null, bot: false, guest: false, status: null, ...('role' in told && OWN_DEFAULTS), ...told,
 })

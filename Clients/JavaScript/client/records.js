@@ -30,6 +30,8 @@ export class Records {
       state.stale.add(id)
       core.owner.changed(id)
     }
+    /** @param {import('./wire').Operation} operation */
+    this.discard = operation => core.learn([{ op: 'answered', operation }])
     this.rejoining = new Rejoining(core)
     this.hearing = new Hearing(core, this.buffer)
     this.archive = new Archive(this.buffer, { onExpiring: (id, seconds) => expiry.note(id, seconds) })
@@ -67,7 +69,8 @@ export class Records {
    */
   keepList(cursor) {
     const { since, conversations } = this.state
-    this.buffer.put('account', 'list', since ? { since, cursor, count: conversations.size } : null)
+    const count = [...conversations.values()].filter(({ deleted }) => !deleted).length
+    this.buffer.put('account', 'list', since ? { since, cursor, count } : null)
   }
 
   /** @param {Frame[]} frames @returns {import('./wire').MessageRecord[]} events too */
@@ -88,7 +91,20 @@ export class Records {
       this.#clearedTo.set(id, cleared_to)
     }
     const conversation = this.state.conversations.get(id)
-    if (conversation) this.buffer.put('conversations', id, conversation)
+    if (conversation?.deleted) this.#dropGroup(id)
+    else if (conversation) this.buffer.put('conversations', id, conversation)
+  }
+
+  /**
+   * Removes what is left of a deleted group. That includes its failed messages, which no chat could show any more.
+   * @param {string} id
+   */
+  #dropGroup(id) {
+    this.buffer.put('conversations', id, null)
+    for (const key of [id, `${id}/awaited`]) this.buffer.put('heard', key, null)
+    for (const { operation, error } of [...this.state.pending.values()]) {
+      if (error && operation.conversation_id === id) this.discard(operation)
+    }
   }
 
   /** @param {Frame} frame */

@@ -31,13 +31,13 @@ export async function refresh(core, isCurrent, isAgain) {
  * A login does not tell it, and another device may have changed it.
  * @param {import('./core.js').Core} core @returns {Promise<void>}
  */
-async function loadProfile(core) {
+export async function loadProfile(core) {
   const known = core.state.user
   const shown = known && core.people.get(known.user_id)
   const user = await core.http.get('/me')
-  if (!known || core.state.user !== known) return
-  // A new name may have overtaken the answer.
-  if (core.people.get(known.user_id) !== shown) return loadProfile(core)
+  if (!known || core.state.me !== known.user_id) return
+  // A new name or another answer may have overtaken this one.
+  if (core.state.user !== known || core.people.get(known.user_id) !== shown) return loadProfile(core)
   core.tell([{ op: 'me', user: withProfile(known, user) }])
   await core.account.keepUser(user)
 }

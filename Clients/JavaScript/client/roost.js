@@ -6,10 +6,10 @@ import { Conversations } from './conversations.js'
 import { Core } from './core.js'
 import { forward } from './drafts.js'
 import { environment, onDemand } from './environment.js'
-import { RoostError, unsupported } from './errors.js'
+import { deletedGroup, RoostError, unsupported } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
-import { directory, invitePath, previewGroup, previewInvite, qrCode } from './invites.js'
+import { describeInvite, directory, invitePath, previewGroup, qrCode } from './invites.js'
 import { Live } from './live.js'
 import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
@@ -18,7 +18,9 @@ import { previewLink } from './previews.js'
 import { agentTokensOf } from './programs.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
+import { secondFactorOf } from './second-factor.js'
 import { devices, nameDevice, settings, updateProfile, updateSettings } from './settings.js'
+import { teamOf } from './team.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -59,6 +61,8 @@ export class Roost extends Live {
     this.#contacts = new Contacts(this.#core)
     this.#calling = new Calling(this.#core)
     this.agentTokens = agentTokensOf(this.#core)
+    this.totp = secondFactorOf(this.#core)
+    this.team = teamOf(this.#core)
   }
 
   /** @override @returns {import('../client').RoostState} */
@@ -91,14 +95,14 @@ export class Roost extends Live {
     } catch (error) {
       // Whether there is an account now may be unknown: signing in tells.
       if (!(error instanceof RoostError) || !error.retryable) throw error
-      return this.login(username, password).catch(() => { throw error })
+      return this.login(username, password).catch(second => { throw second.code === 'totp_required' ? second : error })
     }
     return this.login(username, password)
   }
 
-  /** @param {string} username @param {string} password */
-  async login(username, password) {
-    await this.#core.login(this.#core.account.login(this.#core.http, username, password))
+  /** @param {string} username @param {string} password @param {{ code?: string }} options */
+  async login(username, password, { code } = {}) {
+    await this.#core.login(this.#core.account.login(this.#core.http, username, password, code))
     return /** @type {import('../client').Me} */ (this.me)
   }
 
@@ -106,6 +110,12 @@ export class Roost extends Live {
   async finishLogin(login) {
     await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login))
     return /** @type {import('../client').Me} */ (this.me)
+  }
+
+  /** @param {string} code @param {string} password @returns {Promise<string>} */
+  async resetPassword(code, password) {
+    const options = { isRepeatable: false, token: null }
+    return (await this.#core.http.post('/password-reset', { code, password }, options)).username
   }
 
   hasExpired() { return this.#core.account.hasExpired() }
@@ -160,6 +170,7 @@ export class Roost extends Live {
   async open(id, { history = 50 } = {}) {
     const isKnown = this.#core.state.conversations.has(id)
     if (!isKnown) await this.#core.catalog.fetch(id)
+    if (this.#core.state.conversations.get(id)?.deleted) throw deletedGroup()
     const chat = this.#chats.get(id) ?? new Chat(this.#core, id, () => this.#closed(id))
     this.#chats.set(id, chat)
     this.#core.tabs.ask('focus', id)
@@ -197,7 +208,10 @@ export class Roost extends Live {
   }
 
   /** @param {string} code */
-  previewInvite(code) { return previewInvite(this.#core, code) }
+  async previewInvite(code) { return (await this.describeInvite(code)).group }
+
+  /** @param {string} code */
+  describeInvite(code) { return describeInvite(this.#core, code) }
 
   /** @param {string} code @param {{ history?: number }} [options] */
   async acceptInvite(code, options) { return this.open(await this.#core.catalog.join(invitePath(code)), options) }
@@ -268,8 +282,11 @@ export class Roost extends Live {
 
   /** @param {string} old @param {string} fresh */
   async changePassword(old, fresh) {
-    await this.#core.account.replaceToken(token =>
-      this.#core.http.put('/me/password', { old, new: fresh }, { token, isRepeatable: false }))
+    const { account, http } = this.#core
+    await account.replaceToken(async token => {
+      const answer = await http.put('/me/password', { old, new: fresh }, { token, isRepeatable: false })
+      return account.unlessEnrolling({ username: this.me?.username, ...answer })
+    })
   }
 
   settings() { return settings(this.#core) }
@@ -291,9 +308,10 @@ export class Roost extends Live {
     await this.#core.http.delete(`/devices/${deviceId}`)
   }
 
-  /** @param {string} [password] @param {{ messages?: 'keep' | 'remove' }} options */
-  deleteAccount(password, { messages = 'keep' } = {}) {
-    return signOut(this.#core, this.#status, () => this.#core.http.delete('/me', { password, messages }))
+  /** @param {string} [password] @param {{ messages?: 'keep' | 'remove', code?: string }} options */
+  deleteAccount(password, { messages = 'keep', code } = {}) {
+    return signOut(this.#core, this.#status, () =>
+      this.#core.http.call('DELETE', '/me', { password, messages, code }, { isRepeatable: !code }))
   }
 
   // ----------------------------------------------------------------------------------------------- what happened

@@ -48,10 +48,13 @@ export class Views {
   me() {
     const { user, isQuiet: quiet } = this.state
     if (!user) return null
-    const known = this.people.get(user.user_id)
+    const [known, link] = [this.people.get(user.user_id), user.reset_link]
     return this.#me.get(user, [known, quiet], () => ({
       ...known, meta: user.meta ?? null, role: user.role ?? 'user', maxFileBytes: user.max_file_bytes ?? null, quiet,
-      groupCallUrl: user.group_call_url ?? null,
+      groupCallUrl: user.group_call_url ?? null, hasPassword: user.has_password ?? true, totp: user.totp ?? false,
+      recoveryCodesLeft: user.recovery_codes_left ?? 0,
+      resetLink: link
+        ? { createdAt: Math.round(link.created_at * 1_000), creatorId: link.creator_id, used: link.used } : null,
     }))
   }
 
@@ -251,6 +254,7 @@ export class Views {
         membersAdd: record.members_add ?? false,
         role,
         blocked,
+        deleted: record.deleted ?? false,
         silencedUntil,
         canSend: mayPost && !blocked && !peer?.deleted && !peer?.disabled && !silencedUntil,
       }

@@ -105,6 +105,10 @@ export interface UserRecord {
   role?: string
   max_file_bytes?: number
   group_call_url?: string | null
+  has_password?: boolean
+  totp?: boolean
+  recovery_codes_left?: number
+  reset_link?: { created_at: number; creator_id: string | null; used: boolean } | null
   /** Ours: whom the token names that this was found out with. */
   sub?: string
 }
@@ -168,6 +172,8 @@ export interface ConversationRecord {
   pinned?: boolean
   /** One is not a member any more. */
   left?: boolean
+  /** The group was deleted. Such a record is never stored. */
+  deleted?: boolean
   /** Ours: how far each of the others has received and read. */
   marks?: Record<string, Mark>
 }

@@ -1,0 +1,54 @@
+import { inviteOf } from './invites.js'
+import { milliseconds } from './message-view.js'
+
+/** @typedef {import('./core.js').Core} Core */
+
+/** A repeated request would make a second link. */
+const ONCE = { isRepeatable: false }
+
+/** @param {Core} core @returns {import('../client').Team} */
+export function teamOf(core) {
+  const { http, nodes, people } = core
+  const pathOf = (/** @type {string} */ user) => `/team/people/${encodeURIComponent(user)}`
+  /** @param {any} told @returns {import('../client').TeamPerson} */
+  const personOf = told => ({
+    ...people.learn(told), role: told.role, totp: told.totp, hasPassword: told.has_password, mayReset: told.may_reset,
+    linkedTo: told.linked_to ?? null, createdAt: Date.parse(told.created_at),
+  })
+  return {
+    settings: () => http.get('/team').then(settingsOf),
+    update: ({ name, logo, registration, membersInvite, defaultGroups, requireTotp }) => http.put('/team', {
+      name, logo, registration, members_invite: membersInvite, default_groups: defaultGroups, require_totp: requireTotp,
+    }).then(settingsOf),
+    invites: invitesOf(core),
+    async people({ cursor, limit } = {}) {
+      const page = await http.get('/team/people', { cursor, limit })
+      return { items: page.users.map(personOf), cursor: page.next_cursor }
+    },
+    updatePerson: (user, change) => http.put(pathOf(user), change).then(personOf),
+    async createResetLink(user) {
+      const { code, expires_at } = await http.post(`${pathOf(user)}/reset-link`, {}, ONCE)
+      return { code, link: `${nodes.home}/#reset=${code}`, expiresAt: milliseconds(expires_at) ?? 0 }
+    },
+  }
+}
+
+/** @param {Core} core @returns {import('../client').TeamInvites} */
+const invitesOf = ({ http, nodes }) => ({
+  async create({ conversationIds: conversation_ids, guest, expiresIn: expires_in, maxUses: max_uses } = {}) {
+    const told = await http.post('/team/invites', { conversation_ids, guest, expires_in, max_uses }, ONCE)
+    return { ...teamInviteOf(told), code: told.code, link: `${nodes.home}/#invite=${told.code}` }
+  },
+  list: async () => (await http.get('/team/invites')).invites.map(teamInviteOf),
+  revoke: async id => void await http.delete(`/team/invites/${encodeURIComponent(id)}`),
+})
+
+/** @param {any} told @returns {import('../client').TeamInvite} */
+const teamInviteOf = told =>
+  ({ ...inviteOf(told), conversationIds: told.conversation_ids, guest: told.guest, creatorId: told.creator_id })
+
+/** @param {any} told @returns {import('../client').TeamSettings} */
+const settingsOf = ({ name, logo, registration, ...told }) => ({
+  name, logo, registration, registrationLocked: told.registration_locked ?? false, membersInvite: told.members_invite,
+  defaultGroups: told.default_groups, requireTotp: told.require_totp,
+})
