@@ -10,16 +10,20 @@ import { recover, reloadOnceServed } from './recover.js'
 import { OPTIONS, roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
 import { loadStyles } from './styles.js'
+import { followTeam } from './team/current.js'
 import { expectSession } from './thrown-out.js'
 import { followUpdates } from './updates.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
 
+const resetCode = () => /^#reset=([\w-]+)/.exec(location.hash)?.[1]
+
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
   // The browser has come back from an identity provider.
   if (/[?&](code|error)=/.test(location.search)) await (await import('./provider-login.js')).finish(signIn)
+  if (resetCode()) await (await import('./team/reset.js')).resetPassword(signIn, resetCode())
   try {
     await roost.connect()
   } catch (error) {
@@ -35,10 +39,28 @@ async function begin() {
   await import('./page.js')
 }
 
+/** Puts the team's logo in place of Roost's. Setting the same address again would make another request. */
+function showLogo(node, property) {
+  const own = node[property]
+  followTeam(team => {
+    const logo = team?.logo ?? own
+    if (node[property] !== logo) node[property] = logo
+  })
+}
+
 useClient(new Roost({ nodes: [HERE], ...OPTIONS }))
 signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
 // Whatever was on screen goes with the account.
 roost.on('signedOut', () => location.reload())
+// A reset link that is pasted into an open page must not be taken for the address of a chat.
+addEventListener('popstate', event => {
+  if (!resetCode()) return
+  event.stopImmediatePropagation()
+  location.reload()
+})
+followTeam(team => { document.title = team?.name ?? 'Roost' })
+showLogo(document.querySelector('link[rel=icon]'), 'href')
+showLogo(signIn.querySelector('img'), 'src')
 // The chat needs these next, and asks again if they fail.
 Promise.allSettled([loadMarkup(''), loadStyles()])
 followUpdates()

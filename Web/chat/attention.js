@@ -3,14 +3,15 @@ import { withModule } from './dialogs/show.js'
 import * as notifications from './notifications.js'
 import { roost } from './roost.js'
 import { own } from './storage.js'
+import { currentTeam, followTeam } from './team/current.js'
 
 /** The messages whose notifications are being prepared, which may take a call to a node. */
 const preparing = new Set()
 const otherTabs = new BroadcastChannel(own('roost.sound'))
 /** Since when messages arrive as they are written. Earlier ones are a backlog, which makes no sound. */
 let liveSince = 0
-/** The tab's title while no call rings. */
-let title = 'Roost'
+/** What stands before the name in the tab's title. */
+let count = ''
 
 /** Tells of new messages as quietly as the place allows: by title and badge, a sound, or a notification. */
 export function callAttention(chat) {
@@ -21,7 +22,7 @@ export function callAttention(chat) {
       import('./notify.js').then(({ closeReadThreads }) => closeReadThreads()).catch(() => {})
     }
     knownThreadUnread = threadUnread
-    title = unread ? `(${unread}) Roost` : 'Roost'
+    count = unread ? `(${unread}) ` : ''
     drawTitle()
     if (unread) navigator.setAppBadge?.(unread).catch(() => {})
     else navigator.clearAppBadge?.().catch(() => {})
@@ -32,6 +33,7 @@ export function callAttention(chat) {
   roost.on('message', (message, conversation) => tellOf(message, conversation, chat.route))
   otherTabs.onmessage = () => withModule('../sound', sound => sound.soundForOtherTab())
   roost.subscribe(drawTitle)
+  followTeam(drawTitle)
   roost.subscribe(({ call }) => call &&
     import('./calls/notification.js').then(({ notifyOfRing }) => notifyOfRing()).catch(() => {}))
   roost.on('gone', ({ conversationId, from, to }) => takeBack(conversationId, from, to))
@@ -47,7 +49,7 @@ export const isAway = () => document.hidden || !document.hasFocus()
 
 function drawTitle() {
   const { call } = roost
-  document.title = call?.state === 'ringing' ? `📞 ${call.peer.name}` : title
+  document.title = call?.state === 'ringing' ? `📞 ${call.peer.name}` : count + (currentTeam()?.name ?? 'Roost')
 }
 
 function tellOf(message, conversation, { open, thread }) {

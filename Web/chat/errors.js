@@ -1,6 +1,6 @@
 import { t } from './language.js'
 import { note } from './notes.js'
-import { fileSize } from './text/summary.js'
+import { duration, fileSize } from './text/summary.js'
 
 const sentences = () => ({
   unreachable: t('No connection. Try again in a moment.'),
@@ -21,13 +21,25 @@ const sentences = () => ({
   registration_closed: t('You cannot create an account here. Ask whoever runs this server.'),
   mcp_off: t('This server lets no agents in.'),
   replaced: t('Roost is open in another window.'),
+  forbidden: t('You may not do that here.'),
+  unknown_link: t('This link is wrong, has expired or is used up. Ask for a new one.'),
+  last_admin: t('The team needs an admin. Make somebody else an admin first.'),
+  code_required: t('Enter the code from your authenticator app.'),
+  wrong_code: t('That code is wrong or was used already. Try the next one.'),
+  totp_required: t('Your team requires a second factor'),
 })
 
 /** What a status or code means depends on what was asked for. */
-const refusals = ({ message }) => ({
+const refusals = ({ code, message, retryAfter }) => ({
   login: { 401: t('Wrong username or password.') },
   register: { 400: brokenRule(message), 409: t('That username is taken.') },
-  password: { 400: brokenRule(message), 401: t('That password is not right.'), 403: t('That password is not right.') },
+  password: { 400: brokenRule(message), 401: t('That password is not right.'), 403: wrongPassword(code) },
+  reset: { 400: brokenRule(message), other: t('That did not work.') },
+  factor: {
+    401: t('That took too long. Cancel, and begin again.'), 403: wrongPassword(code),
+    409: t('That took too long. Cancel, and begin again.'), 429: waitFor(retryAfter), other: t('That did not work.'),
+  },
+  team: { other: code === 'limit_exceeded' ? t('There are too many. Remove one first.') : t('That did not work.') },
   upload: {
     too_large: tooLarge(Number(/at most (\d+) bytes/.exec(message)?.[1])),
     rate_limited: t('You have sent too many files for now.'),
@@ -36,12 +48,19 @@ const refusals = ({ message }) => ({
     not_allowed: /silenced/.test(message) ? t('You are silenced here.') : t('They do not take messages from you.'),
   },
   join: {
-    400: t('This group is full.'), 403: t('You are banned from this group.'),
+    400: t('This group is full.'), 403: code === 'forbidden' ? undefined : t('You are banned from this group.'),
     429: t('Too many attempts. Wait a few minutes and try again.'),
   },
   invite: { 400: t('This group has too many links. Revoke one first.') },
   add: { 403: t('Somebody you chose is banned from this group, or does not want to be added.') },
 })
+
+const wrongPassword = code => code === 'forbidden' ? t('That password is not right.') : undefined
+
+function waitFor(milliseconds) {
+  const seconds = milliseconds > 60_000 ? 60 * Math.ceil(milliseconds / 60_000) : Math.ceil(milliseconds / 1000) || 1
+  return t('Too many attempts. Time to wait: {time}', { time: duration(seconds) })
+}
 
 /** Says that a file is too large, and what the limit is if that is known. */
 export const tooLarge = limit =>
@@ -59,7 +78,7 @@ function brokenRule(detail = '') {
 
 /** What went wrong, for people. The server's own detail stands where there is no better sentence. */
 export const explain = (error, doing) => refusals(error)[doing]?.[error.status ?? error.code] ?? sentences()[error.code]
-  ?? error.message ?? t('That did not work.')
+  ?? (error.code ? refusals(error)[doing]?.other : null) ?? error.message ?? t('That did not work.')
 
 /** Waits for what the user asked for, and says so where it fails. Gives undefined then. */
 export async function attempt(promise, doing) {

@@ -5,7 +5,7 @@ import './groups/open-groups.js'
 import './sidebar/connection-notice.js'
 import './sidebar/conversation-list.js'
 import './some-people.js'
-import { claimDrafts } from './chat/drafts.js'
+import { claimDrafts, dropDraft } from './chat/drafts.js'
 import { preload, show, withModule } from './dialogs/show.js'
 import { floatIn, listen } from './dom.js'
 import { copy } from './markup.js'
@@ -31,6 +31,10 @@ export function showMessenger(frame, route, signal) {
 
   const me = frame.querySelector('roost-avatar')
   signal.addEventListener('abort', roost.subscribe(state => state.me && me.show(state.me)))
+  signal.addEventListener('abort', roost.subscribe(state => frame.toggleAttribute('guest', Boolean(state.me?.guest))))
+  // Only a deleted group loses all the messages that it could ever have.
+  signal.addEventListener('abort',
+    roost.on('gone', ({ conversationId, to }) => to === Number.MAX_SAFE_INTEGER && dropDraft(conversationId)))
   const showCall = () => withModule('../calls/window', module => module.showCall(frame, signal))
   signal.addEventListener('abort', roost.subscribe(state => state.call && showCall()))
   frame.addEventListener('click', ({ target }) => {

@@ -8,6 +8,8 @@ import { offerNotifications } from './notification-offer.js'
 import { keepPage } from './offline.js'
 import { roost } from './roost.js'
 import { leadToField, useShortcut } from './shortcuts.js'
+import { mayInvite } from './team/current.js'
+import { showTeam } from './team/follow.js'
 import { browserName } from './text/browser-name.js'
 
 // What the built-in chat adds to the element, because the whole page is its own.
@@ -18,6 +20,7 @@ chat.defaultTheme = 'system'
 keepInAddress(chat.route)
 callAttention(chat)
 offerNotifications(chat)
+showTeam(chat)
 const name = browserName(navigator)
 // After a failure, the next visit tries again.
 if (name) roost.nameDevice(name).catch(() => {})
@@ -26,7 +29,10 @@ chat.addEventListener('settings', event => {
   event.preventDefault()
   show('account')
 })
-chat.addEventListener('ready', () => preload('account', '../notify').then(keepPage).catch(() => {}))
+chat.addEventListener('ready', () => {
+  const ofTeam = mayInvite() ? ['../team/page'] : []
+  preload('account', '../notify', '../second-factor/settings', ...ofTeam).then(keepPage).catch(() => {})
+})
 addEventListener('keydown', event => {
   const frame = chat.shadowRoot?.firstElementChild
   if (frame && event.target === document.body && !leadToField(event, frame)) useShortcut(event, frame)

@@ -22,7 +22,7 @@ export class PeoplePages {
     if (this.#isLoading) return
     this.#isLoading = true
     try {
-      if (await listsPeople()) this.#add(await roost.listPeople({ cursor: this.#cursor }))
+      if (!roost.me?.guest && await listsPeople()) this.#add(await roost.listPeople({ cursor: this.#cursor }))
     } catch (error) {
       this.hasMore = true
       this.problem = explain(error)

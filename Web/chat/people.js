@@ -2,7 +2,7 @@ import { element } from './dom.js'
 import { admission } from './groups/invitation.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
-import { nameOf, statusOf } from './text/summary.js'
+import { bareNameOf, leads, statusOf } from './text/summary.js'
 import { lastSeen } from './text/time.js'
 
 /** @typedef {import('/client.js').Person} Person */
@@ -17,13 +17,17 @@ export const listsPeople = () => isListed ??= admission().then(({ list_people })
   return list_people
 })
 
+/** @param {import('/client.js').Conversation} conversation */
+export const mayAddTo = conversation =>
+  !roost.me?.guest && (leads(conversation) || Boolean(conversation.role && conversation.membersAdd))
+
 /**
- * Writes a name, and behind it the emoji of a status or the mark of a bot or a disabled account. A long name is cut,
- * and never pushes the mark out of sight.
+ * Writes a name, and behind it the emoji of a status or the mark of a guest, a bot or a disabled account. A long name
+ * is cut, and never pushes the mark out of sight.
  * @param {HTMLElement & { drawing?: string }} node @param {string} name @param {Partial<Person> | null} [person]
  */
 export function writeName(node, name, person) {
-  const mark = person?.disabled ? t('Disabled') : person?.bot ? t('Bot') : ''
+  const mark = person?.disabled ? t('Disabled') : person?.guest ? t('Guest') : person?.bot ? t('Bot') : ''
   const status = statusOf(person ?? {})
   const drawing = JSON.stringify([name, mark, status])
   if (drawing === node.drawing) return
@@ -50,7 +54,7 @@ export function personRow(person, detail, ...actions) {
   const avatar = document.createElement('roost-avatar')
   avatar.show(person)
   const name = element('strong', { className: 'clip' })
-  writeName(name, nameOf(person), person)
+  writeName(name, bareNameOf(person), person)
   const about = element('span', {}, name, element('small', { className: 'clip' }, detail))
   if (person.username !== undefined) {
     avatar.dataset.person = about.dataset.person = person.id

@@ -1,14 +1,16 @@
 import { element, parts, write } from './dom.js'
 import { explain } from './errors.js'
-import { admission, invitationTo, inviteIn } from './groups/invitation.js'
-import { t } from './language.js'
+import { admission, faceOf, invitationTo, inviteIn } from './groups/invitation.js'
+import { locale, t } from './language.js'
 import { showKeptNote } from './notes.js'
 import { roost } from './roost.js'
+import { inTab } from './storage.js'
+import { SETTING_UP, currentTeam } from './team/current.js'
 import { wasThrownOut } from './thrown-out.js'
 
 /**
  * The link in the address, and where it leads or why that is not known. The group of a sign-up link is null.
- * @typedef {{ code?: string, group?: import('/client.js').Listing | null, error?: any }} Invite
+ * @typedef {Partial<import('/client.js').InviteDetails> & { code?: string, error?: any }} Invite
  */
 
 /** The server takes shorter ones unless `password_min` says otherwise, since programs have always set them. */
@@ -16,15 +18,16 @@ export const SHORTEST_PASSWORD = 8
 const RETRY_MS = 1000
 
 const wordsFor = way => way === 'login' ? {
-  title: t('Sign in to Roost'), submit: t('Sign in'), question: t('New here?'), other: t('Create an account'), hint: '',
+  title: currentTeam() ? t('Sign in to {team}', { team: currentTeam().name }) : t('Sign in to Roost'),
+  submit: t('Sign in'), question: t('New here?'), other: t('Create an account'), hint: '',
 } : {
   title: t('Create your account'), submit: t('Create account'), question: t('Have an account?'), other: t('Sign in'),
   hint: t('At least {count} characters', { count: SHORTEST_PASSWORD }),
 }
 
-/** A node does not tell why a token has ended. */
-const afterReset = () =>
-  t('If your password was reset, sign in with the one you were given. Then choose your own in the settings.')
+/** A node does not tell why a token has ended. In a team, people choose their new password themselves. */
+const afterReset = () => currentTeam() ? ''
+  : t('If your password was reset, sign in with the one you were given. Then choose your own in the settings.')
 
 /** The first page: one form that signs in, or makes an account and signs in. Tells by `signed-in`. */
 export class SignIn extends HTMLElement {
@@ -35,6 +38,7 @@ export class SignIn extends HTMLElement {
   #invite = {}
   /** The last attempt got no answer, so it may have made the account. */
   #wasCutOff = false
+  #hasRegistered = false
   #takesPasswords = true
 
   connectedCallback() {
@@ -54,6 +58,7 @@ export class SignIn extends HTMLElement {
     this.#parts.closed.hidden = mayRegister || !passwords || hasProvider || Boolean(group)
     this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister || hasProvider))
     this.#takesPasswords = passwords
+    if (currentTeam()) this.#speakOfTeam()
     this.#take(mayRegister && code && !error ? 'register' : 'login')
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
@@ -61,18 +66,31 @@ export class SignIn extends HTMLElement {
     this.#focus(this.querySelector('.providers button'))
   }
 
+  #speakOfTeam() {
+    this.classList.add('team')
+    write(this.#parts.forgot.firstChild, t('Forgot your password? Ask an admin of your team for a reset link.'))
+    write(this.#parts.closed, t('New here? Ask an admin of your team for an invite.'))
+  }
+
+  /** @param {string} username */
+  suggest(username) { this.#parts.username.value = username }
+
   async readInvite() { return this.#invite = await inviteInAddress() }
 
   /**
    * Once signed in, joins the group that the form has shown. After a refusal the link stays, and the chat says why.
-   * A sign-up link has joined its groups already, and if that is one, it is opened.
+   * A new account is in the groups of its sign-up link already. The first of them is opened, or the user's only group.
    */
   async followInvite() {
-    const { code, group } = this.#invite
+    const { code, group, groups, guest, setup } = this.#invite
     if (group === undefined) return
+    if (setup) inTab.setItem(SETTING_UP, 'true')
+    const isMember = ({ id }) => roost.conversations().get(id)?.role
+    const isOutside = !this.#hasRegistered && !groups.every(isMember)
+    if (isOutside && guest) return
     try {
-      if (group) (await roost.acceptInvite(code, { history: 0 })).close()
-      const target = group ?? onlyGroup()
+      if (group || isOutside) (await roost.acceptInvite(code, { history: 0 })).close()
+      const target = group ?? groups.find(isMember) ?? onlyGroup()
       history.replaceState(null, '', target ? `#${target.id}` : location.pathname + location.search)
     } catch (error) {
       if (error.retryable) await new Promise(resolve => setTimeout(resolve, RETRY_MS)).then(() => this.followInvite())
@@ -114,7 +132,7 @@ export class SignIn extends HTMLElement {
     // Password managers offer to save only what is in a password field.
     this.#reveal(false)
     try {
-      await this.#enter(username.value.trim(), password.value)
+      if (!await this.#enter(username.value.trim(), password.value)) return this.#take('login')
       this.#form.reset()
       this.#take('login')
       this.hidden = true
@@ -127,15 +145,26 @@ export class SignIn extends HTMLElement {
     }
   }
 
+  /** Resolves to false if the user gives up at the second factor. */
   async #enter(username, password) {
-    if (this.#way === 'login') return roost.login(username, password)
-    const me = this.#wasCutOff && await roost.login(username, password).catch(() => null)
-    if (!me) await roost.register(username, password, { invite: this.#invite.code })
+    const complete = entering => entering.then(() => true, error => this.#passSecondFactor(error, username, password))
+    if (this.#way === 'login') return complete(roost.login(username, password))
+    const earlier = this.#wasCutOff ? await complete(roost.login(username, password)).catch(() => null) : null
+    const isSignedIn = earlier ?? await complete(roost.register(username, password, { invite: this.#invite.code }))
+    this.#hasRegistered = true
     const name = this.#parts.name.value.trim()
-    if (!name) return
+    if (!isSignedIn || !name) return isSignedIn
     // The account exists now. If the name cannot be sent, the form keeps it, and the next attempt only signs in.
     this.#wasCutOff = true
     await roost.updateProfile({ name })
+    return true
+  }
+
+  async #passSecondFactor(error, username, password) {
+    if (!['code_required', 'totp_required'].includes(error.code)) throw error
+    const { askForCode, enrolFirst } = await import('./second-factor/sign-in.js')
+      .catch(() => Promise.reject({ code: 'unreachable', retryable: true }))
+    return error.code === 'code_required' ? askForCode(this, username, password) : enrolFirst(this, password)
   }
 }
 
@@ -147,16 +176,30 @@ function onlyGroup() {
 /** @returns {Promise<Invite>} */
 async function inviteInAddress() {
   const code = inviteIn(location.hash.slice(1))
-  return code ? roost.previewInvite(code).then(group => ({ code, group }), error => ({ code, error })) : {}
+  return code ? roost.describeInvite(code).then(told => ({ code, ...told }), error => ({ code, error })) : {}
 }
 
 /** @param {Invite} invite @param {boolean} mayRegister */
-function aboutInvite({ code, group, error }, mayRegister) {
+function aboutInvite(invite, mayRegister) {
+  const [{ code, group, error }, team] = [invite, currentTeam()?.name]
   if (error) return [element('p', { className: 'error', role: 'alert' }, explain(error, 'join'))]
+  if (code && !group && team) return aboutTeamInvite(invite, team)
   if (!group) return code ? [element('p', {}, t('You are invited to create an account.'))] : []
-  const closed = t('This link cannot create an account. Sign in, or ask whoever runs this server for a sign-up link.')
+  const closed = team ? t('New here? Ask an admin of your team for an invite.')
+    : t('This link cannot create an account. Sign in, or ask whoever runs this server for a sign-up link.')
+  const greeting = team && t('{team} invites you to', { team })
   // Photos are only for those who are signed in.
-  return [invitationTo({ ...group, avatar: null }), ...(mayRegister ? [] : [element('p', {}, closed)])]
+  return [invitationTo({ ...group, avatar: null }, greeting), ...(mayRegister ? [] : [element('p', {}, closed)])]
+}
+
+/** @param {Invite} invite @param {string} team */
+function aboutTeamInvite({ groups, guest, setup }, team) {
+  const names = new Intl.ListFormat(locale).format(groups.map(group => faceOf(group).name))
+  return [element('div', { className: 'invitation' },
+    element('small', { hidden: setup },
+      guest ? t('You are invited as a guest to') : t('You are invited to the team')),
+    element('strong', { dir: 'auto' }, team),
+    element('p', {}, setup ? t('You will be the admin of this team.') : names && t('Groups: {names}', { names })))]
 }
 
 customElements.define('sign-in', SignIn)

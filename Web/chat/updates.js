@@ -44,7 +44,8 @@ const check = () => checking ??= fetchUpdate().catch(() => {}).finally(() => { c
 
 async function fetchUpdate() {
   if (isDue) return
-  const page = await fetch(HERE, { cache: 'no-cache', signal: AbortSignal.timeout(CHECK_PATIENCE_MS) })
+  const signal = /** @type {any} */ (AbortSignal).timeout(CHECK_PATIENCE_MS)
+  const page = await fetch(HERE, { cache: 'no-cache', signal })
   const markup = await page.clone().text()
   // This node's page has no version, so the next start must not come from the copy.
   if (markup.includes('src="app.js"')) await (await globalThis.caches?.open('roost'))?.delete(HERE)

@@ -1,7 +1,7 @@
 import { element } from '../dom.js'
 import { roost } from '../roost.js'
 import { addressOf, placeOfMessage } from '../route.js'
-import { sentencesOf } from '../text/events.js'
+import { namesakesIn, sentencesOf } from '../text/events.js'
 import { day, exact, sameDay } from '../text/time.js'
 
 /** @typedef {import('/client.js').ConversationEvent | import('/client.js').PinChange} Happening */
@@ -11,17 +11,20 @@ export class ChatEvent extends HTMLElement {
   /** @type {Happening | undefined} */
   #event
   #beginsDay = false
+  #namesakes = ''
 
-  /** @param {Happening} event @param {{ before: { sentAt: number } | null }} place */
-  show(event, { before }) {
+  /** @param {Happening} event @param {{ before: { sentAt: number } | null, chat: import('/client.js').Chat }} place */
+  show(event, { before, chat }) {
     const beginsDay = !before || !sameDay(before.sentAt, event.sentAt)
-    if (event === this.#event && beginsDay === this.#beginsDay) return
+    const namesakes = namesakesIn(event, chat.members)
+    if (event === this.#event && beginsDay === this.#beginsDay && namesakes.join() === this.#namesakes) return
     if (!this.#event) Object.assign(this, { role: 'listitem', tabIndex: -1 })
     this.#event = event
     this.#beginsDay = beginsDay
+    this.#namesakes = namesakes.join()
     this.replaceChildren(
       element('p', { className: 'day', hidden: !beginsDay }, day(event.sentAt, roost.now())),
-      ...sentencesOf(event, roost.me?.id)
+      ...sentencesOf(event, roost.me?.id, namesakes)
         .map(sentence => element('p', { title: exact(event.sentAt) }, linked(event, sentence))))
   }
 }

@@ -9,7 +9,7 @@ import { writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
-import { isText, nameOf, summary, wordsReady } from '../text/summary.js'
+import { bareNameOf, isText, nameOf, summary, wordsReady } from '../text/summary.js'
 import { clock, day, exact, sameDay, toTheSecond } from '../text/time.js'
 
 const TOGETHER_MS = 5 * 60_000
@@ -27,7 +27,7 @@ const goesOn = (before, message) =>
 function senderOf({ sender, meta }) {
   const other = sender.bot && typeof meta?.username === 'string' && meta.username
   const isNews = other && other.toLowerCase() !== sender.name.toLowerCase()
-  return isNews ? `\u2068${nameOf(sender)}\u2069 · \u2068${other}\u2069` : nameOf(sender)
+  return isNews ? `\u2068${bareNameOf(sender)}\u2069 · \u2068${other}\u2069` : bareNameOf(sender)
 }
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */

@@ -7,20 +7,23 @@ import { inviteIn } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
-import { presenceOf, writeName } from '../people.js'
+import { mayAddTo, presenceOf, writeName } from '../people.js'
 import { followPins } from '../pins/follow.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { howMany, isGroup, mayAddTo, titleOf, typists } from '../text/summary.js'
+import { currentTeam } from '../team/current.js'
+import { howMany, isGroup, titleOf, typists } from '../text/summary.js'
 import { drawThreadCount } from '../threads/count.js'
 import { followRootless } from '../threads/rootless.js'
 import { conversationMenu } from './conversation-menu.js'
-import { loadDrafts } from './drafts.js'
+import { dropDraft, loadDrafts } from './drafts.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
 import { markUnread } from './unread-marks.js'
 import { UnstartedChat, release, userIn } from './unstarted-chat.js'
 
 const PAGE = 50
+/** A conversation comes with at most this many of its members. */
+const MEMBERS_TOLD = 100
 /** After this long without an answer, a chat opens with what is stored on this device. */
 const PATIENCE_MS = 1500
 
@@ -30,6 +33,7 @@ export class ChatView extends Follower {
   #list = this.querySelector('roost-messages')
   #composer = this.querySelector('roost-composer')
   #intro = /** @type {HTMLElement} */ (this.querySelector('.intro'))
+  #guests = /** @type {HTMLElement} */ (this.querySelector('.guest-note'))
   #route
   #chat
   #leave
@@ -153,6 +157,7 @@ export class ChatView extends Follower {
     // On a phone the chat takes the place of the list: not before there is something to see, and a way back.
     this.#find('#app').toggleAttribute('open', Boolean(chat))
     this.hidden = !chat
+    this.#guests.hidden = true
     this.#parts.more.hidden = isUnstarted
     this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
@@ -189,6 +194,30 @@ export class ChatView extends Follower {
     if (!this.#intro.hidden) withModule('../chat/intro', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))
     drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()
+    this.#drawGuests()
+    if (conversation.deleted) queueMicrotask(() => this.#leaveDeleted(conversation))
+  }
+
+  #drawGuests() {
+    const chat = this.#chat
+    if (!chat) return
+    const { conversation, members } = chat
+    const lacksMembers = Boolean(currentTeam()) && conversation.memberCount > Math.max(MEMBERS_TOLD, members.length)
+    if (isGroup(conversation) && conversation.role && (lacksMembers || members.some(({ guest }) => guest))) {
+      withModule('../team/guest-note', ({ draw }) =>
+        chat === this.#chat && draw(this.#guests, chat, lacksMembers, () => this.#drawGuests()))
+    } else {
+      this.#guests.hidden = true
+    }
+  }
+
+  #leaveDeleted({ id, title }) {
+    if (id !== this.#chat?.id || id !== this.#wanted) return
+    const sentence = this.#problem = t('“{chat}” was deleted.', { chat: title })
+    this.#replace(null)
+    this.#route.go(this.#route.isFixed ? id : null)
+    if (!this.#route.isFixed) note(sentence)
+    dropDraft(id)
   }
 
   #search(conversation) { show('../sidebar/search-results', this.#find('roost-results'), conversation) }

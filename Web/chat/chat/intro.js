@@ -1,7 +1,8 @@
 import { show } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { t } from '../language.js'
-import { mayAddTo, titleOf } from '../text/summary.js'
+import { mayAddTo } from '../people.js'
+import { titleOf } from '../text/summary.js'
 
 /**
  * Says who or what a chat without messages is, and what to do next.

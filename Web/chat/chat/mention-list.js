@@ -39,7 +39,7 @@ export class MentionList {
     const sign = lastSign(before)
     const found = sign < 0 || isInCodeBlock(this.#input) ? [] : this.#find(before.slice(sign + 1))
     this.#offer(t('People to mention'), before, sign, found.map(person => ({
-      label: person.name, detail: detailOf(person), bot: person.bot,
+      label: person.name, detail: detailOf(person), mark: person.guest ? t('Guest') : person.bot && t('Bot'),
       take: () => `@${spelling(person, this.#people())} `,
     })))
   }
@@ -60,10 +60,10 @@ export class MentionList {
   #offer(title, before, start, choices) {
     this.#offered = before
     this.#list.ariaLabel = title
-    this.#list.replaceChildren(...choices.map(({ label, detail, bot, take }, index) =>
+    this.#list.replaceChildren(...choices.map(({ label, detail, mark, take }, index) =>
       element('li', { id: `${this.#list.id}-${index}`, role: 'option', start, take, ariaSelected: index === 0 },
         element('bdi', {}, label), detail && element('small', {}, detail),
-        bot ? element('small', { className: 'bot' }, t('Bot')) : '')))
+        mark ? element('small', { className: 'bot' }, mark) : '')))
     this.#list.hidden = !choices.length
     this.#tell()
   }

@@ -36,6 +36,12 @@ export function addressFor(person) {
 const conversationWith = ({ id }) => roost.conversations().items
   .find(({ type, peer }) => id === roost.me?.id ? type === 'self' : peer?.id === id)
 
+/**
+ * A guest cannot begin a chat.
+ * @param {User} person
+ */
+export const mayWriteTo = person => !roost.me?.guest || conversationWith(person) !== undefined
+
 /** A chat with somebody to whom one has not written yet. Only this page knows of it, until `start`. */
 export class UnstartedChat {
   /** @type {import('/client.js').Message[]} */
@@ -47,7 +53,7 @@ export class UnstartedChat {
   #stop
 
   /**
-   * Null if there is nobody by that name.
+   * Null if there is nobody by that name to whom the user may write.
    * @param {string} placeholder @param {(conversationId: string) => void} started called once there is a conversation
    */
   static async open(placeholder, started) {
@@ -56,7 +62,7 @@ export class UnstartedChat {
     const fits = person => person?.username === user || person?.id === user
     const known = [chosen, ...roost.conversations().items.map(({ peer }) => peer)].find(fits)
     const person = known ?? (await roost.findPeople(user)).find(fits)
-    return person ? new UnstartedChat(person, started) : null
+    return person && mayWriteTo(person) ? new UnstartedChat(person, started) : null
   }
 
   /** @param {User} person @param {(conversationId: string) => void} started */

@@ -2,7 +2,7 @@ import { drawThumbnail } from '../attachments/message-file.js'
 import { write } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { summary, wordsReady } from '../text/summary.js'
+import { nameOf, summary, wordsReady } from '../text/summary.js'
 import { lookUp } from './gone.js'
 
 /** The line above the field: which message one answers, or edits. */
@@ -19,7 +19,7 @@ export class WritingAbout {
   draw(chat) {
     const about = this.editing ?? this.replyTo
     const message = about && lookUp(chat.getSnapshot(), about, roost.now())
-    const reply = message ? t('Reply to {name}', { name: message.sender.name }) : t('Reply')
+    const reply = message ? t('Reply to {name}', { name: nameOf(message.sender) }) : t('Reply')
     const title = this.editing ? t('Edit message') : reply
     this.#parts.about.hidden = message === null
     write(this.#parts.aboutTitle, message === null ? '' : title)

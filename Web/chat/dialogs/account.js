@@ -5,6 +5,7 @@ import { t } from '../language.js'
 import { note, noteAfterReload } from '../notes.js'
 import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications.js'
 import { roost } from '../roost.js'
+import { codeField } from '../second-factor/enrol.js'
 import { SHORTEST_PASSWORD } from '../sign-in.js'
 import { isSoundOn, switchSound } from '../sound.js'
 import { expectSession } from '../thrown-out.js'
@@ -17,10 +18,12 @@ import { show as showDialog } from './show.js'
 export function show() {
   // An identity provider's user, named `issuer:subject`, has no password here, and leaves through the operator.
   const hasPassword = !roost.me?.username.includes(':')
+  const factor = section(t('Second factor'), () => showDialog('../second-factor/settings'))
+  factor.hidden = !roost.me?.hasPassword
   showDialog('settings',
     section(t('Notifications'), () => element('div', {}, notifications(), sound())),
     section(t('Agents'), () => showDialog('../programs/agents')),
-    ...hasPassword ? [section(t('Password'), password), section(t('Delete account'), deletion)] : [],
+    ...hasPassword ? [section(t('Password'), password), factor, section(t('Delete account'), deletion)] : [],
     element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
 }
 
@@ -68,7 +71,10 @@ function password() {
 
 /** @param {Values} values @param {HTMLFormElement} form */
 async function changePassword({ old, fresh }, form) {
-  if (!await attempt(roost.changePassword(old, fresh).then(() => true), 'password')) return
+  // With `totp_required` the password is changed too. The sign-in follows, and enrols the user.
+  const changing = roost.changePassword(old, fresh)
+    .catch(error => error.code === 'totp_required' || Promise.reject(error))
+  if (!await attempt(changing.then(() => true), 'password')) return
   form.reset()
   subscribe()
   note(t('Your password is changed'))
@@ -84,10 +90,11 @@ function deletion() {
   })
   const messages = option(t('Also delete all my messages, for everyone'), { name: 'messages' })
   const end = (/** @type {Values} */ values) => leave(async () => {
-    await roost.deleteAccount(values.password, { messages: values.messages ? 'remove' : 'keep' })
+    await roost.deleteAccount(values.password, { messages: values.messages ? 'remove' : 'keep', code: values.code })
     noteAfterReload(t('Your account has been deleted'))
   })
-  return form({ className: 'final' }, [warning, messages, password], t('Delete my account'), end)
+  const code = roost.me?.totp ? codeField() : ''
+  return form({ className: 'final' }, [warning, messages, password, code], t('Delete my account'), end)
 }
 
 /** @param {() => Promise<unknown>} end */

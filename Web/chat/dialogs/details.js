@@ -2,16 +2,17 @@ import './people-picker.js'
 import { ask } from '../ask.js'
 import { arrange, element, icon, layer, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { deletion } from '../groups/deletion.js'
 import { descriptionField } from '../groups/description.js'
 import { restrictions, rules } from '../groups/rules.js'
 import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
 import { note } from '../notes.js'
-import { personRow, writeName } from '../people.js'
+import { mayAddTo, personRow, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { richText } from '../text/rich-text.js'
-import { handleOf, howMany, leads, mayAddTo, mayRestrict, nameOf } from '../text/summary.js'
+import { bareNameOf, handleOf, howMany, leads, mayRestrict } from '../text/summary.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from './dialog.js'
 import { photoButton } from './photo-button.js'
 import { show as showDialog } from './show.js'
@@ -48,6 +49,7 @@ export function show(chat, isAdding = false) {
       section(t('Group settings'), () => element('div', {}, editor(chat), rules(chat), disappearing(chat))),
       section(t('Incoming webhooks'), () => showDialog('../programs/hooks', chat)), restricted,
     ] : [],
+    ...role === 'owner' ? [section(t('Delete group'), () => deletion(chat))] : [],
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
       t('Leave group')))
@@ -86,7 +88,7 @@ export function show(chat, isAdding = false) {
 function showPerson(chat) {
   const { peer, role } = chat.conversation
   // Without a role there is no conversation yet, and nothing to set.
-  showDialog('person', (peer ?? roost.me).id, ...(role ? [disappearing(chat)] : []))
+  showDialog('person', (peer ?? roost.me).id, ...(role && !roost.me.guest ? [disappearing(chat)] : []))
 }
 
 /** What members should know before they write. */
@@ -166,7 +168,7 @@ function drawMember(chat, row, member) {
   if (row.member === member) return
   row.member = member
   avatar.show(member)
-  writeName(name, nameOf(member), member)
+  writeName(name, bareNameOf(member), member)
   write(about, [handleOf(member), ROLES[member.role]].filter(Boolean).join(' · '))
   button.firstChild.setAttribute('aria-label', t('Manage {name}', { name: member.name }))
 }
@@ -174,7 +176,7 @@ function drawMember(chat, row, member) {
 function manage(chat, member, restrict, place) {
   const [change, role] = member.role === 'admin' ? [t('Dismiss as admin'), 'member'] : [t('Make admin'), 'admin']
   openMenu(member.name, [
-    ['person', change, () => attempt(chat.setRole(member.id, role))],
+    !member.guest && ['person', change, () => attempt(chat.setRole(member.id, role))],
     ['remove', t('Remove from the group'), () => remove(chat, member)],
     mayRestrict(chat.conversation, member) && ['block', t('Silence or ban'), () => restrict(member)],
   ], place)

@@ -1,5 +1,5 @@
 import { closeWith } from '../chat/close-with.js'
-import { release } from '../chat/unstarted-chat.js'
+import { mayWriteTo, release } from '../chat/unstarted-chat.js'
 import { arrange, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { findPeople } from '../find-people.js'
@@ -44,7 +44,7 @@ export function show(chat, message) {
 
   async function search() {
     const name = field.value.trim()
-    const [found] = await Promise.all([findPeople(name).catch(() => null), findChats(name)])
+    const [found] = await Promise.all([findPeople(name, mayWriteTo).catch(() => null), findChats(name)])
     if (name !== field.value.trim()) return
     const people = found?.people ?? []
     morePeople = found?.more ?? ''

@@ -20,10 +20,13 @@ export function show(route, code) {
 
   async function look() {
     try {
-      const group = await roost.previewInvite(code)
+      const invite = await roost.describeInvite(code)
+      const groups = invite.group ? [invite.group] : invite.guest ? [] : invite.groups
+      const group = groups.find(({ id }) => !roost.conversations().get(id)?.role) ?? groups[0]
       problem.replaceChildren()
       if (!group) content.replaceChildren(...onlyForNewcomers())
       else if (roost.conversations().get(group.id)?.role) enter(group)
+      else if (roost.me?.guest) content.replaceChildren(t('As a guest, you have the chats that others add you to.'))
       else content.replaceChildren(form({}, [invitationTo(group)], t('Join'), join))
     } catch (/** @type {any} */ error) {
       fail(error)

@@ -1,11 +1,15 @@
 import { ask } from '../ask.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { admission } from '../groups/invitation.js'
 import { linkBox } from '../groups/link-box.js'
 import { locale, t } from '../language.js'
 import { roost } from '../roost.js'
+import { routeOf } from '../route.js'
+import { currentTeam, isAdmin, mayInvite } from '../team/current.js'
 import { when } from '../text/time.js'
 import { durations, form, openDialog, select } from './dialog.js'
+import { show as showDialog } from './show.js'
 
 /** @typedef {import('/client.js').Invite} Invite */
 
@@ -15,7 +19,25 @@ const DAY = 86_400
  * Makes, lists and revokes the invite links of a group.
  * @param {import('/client.js').Chat} chat which need not stay open
  */
-export function show({ invites, conversation }) {
+export async function show(chat) {
+  if (await offersSignUp()) await showDialog('../team/invites', chat)
+  else openDialog(t('Invite to {chat}', { chat: chat.conversation.title }), ...inviteLinks(chat.invites))
+}
+
+/** Whether to offer links that create an account. A page that has the element signs its users up by itself. */
+export async function offersSignUp() {
+  if (!currentTeam() || !routeOf().isInAddress) return false
+  // Nothing tells an open page when members may begin to invite, or no longer.
+  if (!isAdmin()) await admission()
+  return mayInvite()
+}
+
+/**
+ * The form for a new link, and the list of those that still work.
+ * @param {Omit<import('/client.js').Invites, 'revoke'> & { revoke(id: string, invite: Invite): Promise<void> }} invites
+ * @param {{ fields?: Node[], describe?(invite: Invite): string, doing?: string }} more @returns {Node[]}
+ */
+export function inviteLinks(invites, { fields = [], describe, doing = 'invite' } = {}) {
   const counts = Object.fromEntries([1, 10, 100].map(count => [count, count.toLocaleString(locale)]))
   const expiry = select(t('Valid for'), durations(t('No limit'), [3600, DAY, 7 * DAY, 30 * DAY]), 7 * DAY)
   const uses = select(t('Number of people'), { 0: t('No limit'), ...counts }, 0)
@@ -23,16 +45,22 @@ export function show({ invites, conversation }) {
   const heading = element('h3', { hidden: true }, t('Links'))
   const list = element('ul')
   let createdId = ''
-  attempt(invites.list().then(all => all.reverse().forEach(invite => list.append(row(invite)))))
-  openDialog(t('Invite to {chat}', { chat: conversation.title }),
-    form({ className: 'limits' }, [expiry, uses], t('Create link'), () => attempt(create(), 'invite')),
-    created, heading, list)
+  attempt(load(), doing)
+  return [
+    form({ className: 'limits' }, [...fields, expiry, uses], t('Create link'), () => attempt(create(), doing)),
+    created, heading, list,
+  ]
+
+  async function load() {
+    const earlier = (await invites.list()).filter(({ id }) => id !== createdId)
+    list.append(...earlier.sort((one, other) => one.createdAt - other.createdAt).reverse().map(row))
+  }
 
   async function create() {
     const [expiresIn, maxUses] = [expiry, uses].map(({ control }) => Number(control.value) || undefined)
     const invite = await invites.create({ expiresIn, maxUses })
     createdId = invite.id
-    created.replaceChildren(linkBox(`invite=${invite.code}`),
+    created.replaceChildren(linkBox(`invite=${invite.code}`, !('guest' in invite)),
       element('small', {}, t('Pass the link on now. It cannot be shown again.')))
     created.focus()
     list.prepend(row(invite))
@@ -42,18 +70,19 @@ export function show({ invites, conversation }) {
   function row(invite) {
     heading.hidden = false
     const item = element('li', { className: 'person' },
-      element('span', {}, element('strong', {}, usesOf(invite)), element('small', {}, timesOf(invite))),
-      element('button', { type: 'button', onclick: () => attempt(revoke(invite.id, item)) }, t('Revoke')))
+      element('span', {}, describe ? element('strong', {}, describe(invite)) : '',
+        element(describe ? 'small' : 'strong', {}, usesOf(invite)), element('small', {}, timesOf(invite))),
+      element('button', { type: 'button', onclick: () => attempt(revoke(invite, item), doing) }, t('Revoke')))
     return item
   }
 
-  /** @param {string} id @param {HTMLElement} item */
-  async function revoke(id, item) {
+  /** @param {Invite} invite @param {HTMLElement} item */
+  async function revoke(invite, item) {
     if (!await ask(t('Revoke this link? Nobody can join with it any more.'), [t('Revoke')])) return
-    await invites.revoke(id).catch(error => error.code === 'unknown_invite' || Promise.reject(error))
+    await invites.revoke(invite.id, invite).catch(error => error.code === 'unknown_invite' || Promise.reject(error))
     item.remove()
     heading.hidden = !list.firstChild
-    if (id === createdId) created.replaceChildren()
+    if (invite.id === createdId) created.replaceChildren()
   }
 }
 

@@ -3,18 +3,21 @@ import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { linkBox } from '../groups/link-box.js'
 import { t } from '../language.js'
-import { personRow } from '../people.js'
+import { mayAddTo, personRow } from '../people.js'
 import { roost } from '../roost.js'
-import { howMany, mayAddTo } from '../text/summary.js'
+import { howMany } from '../text/summary.js'
 import { openDialog, wideButton } from './dialog.js'
+import { offersSignUp } from './invite-links.js'
 import { show as showDialog } from './show.js'
 
 /** Brings people in: into a group to which one may add them, or into a chat with oneself. */
-export function show() {
+export async function show() {
+  const toTeam = await offersSignUp()
+    ? wideButton('link', t('Invite to the team'), () => showDialog('../team/invites')) : ''
   const rows = roost.conversations().items.filter(mayAddTo).map(({ id, title, avatar, memberCount }) =>
     personRow({ id, name: title, avatar }, howMany(memberCount),
       element('button', { type: 'button', onclick: () => attempt(inviteTo(id)) }, t('Invite'))))
-  openDialog(t('Invite people'),
+  openDialog(t('Invite people'), toTeam,
     element('h3', {}, t('To a group')), element('ul', {}, ...rows),
     wideButton('group', t('New group'), () => showDialog('new-group', true)),
     element('h3', {}, t('To a chat with you')),

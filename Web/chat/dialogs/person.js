@@ -1,12 +1,12 @@
 import { block } from '../chat/conversation-menu.js'
-import { addressFor } from '../chat/unstarted-chat.js'
+import { addressFor, mayWriteTo } from '../chat/unstarted-chat.js'
 import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { presenceOf, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { handleOf, nameOf, statusOf } from '../text/summary.js'
+import { bareNameOf, handleOf, nameOf, statusOf } from '../text/summary.js'
 import { when } from '../text/time.js'
 import { openDialog, wideButton } from './dialog.js'
 
@@ -38,7 +38,7 @@ export function show(id, ...more) {
     person = latest
     dialog.ariaLabel = nameOf(person) || t('Profile')
     avatar.show(person)
-    writeName(name, nameOf(person), person)
+    writeName(name, bareNameOf(person), person)
     write(handle, person.username && !person.deleted && !isHook(person) ? handleOf({ ...person, about: null }) : '')
     write(presence, person.blocked ? t('Blocked') : presenceOf(person))
     const until = person.status?.until && t('until {time}', { time: when(person.status.until, roost.now()) })
@@ -46,7 +46,7 @@ export function show(id, ...more) {
     write(about, person.about ?? '')
     actions.hidden = person.deleted || !person.username || isHook(person)
     // A page that has chosen the conversation shows no other.
-    message.hidden = routeOf(dialog).isFixed || person.disabled
+    message.hidden = routeOf(dialog).isFixed || person.disabled || !mayWriteTo(person)
     blocking.hidden = id === roost.me?.id
     blocking.classList.toggle('danger', !person.blocked)
     write(blocking, person.blocked ? t('Unblock') : t('Block'))

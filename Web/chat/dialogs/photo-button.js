@@ -30,17 +30,22 @@ export function photoButton(who, save) {
   return button
 }
 
+/** @param {File} file */
+export function readPicture(file) {
+  if (!canReadCanvas()) {
+    throw new Error(t('This browser does not let the page read pictures. Allow it to use canvas data.'))
+  }
+  return createImageBitmap(file).catch(() => {
+    throw new Error(t('This browser cannot read {file}. Choose a JPEG or PNG picture.', { file: file.name }))
+  })
+}
+
 /**
  * The middle of a picture, small and without its metadata.
  * @param {File} file
  */
 async function square(file) {
-  if (!canReadCanvas()) {
-    throw new Error(t('This browser does not let the page read pictures. Allow it to use canvas data.'))
-  }
-  const bitmap = await createImageBitmap(file).catch(() => {
-    throw new Error(t('This browser cannot read {file}. Choose a JPEG or PNG picture.', { file: file.name }))
-  })
+  const bitmap = await readPicture(file)
   const side = Math.min(bitmap.width, bitmap.height)
   const canvas = element('canvas', { width: PIXELS, height: PIXELS })
   const context = Object.assign(canvas.getContext('2d'), { fillStyle: 'white', imageSmoothingQuality: 'high' })

@@ -2,6 +2,7 @@ import '../avatar.js'
 import { element } from '../dom.js'
 import { t } from '../language.js'
 import { HERE } from '../storage.js'
+import { learnTeam } from '../team/current.js'
 
 /** @typedef {import('/client.js').Listing} Listing */
 
@@ -12,13 +13,15 @@ import { HERE } from '../storage.js'
 export const inviteIn = place => /^invite=([\w-]+)/.exec(place ?? '')?.[1]
 
 /**
- * Who can get an account here. Empty if the node does not answer.
+ * Who can get an account here. Empty if the node does not answer. Each answer also brings the team up to date.
  * @returns {Promise<{ passwords?: boolean, registration?: string, list_people?: boolean,
  *   issuers?: import('../provider-login.js').Issuer[] }>}
  */
-export function admission() {
+export async function admission() {
   const signal = /** @type {any} */ (AbortSignal).timeout(5000)
-  return fetch(`${HERE}api/auth`, { signal }).then(answer => answer.json()).catch(() => ({}))
+  const told = await fetch(`${HERE}api/auth`, { signal }).then(answer => answer.json()).catch(() => ({}))
+  if (told.registration) learnTeam(told.team ? { ...told.team, membersInvite: told.members_invite ?? false } : null)
+  return told
 }
 
 /** @param {Listing} group */

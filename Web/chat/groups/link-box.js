@@ -5,21 +5,20 @@ import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { HERE } from '../storage.js'
 import { admission } from './invitation.js'
-
-/** Scanners need so many empty modules around a code. */
-const MARGIN = 4
+import { qrCode } from './qr-code.js'
 
 /**
  * A link into the chat, with its QR code and the ways to pass it on.
  * @param {string} place what follows the # @returns {HTMLElement}
  */
-export function linkBox(place) {
+export function linkBox(place, needsAccount = true) {
   const page = layer().getRootNode().host.getAttribute('invite-page')
   const box = element('div', { className: 'link-box' })
   /** @param {string} start @param {boolean} [isClosed] */
   const draw = (start, isClosed) => box.replaceChildren(
     ...waysToPassOn(Object.assign(new URL(start, location.href), { hash: place }).href),
-    element('small', { hidden: !isClosed }, t('Only people who have an account here can use this link.')))
+    element('small', { hidden: !isClosed || !needsAccount },
+      t('Only people who have an account here can use this link.')))
   draw(page ?? HERE)
   if (page) return box
   admission().then(({ registration }) => {
@@ -35,25 +34,9 @@ function waysToPassOn(url) {
   const field = element('input', {
     value: url, readOnly: true, dir: 'ltr', ariaLabel: t('Link'), onfocus: () => field.select(),
   })
-  qrCode(url).then(svg => picture.append(svg), () => picture.remove())
+  qrCode(url, t('The link as a QR code')).then(svg => picture.append(svg), () => picture.remove())
   const share = wideButton('share', t('Share'), () => navigator.share({ url }).catch(() => {}))
   share.hidden = !navigator.share
   const copy = wideButton('copy', t('Copy link'), () => copyText(url))
   return [picture, field, element('div', { className: 'actions' }, copy, share)]
-}
-
-/** @param {string} text */
-async function qrCode(text) {
-  const rows = await roost.qrCode(text)
-  const size = rows.length
-  let squares = ''
-  for (let y = 0; y < size; y++) {
-    for (let x = 0; x < size; x++) if (rows[y][x]) squares += `M${x} ${y}h1v1h-1z`
-  }
-  const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
-  svg.setAttribute('viewBox', `${-MARGIN} ${-MARGIN} ${size + 2 * MARGIN} ${size + 2 * MARGIN}`)
-  svg.setAttribute('role', 'img')
-  svg.setAttribute('aria-label', t('The link as a QR code'))
-  svg.appendChild(document.createElementNS(svg.namespaceURI, 'path')).setAttribute('d', squares)
-  return svg
 }

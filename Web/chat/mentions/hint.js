@@ -1,10 +1,11 @@
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
+import { mayAddTo } from '../people.js'
 import { roost } from '../roost.js'
 import { spelling, unreachedIn } from '../text/mentions.js'
 import { beginsNameOf, findNames } from '../text/names.js'
-import { handleOf, mayAddTo } from '../text/summary.js'
+import { handleOf } from '../text/summary.js'
 
 /** @typedef {import('/client.js').User} User */
 

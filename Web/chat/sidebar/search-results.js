@@ -1,4 +1,5 @@
 import { arrowKeys } from '../arrow-keys.js'
+import { mayWriteTo } from '../chat/unstarted-chat.js'
 import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
@@ -105,7 +106,8 @@ export class SearchResults extends Follower {
     this.#draw()
     meaning.then(({ suggestions }) => hits === this.#hits && this.#suggest(suggestions))
     const [people = NOBODY, groups] = !name ? [] : await Promise.all([
-      findPeople(name).catch(() => NOBODY), roost.directory({ query: name }).catch(() => null), findChats(name),
+      findPeople(name, mayWriteTo).catch(() => NOBODY),
+      roost.me?.guest ? null : roost.directory({ query: name }).catch(() => null), findChats(name),
     ])
     if (hits !== this.#hits || !this.#text) return
     this.#people = people

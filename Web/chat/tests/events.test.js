@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { peaks } from '../attachments/waveform.js'
 import { speak } from '../language.js'
-import { sentencesOf } from '../text/events.js'
+import { namesakesIn, sentencesOf } from '../text/events.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))
@@ -18,6 +18,14 @@ test('who came and went is put in words', () => {
   assert.deepEqual(members(ann, { removed: [ann], roles: [{ user: bob, role: 'owner' }] }),
     ['Ann left', 'Bob is now the owner'])
   assert.deepEqual(members(ann, { roles: [{ user: bob, role: 'member' }] }), ['Bob is no longer an admin'])
+})
+
+test('guests are marked, and namesakes get their usernames', () => {
+  assert.deepEqual(members(ann, { added: [{ ...bob, guest: true }] }), ['Ann added Bob (guest)'])
+  const [first, second] = ['ann1', 'ann2'].map(id => ({ id, username: id, name: 'Ann' }))
+  const event = { kind: 'members', sender: second, added: [second], removed: [], roles: [] }
+  assert.deepEqual(sentencesOf(event, bob.id, namesakesIn(event, [first, bob])), ['Ann (\u2068@ann2\u2069) joined'])
+  assert.deepEqual(namesakesIn(event, [second, bob]), [])
 })
 
 test('so is each setting, also one that was turned off, replaced since, or stored by version 1.0', () => {

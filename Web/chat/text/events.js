@@ -1,28 +1,62 @@
 import { t } from '../language.js'
-import { lifetime, nameOf, names, slowMode } from './summary.js'
+import { handleOf, lifetime, nameOf, names, slowMode } from './summary.js'
+
+/** @typedef {import('/client.js').User} User */
+
+/**
+ * The ids of the people in an event who share their name with a member, or with somebody else in the event.
+ * @param {import('/client.js').ConversationEvent | import('/client.js').PinChange} event
+ * @param {readonly User[]} members
+ */
+export function namesakesIn(event, members) {
+  const moved = event.kind === 'members'
+    ? [...event.added, ...event.removed, ...event.roles.map(({ user }) => user)] : []
+  const named = [event.sender ?? [], moved].flat().filter(({ username, deleted }) => username && !deleted)
+  const lists = [idsByName(named), idsByName(members)]
+  return named.filter(({ id, name }) => lists.some(ids => ids.get(name)?.some(other => other !== id)))
+    .map(({ id }) => id)
+}
+
+/** @type {WeakMap<readonly User[], Map<string, string[]>>} All lines of a chat share the index of its members. */
+const indexes = new WeakMap()
+
+/** @param {readonly User[]} people */
+function idsByName(people) {
+  let index = indexes.get(people)
+  if (index) return index
+  indexes.set(people, index = new Map())
+  for (const { id, name } of people) index.set(name, [...index.get(name) ?? [], id])
+  return index
+}
 
 /**
  * What has happened to a conversation, a sentence for each change.
  * @param {import('/client.js').ConversationEvent | import('/client.js').PinChange} event
- * @param {string} [me] the user's id @returns {string[]}
+ * @param {string} [me] the user's id @param {string[]} namesakes the ids of those whose name is not enough
+ * @returns {string[]}
  */
-export function sentencesOf(event, me) {
-  const name = event.sender ? nameOf(event.sender) : t('The operator')
+export function sentencesOf(event, me, namesakes = []) {
+  /** @param {User} person */
+  const call = person => namesakes.includes(person.id) ? `${nameOf(person)} (${handleOf(person)})` : nameOf(person)
+  const name = event.sender ? call(event.sender) : t('The operator')
   if (event.kind === 'pin') {
     return [event.pinned ? t('{name} pinned a message', { name }) : t('{name} unpinned a message', { name })]
   }
-  const sentences = event.kind === 'members' ? ofMembers(event, name, me) : ofSettings(event.changed, name)
+  const sentences = event.kind === 'members' ? ofMembers(event, name, call, me) : ofSettings(event.changed, name)
   const said = sentences.flatMap(sentence => sentence || [])
   return said.length ? said : [t('{name} changed the group', { name })]
 }
 
-/** @param {import('/client.js').MembersChanged} event @param {string} name @param {string} [me] */
-function ofMembers({ sender, added, removed, roles }, name, me) {
+/**
+ * @param {import('/client.js').MembersChanged} event @param {string} name @param {(person: User) => string} call
+ * @param {string} [me]
+ */
+function ofMembers({ sender, added, removed, roles }, name, call, me) {
   const [brought, taken] = [added, removed].map(people => people.filter(({ id }) => id !== sender?.id && id !== me))
   const promoted = roles.filter(({ user, role }) => role !== 'member' || !added.some(({ id }) => id === user.id))
   /** @param {{ id: string }[]} people @param {string} [wanted] */
   const has = (people, wanted) => people.some(({ id }) => id === wanted)
-  const [coming, going] = [{ name, names: names(brought) }, { name, names: names(taken) }]
+  const [coming, going] = [{ name, names: names(brought, 2, call) }, { name, names: names(taken, 2, call) }]
   const moves = sender && sender.id === me ? [
     has(added, me) && t('You joined'), brought.length > 0 && t('You added {names}', coming),
     has(removed, me) && t('You left'), taken.length > 0 && t('You removed {names}', going),
@@ -32,7 +66,7 @@ function ofMembers({ sender, added, removed, roles }, name, me) {
     has(removed, sender?.id) && t('{name} left', going), has(removed, me) && t('{name} removed you', going),
     taken.length > 0 && t('{name} removed {names}', going),
   ]
-  return [...moves, ...promoted.map(({ user, role }) => user.id === me ? ofOwnRole(role) : ofRole(role, nameOf(user)))]
+  return [...moves, ...promoted.map(({ user, role }) => user.id === me ? ofOwnRole(role) : ofRole(role, call(user)))]
 }
 
 /** @param {import('/client.js').Role} role */

@@ -3,8 +3,11 @@ import { format, wordsOf } from './format.js'
 import { findNames } from './names.js'
 import { beginning, cut, parse } from './parse.js'
 
+/** The server writes this note in English, so the page shows its own words instead. Nobody else's message is one. */
+const isResetNote = ({ meta, mine, forwarded }) => Boolean(meta?.reset_link) && mine && !forwarded
+
 /** Whether the page knows how to show the type of a message. */
-export const isText = ({ type }) => type === 'text' || type === 'markdown'
+export const isText = message => ['text', 'markdown'].includes(message.type) && !isResetNote(message)
 
 /** The question of a poll is fixed once somebody has voted, or it is closed. */
 export const isFixedPoll = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
@@ -13,6 +16,9 @@ export const isFixedPoll = ({ poll }) => Boolean(poll?.closed || poll?.counts.so
 export function summary(message) {
   if (message.deleted) return t('Message deleted')
   if (message.call) return `📞 ${callWords(message.call, message.mine)}`
+  if (isResetNote(message)) {
+    return `${t('A link to reset your password was made.')} ${t('If you did not ask for it, change your password.')}`
+  }
   if (!isText(message)) return t('Something this page cannot show')
   const text = isolateMentions(firstWords(message).replace(/\s+/g, ' ').trim(), message)
   const { attachments: files } = message
@@ -80,7 +86,11 @@ const amount = (count, unit, options) => count.toLocaleString(locale, { style: '
 export const fileSize = bytes => bytes < 1e6 ? amount(Math.ceil(bytes / 1e3), 'kilobyte')
   : amount(bytes / 1e6, 'megabyte', { maximumFractionDigits: 1 })
 
-export const nameOf = person => person.deleted ? t('Deleted account') : person.name
+/** A name for `writeName`, which draws the mark of a guest by itself. */
+export const bareNameOf = person => person.deleted ? t('Deleted account') : person.name
+
+export const nameOf = person =>
+  person.guest && !person.deleted ? t('{name} (guest)', { name: person.name }) : bareNameOf(person)
 
 export const titleOf = ({ peer, title }) => peer?.deleted ? nameOf(peer) : title
 
@@ -88,8 +98,6 @@ export const isGroup = ({ type }) => type === 'group' || type === 'channel'
 
 /** Whether the user is the owner or an admin of a group or channel. */
 export const leads = ({ type, role }) => isGroup({ type }) && ['owner', 'admin'].includes(role)
-
-export const mayAddTo = conversation => leads(conversation) || Boolean(conversation.role && conversation.membersAdd)
 
 /** Admins may silence and ban plain members, and the owner may do it to admins too. */
 export const mayRestrict = (conversation, { role }) =>
@@ -113,8 +121,8 @@ export const speaker = (type, { mine, sender, call }) =>
   mine && !call ? t('You') : type === 'direct' ? '' : nameOf(sender)
 
 /** Who said it, and where. */
-export const origin = ({ sender: { name } }, { type, title }) =>
-  type === 'direct' ? name : t('{name} in {chat}', { name, chat: title })
+export const origin = ({ sender }, { type, title }) =>
+  type === 'direct' ? nameOf(sender) : t('{name} in {chat}', { name: nameOf(sender), chat: title })
 
 export const typists = ({ type, typing }) =>
   type === 'direct' ? t('typing…') : t('{names} are typing…', { names: names(typing), count: typing.length })
@@ -127,8 +135,8 @@ export const lastWords = ({ type, lastMessage }) => lastMessage
 export const howMany = count => t('{count} members', { count })
 
 /** "Ann", "Ann and Bob", "Ann, Bob and 3 others". */
-export function names(people, limit = 2) {
-  const shown = people.slice(0, limit).map(nameOf)
+export function names(people, limit = 2, call = nameOf) {
+  const shown = people.slice(0, limit).map(call)
   const count = people.length - shown.length
   return new Intl.ListFormat(locale).format(count ? [...shown, t('{count} others', { count })] : shown)
 }

@@ -1,0 +1,67 @@
+import { field, openDialog } from '../dialogs/dialog.js'
+import { element } from '../dom.js'
+import { t } from '../language.js'
+import { note } from '../notes.js'
+import { subscribe } from '../notifications.js'
+import { roost } from '../roost.js'
+import { showStep, step } from '../step.js'
+import { codeField, enrol } from './enrol.js'
+
+export const styles = 'second-factor'
+
+/** The part of the settings that tells whether the user has a second factor, and changes that. */
+export function show() {
+  const place = element('div', { className: 'close-set' })
+  /** @param {string} label @param {() => HTMLDialogElement} open */
+  const button = (label, open) => element('button', { type: 'button', onclick: () => {
+    open().addEventListener('close', () => {
+      draw()
+      place.querySelector('button').focus()
+    })
+  } }, label)
+  const draw = () => place.replaceChildren(...roost.me?.totp ? [
+    element('p', {}, t('Your second factor is on. Recovery codes left: {left}', { left: roost.me.recoveryCodesLeft })),
+    element('div', { className: 'pair' }, button(t('Replace'), setUp), button(t('Turn off'), turnOff)),
+  ] : [
+    element('p', {}, t('With a second factor, signing in also takes a code from an app on your phone.')),
+    button(t('Set up'), setUp),
+  ])
+  draw()
+  return place
+}
+
+function setUp() {
+  const { dialog, place } = askForProof(t('Continue'), async ({ password, code }) => {
+    enrol(place, await roost.totp.begin(password, { code }), () => dialog.close())
+  })
+  // Ending the other tokens may end this device's push address too, as a new password does.
+  dialog.addEventListener('close', () => subscribe())
+  return dialog
+}
+
+function turnOff() {
+  const { dialog } = askForProof(t('Turn off'), async ({ password, code }) => {
+    await roost.totp.remove(password, code)
+    dialog.close()
+    note(t('Saved'))
+  })
+  return dialog
+}
+
+/**
+ * Asks for the password, and for a code if the user has a factor.
+ * @param {string} label @param {(values: import('../step.js').Values) => Promise<void>} submit
+ */
+function askForProof(label, submit) {
+  const place = element('div')
+  const dialog = openDialog(t('Second factor'), place)
+  // A stray click beside the dialog must not throw the recovery codes away.
+  dialog.closedBy = 'closerequest'
+  showStep(place, step([
+    // This tells password managers whose password is wanted.
+    element('input', { autocomplete: 'username', value: roost.me?.username, hidden: true }),
+    field(t('Password'), { name: 'password', type: 'password', required: true, autocomplete: 'current-password' }),
+    roost.me?.totp ? codeField() : '',
+  ], label, submit, 'factor'))
+  return { dialog, place }
+}

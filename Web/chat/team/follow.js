@@ -1,0 +1,29 @@
+import { withModule } from '../dialogs/show.js'
+import { admission } from '../groups/invitation.js'
+import { roost } from '../roost.js'
+import { currentTeam, followTeam } from './current.js'
+
+/**
+ * Adds the team's bar and the notice of a reset link to the built-in chat. Their code loads only when they are needed.
+ * @param {import('../element.js').RoostChat} chat
+ */
+export function showTeam(chat) {
+  let { me } = roost
+  let hasBar = false
+  const drawWith = (/** @type {string} */ name) =>
+    withModule(name, (/** @type {{ draw(chat: HTMLElement): void }} */ module) => module.draw(chat))
+  const draw = () => {
+    hasBar ||= currentTeam() !== null
+    if (hasBar) drawWith('../team/bar')
+    if (me?.resetLink) drawWith('../team/reset-notice')
+  }
+  followTeam(draw)
+  chat.addEventListener('ready', draw)
+  roost.subscribe(state => {
+    if (state.me === me) return
+    // An operator may just have set up a team with this user as its admin.
+    if (state.me?.role === 'admin' && me?.role !== 'admin' && !currentTeam()) admission()
+    me = state.me
+    draw()
+  })
+}

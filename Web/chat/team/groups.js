@@ -1,0 +1,16 @@
+import { faceOf } from '../groups/invitation.js'
+import { locale } from '../language.js'
+import { mayAddTo } from '../people.js'
+import { roost } from '../roost.js'
+
+/**
+ * The groups that the user may put people into: their own, and the largest open ones.
+ * @returns {Promise<Map<string, string>>} the names by id, in alphabetical order
+ */
+export async function groupsToOffer() {
+  const { items } = await roost.directory()
+  const own = roost.conversations().items
+    .filter(group => mayAddTo(group) || (group.role && group.visibility === 'open'))
+  const all = [...items.map(faceOf), ...own.map(({ id, title }) => ({ id, name: title }))]
+  return new Map(all.sort((one, other) => one.name.localeCompare(other.name, locale)).map(({ id, name }) => [id, name]))
+}

@@ -1,0 +1,20 @@
+import { openDialog, section } from '../dialogs/dialog.js'
+import { element } from '../dom.js'
+import { explain } from '../errors.js'
+import { t } from '../language.js'
+import { teamLinks } from './invites.js'
+import { people } from './people.js'
+import { access, defaultGroups, nameAndLogo } from './settings.js'
+
+export const styles = 'team'
+
+/** Everything that an admin does for the team. Each part asks the server when it is unfolded. */
+export function show() {
+  openDialog(t('Team'),
+    part(t('Invite people'), teamLinks), part(t('People'), people), part(t('Default groups'), defaultGroups),
+    part(t('Name and logo'), nameAndLogo), part(t('Sign-up and security'), access)).classList.add('team')
+}
+
+/** @param {string} title @param {() => Promise<HTMLElement>} load */
+const part = (title, load) => section(title, () =>
+  load().catch(error => element('p', { className: 'error', role: 'alert' }, explain(error, 'team'))))

@@ -1,0 +1,83 @@
+import { ask } from '../ask.js'
+import { field, option } from '../dialogs/dialog.js'
+import { element } from '../dom.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { step } from '../step.js'
+import { learnTeam } from './current.js'
+import { groupsToOffer } from './groups.js'
+import { logoPicker } from './logo.js'
+
+const MAX_DEFAULT_GROUPS = 50
+
+/** Changes are saved one after the other, so that quick clicks do not undo each other. */
+let saving = Promise.resolve()
+
+/** @param {Partial<import('/client.js').TeamSettings>} change */
+async function save(change) {
+  learnTeam(await roost.team.update(change))
+  note(t('Saved'))
+}
+
+/**
+ * A checkbox that saves itself. It goes back if `change` fails or resolves to false.
+ * @param {string} label @param {boolean} checked @param {(isOn: boolean) => Promise<unknown>} change
+ */
+function setting(label, checked, change, detail = '') {
+  const made = option(label, { checked, onchange() {
+    const isOn = made.control.checked
+    saving = saving.then(async () => {
+      if (await attempt(change(isOn).then(result => result !== false), 'team')) checked = isOn
+      else made.control.checked = checked
+    })
+  } }, detail)
+  return made
+}
+
+export async function nameAndLogo() {
+  const settings = await roost.team.settings()
+  learnTeam(settings)
+  const name = field(t('Name'), {
+    name: 'name', value: settings.name, required: true, pattern: '.*\\S.*', maxLength: 64, autocomplete: 'off',
+  })
+  return step([logoPicker(), name], t('Save'), values => save({ name: values.name.trim() }), 'team')
+}
+
+export async function access() {
+  const { registration, registrationLocked, membersInvite, requireTotp } = await roost.team.settings()
+  const warning = t('Anybody who reaches this server can create an account and join the open and default groups.')
+  const open = setting(t('Open registration'), registration === 'open', async isOn => {
+    if (isOn && !await ask(warning, [t('Turn on')])) return false
+    return save({ registration: isOn ? 'open' : 'closed' })
+  }, registrationLocked ? t('Whoever runs this server has closed registration.') : warning)
+  open.control.disabled = registrationLocked
+  return element('div', {}, open,
+    setting(t('Members can invite'), membersInvite, isOn => save({ membersInvite: isOn }),
+      t('Everybody but guests can make links that create an account.')),
+    setting(t('Require a second factor'), requireTotp, isOn => save({ requireTotp: isOn }),
+      t('Whoever has none must set one up when they next sign in with a password.')))
+}
+
+export async function defaultGroups() {
+  const [{ defaultGroups: chosen }, groups] = await Promise.all([roost.team.settings(), groupsToOffer()])
+  await Promise.all(chosen.filter(id => !groups.has(id)).map(async id => {
+    const name = roost.conversations().get(id)?.title ?? (await roost.previewGroup(id).catch(() => null))?.name
+    groups.set(id, name ?? t('A private group'))
+  }))
+  const hint = groups.size ? t('New colleagues join these groups. Guests do not.') : t('Create a group first.')
+  return element('div', {}, element('small', {}, hint),
+    ...[...groups].map(([id, name]) =>
+      setting(name, chosen.includes(id), async isOn => save(await withDefaultGroup(id, isOn)))))
+}
+
+/**
+ * Returns the change that adds or removes one default group. It keeps what another admin has chosen meanwhile.
+ * @param {string} id @param {boolean} isDefault
+ */
+export async function withDefaultGroup(id, isDefault) {
+  const others = (await roost.team.settings()).defaultGroups.filter(other => other !== id)
+  if (isDefault && others.length >= MAX_DEFAULT_GROUPS) throw new Error(t('There are too many. Remove one first.'))
+  return { defaultGroups: isDefault ? [...others, id] : others }
+}
