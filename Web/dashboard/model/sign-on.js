@@ -13,7 +13,12 @@ export const link = (id, name) => ({
     'An account that they have had until now is disabled, and its groups move to this one.',
   fields: [{ name: 'to', label: 'Who they are at the provider, such as acme:una', value: '' }],
   carryOut: (admin, { to }) => admin.put(`/admin/users/${id}/link`, { to: to.trim() }),
+  secret: ({ groups_not_moved: groups = [] }) =>
+    groups.length ? { title: `${name} is linked, but not all groups moved`, what: reasons(groups), text: null } : null,
 })
+
+/** @param {{ id: string, name: string | null, reason: string }[]} groups */
+const reasons = (groups) => groups.map(({ id, name, reason }) => `${name ?? id}: ${reason}.`).join(' ')
 
 /** @param {string} id @param {string} name @returns {Change} */
 export const unlink = (id, name) => ({

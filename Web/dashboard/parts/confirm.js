@@ -11,7 +11,7 @@ const { dialog, form, h2, p, label, input, select, option, button, strong, div }
  * @typedef {{
  *   title: string, what: string, button: string, typed?: string, isGrave?: boolean, fields?: Field[],
  *   carryOut: (admin: import('../model/admin.js').Admin, values: Values) => Promise<unknown>, done: string,
- *   secret?: (answer: any, values: Values) => Secret, nextPage?: string
+ *   secret?: (answer: any, values: Values) => Secret | null, nextPage?: string
  * }} Change
  * @typedef {{
  *   name: string, label: string, value: string, minlength?: number, isOptional?: boolean, choices?: Values,
@@ -81,7 +81,8 @@ export function confirm(change, admin) {
     try {
       const answer = await change.carryOut(admin, values)
       isMade = true
-      if (change.secret) reveal(box, change.secret(answer, values))
+      const secret = change.secret?.(answer, values)
+      if (secret) reveal(box, secret)
       else box.close()
     } catch (error) {
       show({ refusal: `Refused: ${/** @type {Error} */ (error).message}` })
