@@ -170,7 +170,9 @@ export class MessageList extends Follower {
   #noticeMissed() {
     // The view may still reach the end before the next drawing, so the messages stay unchecked until then.
     if (!this.#anchor.atEnd) return
-    const arrived = this.chat.messages.filter(({ seq, mine, deleted }) => seq > this.#checkedSeq && !mine && !deleted)
+    // A chat that was opened without a connection gets its history late, and what is read of that is not new.
+    const known = this.#checkedSeq || (this.chat.readSeq ?? this.chat.conversation.readSeq)
+    const arrived = this.chat.messages.filter(({ seq, mine, deleted }) => seq > known && !mine && !deleted)
     this.#checkedSeq = Math.max(this.#checkedSeq, newestSeq(this.chat))
     if (!arrived.length) return
     const isLive = this.#readMark.isWatched && arrived[0].sentAt >= this.#liveSince
