@@ -10,8 +10,8 @@ struct Roost: AsyncParsableCommand {
         subcommands: [
             UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, DoctorCommand.self,
             PlanCommand.self, LeaveCommand.self,
-            RemoveCommand.self, ReplicationCommand.self, UsersCommand.self, GroupsCommand.self, KeysCommand.self,
-            APIKeysCommand.self,
+            RemoveCommand.self, ReplicationCommand.self, TeamCommand.self, UsersCommand.self, GroupsCommand.self,
+            KeysCommand.self, APIKeysCommand.self,
             BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchEntry.self, RecoverCommand.self, SimulateEntry.self,

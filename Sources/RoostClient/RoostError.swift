@@ -16,6 +16,12 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
         public static let peopleOff: Code = Code(rawValue: "people_off")
         public static let notAllowed = Code(rawValue: "not_allowed")
         public static let notMember = Code(rawValue: "not_member")
+        /// The account has a second factor, and no code was given.
+        public static let codeRequired: Code = Code(rawValue: "code_required")
+        /// The code is wrong, or was used already.
+        public static let wrongCode: Code = Code(rawValue: "wrong_code")
+        /// The team requires a second factor, and the account has none.
+        public static let totpRequired: Code = Code(rawValue: "totp_required")
         public static let idReused = Code(rawValue: "id_reused")
         public static let tooLarge = Code(rawValue: "too_large")
         public static let rateLimited = Code(rawValue: "rate_limited")

@@ -54,10 +54,73 @@ def test_commands_say_which_of_two_linked_accounts_they_have_changed(team):
     def run(*words):
         return subprocess.check_output([ROOST, *words], cwd=team.directory, stderr=subprocess.STDOUT, text=True)
 
-    assert "groups do not move" in run("users", "link", "--username", ann, "--to", "acme:oda")
+    assert "groups moved to the linked account: 0" in run("users", "link", "--username", ann, "--to", "acme:oda")
     assert run("users", "disable", "--username", "acme:oda").startswith(f"disabled {ann}, ")
     assert f"repeat it with --user {ann}" in run("export", "--user", "acme:oda")
     assert run("users", "delete", "--username", "acme:oda").startswith(f"deleted acme:oda, but not {ann}, ")
+
+
+def signed_on(team, name):
+    """Makes a provider's user, and returns a function that calls the API as them."""
+    succeed("PUT", f"{team.urls[0]}/api/server/users/{name}", {}, team.key)
+    return lambda method, path, body=None: succeed(method, f"{team.urls[0]}/api{path}", body, team.key, Roost_As=name)
+
+
+def change(team, group, action, user):
+    succeed("POST", f"{team.admin}/conversations/{group}/members", {"action": action, "user_ids": [user]})
+
+
+def roles(team, group):
+    members = succeed("GET", f"{team.admin}/conversations/{group}")["members"]
+    return {member["user_id"]: member["role"] for member in members if member["current"]}
+
+
+def test_groups_move_with_their_roles_and_a_second_run_moves_the_rest(team):
+    ann, bob, pia = team.user("Ann"), team.user("Bob"), signed_on(team, "acme:pia")
+    owned = pia("POST", "/conversations", {"type": "channel", "name": "Hers", "user_ids": [bob.id]})["id"]
+    managed, barred = bob.group("Managed", ann), bob.group("Закрыто")
+    change(team, owned, "promote", bob.id)
+    for group, action in (managed, "promote"), (barred, "silence"):
+        change(team, group, "add", "acme:pia")
+        change(team, group, action, "acme:pia")
+    change(team, barred, "ban", ann.id)
+    link = ["users", "link", "--username", ann.username, "--to", "acme:pia"]
+    first = subprocess.run([ROOST, *link], cwd=team.directory, capture_output=True, text=True, check=False)
+    assert first.returncode == 1 and "account: 2" in first.stdout and f"not moved: {barred} Закрыто" in first.stderr
+    assert roles(team, owned) == {ann.id: "owner", bob.id: "admin"}
+    assert roles(team, managed) == {ann.id: "admin", bob.id: "owner"}
+    change(team, barred, "unban", ann.id)
+    assert "account: 1" in team.run(*link)
+    assert roles(team, barred) == {ann.id: "member", bob.id: "owner"}
+    assert ann.call("GET", f"/conversations/{barred}")["silenced_until"]
+
+
+def test_the_groups_of_an_account_that_was_disabled_before_stay(team):
+    signed_on(team, "acme:old")("POST", "/conversations", {"type": "group", "name": "Private", "user_ids": []})
+    team.run("users", "disable", "--username", "acme:old")
+    assert succeed("PUT", f"{team.admin}/users/{team.user('New').id}/link", {"to": "acme:old"})["groups_moved"] == 0
+
+
+def test_a_linked_guest_gets_no_role(tmp_path):
+    with Team(tmp_path, 19_710, 1, auth={"issuers": [ISSUER]}) as team:
+        ann, gus, own = team.user("Ann"), team.user("Gus"), signed_on(team, "acme:gus")
+        groups = [own("POST", "/conversations", {"type": "group", "user_ids": ids})["id"] for ids in ([ann.id], [])]
+        team.run("team", "setup", "--name", "Acme", "--username", ann.username)
+        ann.call("PUT", f"/team/people/{gus.id}", {"guest": True})
+        team.run("users", "link", "--username", gus.username, "--to", "acme:gus")
+        assert [roles(team, group) for group in groups] == [{ann.id: "owner", gus.id: "member"}, {gus.id: "member"}]
+
+
+def test_namesakes_are_found_and_shown_by_their_handles(team):
+    for name, handle in ("acme:101", "li.wei@sales.example"), ("acme:102", "Лвэй"):
+        signed_on(team, name)("PUT", "/me", {"name": "Li Wei", "about": handle})
+    local = team.user("Li Wei").username
+    team.run("users", "link", "--username", local, "--to", "acme:lw3")
+    for text, name, shown in ("li.wei@s", "acme:101", "@sales"), ("лв", "acme:102", "Лвэй"), ("lw3", local, "acme:lw3"):
+        _, row = team.run("users", "search", text).splitlines()
+        assert row.startswith(name) and shown in row
+        assert shown in team.run("users", "list")
+    assert len(succeed("GET", team.admin + "/users?q=wei")) == 3
 
 
 def test_an_import_creates_a_user_only_for_a_known_issuer(team, tmp_path):

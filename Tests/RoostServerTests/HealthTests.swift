@@ -204,6 +204,21 @@ import Testing
         #expect(book.recent(at: start + .seconds(30)) == [])
     }
 
+    @Test(arguments: [
+        ("", "open", false), (#","client_url":"http://[::1]:8001""#, "open", false),
+        (#","listen_host":"0.0.0.0""#, "open", true), (#","client_url":"https://chat.example/a""#, "open", true),
+        (#","listen_host":"0.0.0.0""#, "closed", false),
+    ])
+    func strangersNeedOpenRegistrationAndAWayIn(_ address: String, _ registration: String, _ admits: Bool) throws {
+        let text = """
+            {"cluster":"test","replication":1,"partitions":2,"auth":{"registration":"\(registration)"},
+            "nodes":[{"id":"n1","host":"127.0.0.1",
+            "client_port":8001,"peer_port":7001,"admin_port":9001,"data_dir":"n1"\(address)}]}
+            """
+        #expect(
+            try ConfigFile.parse(Array(text.utf8), name: "cluster.json", directory: "/tmp").admitsStrangers == admits)
+    }
+
     @Test func theNodeServesItsJudgementOfItsOwnReport() async throws {
         try await TestServer.run { server in
             server.node.state.withLockedValue {

@@ -154,7 +154,7 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
         ([message(1, seq: "1.5")], "not whole"),
         (
             [#"{"record":"poll"}"#],
-            #"line 4: record must be user, conversation, member, message or sign_up_invite, not "poll""#
+            #"line 4: record must be user, conversation, member, message, team or sign_up_invite, not "poll""#
         ),
         ([#"{"record":"sign_up_invite","id":"code"}"#], #"line 4: an invite's id must be a UUID, not "code""#),
         ([conversation("room", 1)], #"or self, not "room""#),

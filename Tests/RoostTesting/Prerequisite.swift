@@ -9,6 +9,7 @@ package struct Prerequisite: Sendable {
     package static let minio = Self("MinIO and curl", "command -v minio && command -v curl")
     package static let node: Self = Self(
         "Node.js, and aiohttp for Python", "command -v node && python3 -c 'import aiohttp'")
+    package static let oathtool: Self = Self("oathtool", "command -v oathtool")
     package static let openssl = Self("Debian's openssl", "test -x /usr/bin/openssl")
     package static let prlimit = Self("prlimit", "prlimit --pid=$$ --fsize=65536")
     package static let ptrace = Self(

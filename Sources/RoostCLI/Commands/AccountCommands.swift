@@ -21,10 +21,15 @@ struct LoginCommand: AsyncParsableCommand {
         commandName: "login", abstract: "Log in and keep the token for `roost ws` and `roost call`.")
 
     @OptionGroup var account: AccountOptions
+    @Option(help: "A code of your second factor, or a recovery code. If you need one, you are asked for it.")
+    var code: String?
     @OptionGroup var servers: ServerOptions
 
     func run() async throws {
-        let answer = try await account.ask("/login", servers)
+        let fields = try account.fields()
+        let answer = try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
+            try await TerminalLogin(client: $0, fields: fields).run(code: code)
+        }
         guard let token = try? JSONDecoder().decode(AccessToken.self, from: Data(answer)) else {
             throw Failure("the server's answer can't be read")
         }
@@ -51,10 +56,13 @@ struct AccountOptions: ParsableArguments {
 
     /// Returns the body of a successful response.
     func ask(_ target: String, _ servers: ServerOptions) async throws -> [UInt8] {
+        try await servers.call("POST", target, token: nil, body: Array(JSONEncoder().encode(fields())))
+    }
+
+    func fields() throws -> [String: String] {
         var body = ["username": username, "password": try Self.password(given: password)]
         if let role { body["role"] = role }
-        let data = try JSONEncoder().encode(body)
-        return try await servers.call("POST", target, token: nil, body: Array(data))
+        return body
     }
 
     func show(_ answer: [UInt8], _ text: String) { Console.out(json ? String(decoding: answer, as: UTF8.self) : text) }

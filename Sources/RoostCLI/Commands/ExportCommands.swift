@@ -18,7 +18,7 @@ struct ExportCommand: AsyncParsableCommand {
     @Option(help: "Save attachments and photos in this directory, each under its file_id.")
     var files: String?
 
-    @Flag(help: "Include the hashes of passwords and of agents' tokens, so that both work after an import.")
+    @Flag(help: "Include second factors and the hashes of passwords and agents' tokens, to work after an import.")
     var passwords = false
 
     @OptionGroup var options: DataOptions

@@ -5,7 +5,14 @@ internal import RoostModel
 
 struct GroupsCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "groups", abstract: "List groups and channels, or find them by name.")
+        commandName: "groups", abstract: "List, find and delete groups and channels.",
+        subcommands: [ListGroups.self, DeleteGroup.self], defaultSubcommand: ListGroups.self)
+}
+
+private struct ListGroups: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "list", abstract: "List groups and channels, or find them by name.",
+        discussion: "See also `roost groups delete`.")
 
     @Argument(help: "The beginnings of words of the name (default: all groups).")
     var words: [String] = []

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostClient
 internal import RoostModel
-internal import RoostServer
 
 struct InviteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -41,24 +40,20 @@ private struct CreateInvite: AsyncParsableCommand {
             try require((1...366 * 86_400).contains(expiresIn.seconds), "--expires-in must be 1s to 366d")
         }
         if let maxUses { try require("--max-uses", maxUses, in: 1...1_000_000) }
-        let (node, answer) = try await options.with { client in
-            // Asked first, so that no failure loses the code.
-            let node = try await client.get("/admin/cluster")["client_url"]?.stringValue ?? ""
+        let (links, answer) = try await options.with { client in
+            let links = try await ChatLinks(client)
             var body: [String: JSONValue] = ["expires_in": expiresIn?.seconds, "max_uses": maxUses]
                 .compactMapValues { $0.map { .integer(Int64($0)) } }
             var ids: [JSONValue] = []
             for group in groups { ids.append(.string(try await client.groupID(named: group))) }
             if !ids.isEmpty { body["conversation_ids"] = .array(ids) }
-            return (node, try await client.post("/admin/invites", encoding: body))
+            return (links, try await client.post("/admin/invites", encoding: body))
         }
-        let (code, invite) = (answer["code"]?.stringValue ?? "?", InviteRow(answer))
-        let others =
-            [["code", code], ["id", invite.id], ["expires", invite.expires], ["used", invite.used]]
-            + groups.map { ["joins", $0] }
-        options.show(answer, Console.table(["link", "\(node)/#invite=\(code)"], others))
-        if !options.json, let host = ServerAddress(node)?.host, ConfigFile.isLoopback(host) {
-            Console.note("This link works only on the node's machine. For others, set client_url in cluster.json.")
-        }
+        let invite = InviteRow(answer)
+        let details =
+            [["id", invite.id], ["expires", invite.expires], ["used", invite.used]] + groups.map { ["joins", $0] }
+        options.show(answer, links.lines("invite", answer, details: details))
+        links.warnIfLocal(options)
     }
 }
 

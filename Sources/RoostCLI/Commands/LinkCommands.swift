@@ -3,7 +3,11 @@ internal import RoostClient
 
 struct LinkUser: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "link", abstract: "Let a user of an identity provider sign in to an existing account.")
+        commandName: "link", abstract: "Let a user of an identity provider sign in to an existing account.",
+        discussion: """
+            If they have an account of their own, it is disabled, and its groups and roles move to the linked one. \
+            If that account was somebody else's, disable it first: its groups then stay.
+            """)
 
     @OptionGroup var account: NamedAccount
     @Option(help: ArgumentHelp("Who they are at the provider, such as acme:una.", valueName: "issuer:subject"))
@@ -11,14 +15,25 @@ struct LinkUser: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
+        var unmoved: [JSONValue] = []
         try await account.change("linked \(to) to", options) { client, path in
             let answer: JSONValue = try await client.put(path + "/link", ["to": to])
-            if answer["disabled_user_id"]?.stringValue != nil, !options.json {
+            unmoved = answer["groups_not_moved"]?.arrayValue ?? []
+            guard !options.json else { return answer }
+            let isReplaced = answer["disabled_user_id"]?.stringValue != nil
+            let moved = answer["groups_moved"]?.intValue ?? 0
+            if isReplaced {
                 Console.out("disabled the account that \(to) had until now; its messages stay where they are")
-                Console.out(
-                    "its groups do not move: add the linked account to them, and give those it owns a new admin")
             }
+            if isReplaced || moved > 0 { Console.out("groups moved to the linked account: \(moved)") }
             return answer
+        }
+        for group in unmoved {
+            let name = ["id", "name"].compactMap { group[$0]?.stringValue }.joined(separator: " ")
+            Console.note("not moved: \(name): \(group["reason"]?.stringValue ?? "?")")
+        }
+        guard unmoved.isEmpty else {
+            throw Failure("the link works, but not all groups have moved: remove the cause, and run this again")
         }
     }
 }

@@ -9,8 +9,8 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, MarkBot.self, ResetPassword.self, DeleteUser.self, InviteCommand.self, LinkUser.self,
-            UnlinkUser.self, ReadmitUser.self,
+            EnableUser.self, MarkBot.self, ResetPassword.self, MakeResetLink.self, ResetSecondFactor.self,
+            DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
         ])
 }
 
@@ -59,12 +59,27 @@ private struct CreateUser: AsyncParsableCommand {
 private let accountHeader = ["USERNAME", "ROLE", "STATUS", "USER ID"]
 
 private func accountRow(_ user: JSONValue) -> [String] {
-    let role: String = user["role"]?.stringValue ?? "-"
+    let roles: [String] = [user["role"]?.stringValue ?? "-"] + ["bot", "guest"].filter { user[$0] == .bool(true) }
     return [
-        user["username"]?.stringValue ?? "?", user["bot"] == .bool(true) ? "\(role), bot" : role,
+        user["username"]?.stringValue ?? "?", roles.joined(separator: ", "),
         user["deleted"] == .bool(true) ? "deleted" : user["disabled"] == .bool(true) ? "disabled" : "active",
         user["user_id"]?.stringValue ?? "?",
     ]
+}
+
+/// Adds the columns for single sign-on, each only if somebody has a value in it.
+private func accountTable(_ users: [JSONValue], header: [String], row: (JSONValue) -> [String]) -> [String] {
+    let links: [String?] = users.map { $0["linked_to"]?.stringValue }
+    // The login name of a provider's user is in their `about`.
+    let handles: [String?] = users.map {
+        $0["username"]?.stringValue?.contains(":") == true ? $0["about"]?.stringValue : nil
+    }
+    var (header, rows) = (header, users.map(row))
+    for (title, cells) in [("LINKED TO", links), ("HANDLE", handles)] where cells.contains(where: { $0 != nil }) {
+        header.append(title)
+        for index in rows.indices { rows[index].append(Console.harmless(cells[index] ?? "-", inOneLine: true)) }
+    }
+    return Console.table(header, rows)
 }
 
 private struct ListUsers: AsyncParsableCommand {
@@ -74,7 +89,7 @@ private struct ListUsers: AsyncParsableCommand {
 
     func run() async throws {
         let users = try await options.with(all)
-        options.show(.array(users), Console.table(accountHeader, users.map(accountRow)))
+        options.show(.array(users), accountTable(users, header: accountHeader, row: accountRow))
     }
 
     /// Page by page, then by name.
@@ -97,9 +112,9 @@ private struct ListUsers: AsyncParsableCommand {
 
 private struct SearchUsers: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "search", abstract: "Find up to 100 accounts by username or display name.")
+        commandName: "search", abstract: "Find up to 100 accounts by username, display name or sign-on handle.")
 
-    @Argument(help: "The beginnings of words of either name.")
+    @Argument(help: "The beginnings of words of one of these.")
     var words: [String]
     @OptionGroup var options: AdminOptions
 
@@ -112,8 +127,10 @@ private struct SearchUsers: AsyncParsableCommand {
         guard users.allSatisfy({ $0["deleted"] != nil }) else {
             throw Failure("this node cannot search: upgrade it, or use `roost users list`")
         }
-        let rows = users.map { accountRow($0) + [$0["name"]?.stringValue ?? "-"] }
-        options.show(answer, Console.table(accountHeader + ["NAME"], rows))
+        let lines = accountTable(users, header: accountHeader + ["NAME"]) {
+            accountRow($0) + [$0["name"]?.stringValue ?? "-"]
+        }
+        options.show(answer, lines)
     }
 }
 
@@ -235,7 +252,7 @@ struct NamedAccount: ParsableArguments {
         }
     }
 
-    private func id() throws -> UserID {
+    func id() throws -> UserID {
         switch (username, userID) {
         case (nil, let text?):
             guard let id = UserID(text) else { throw Failure("--user-id is not an id", .usage) }

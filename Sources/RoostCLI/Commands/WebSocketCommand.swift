@@ -61,7 +61,8 @@ struct WebSocketCommand: AsyncParsableCommand {
 
         try await RoostClient.with(urls, tls: servers.configOptions.tls()) { client in
             let watched = try await watchedUsers(client, token: entry.token)
-            let chat = try await chat(with: target, of: id, client, token: entry.token)
+            let names = NameCache(client: client, token: entry.token)
+            let chat = try await chat(with: target, of: id, client, token: entry.token, names: names)
             var options = SessionOptions()
             options.pingInterval = 5_000
             options.beginsWithFirstServer = true
@@ -70,8 +71,6 @@ struct WebSocketCommand: AsyncParsableCommand {
             let token = AccessToken(token: entry.token, userID: id, expiresIn: entry.expires)
             let session = await client.connect(
                 .token(token), device: device, start: start, options: options, frameObserver: observer)
-            let names = NameCache(client: client, token: entry.token)
-            for (member, name) in chat?.members ?? [:] { names.remember(name, for: member) }
             let printer = MessagePrinter(user: id, chat: chat?.id) { names[$0] }
             let terminal = SessionTerminal(
                 session: session, client: client, token: entry.token, names: names, printer: printer,
@@ -93,7 +92,7 @@ struct WebSocketCommand: AsyncParsableCommand {
     }
 
     private func chat(
-        with target: SendTarget?, of own: UserID, _ client: RoostClient, token: String
+        with target: SendTarget?, of own: UserID, _ client: RoostClient, token: String, names: NameCache
     ) async throws -> Chat? {
         guard let target else { return nil }
         var chat: Chat
@@ -105,11 +104,13 @@ struct WebSocketCommand: AsyncParsableCommand {
             chat = Chat(
                 target: .user(other.userID), id: ConversationID(direct: own, other.userID),
                 members: [other.userID: other.username])
+            names.remember(other.markedName, for: other.userID)
         }
         // Only to show names. A missing permission is reported on the first send.
         for member in (try? await client.conversation(chat.id, token: token))?.members ?? []
         where !member.username.isEmpty {
             chat.members[member.userID] = member.username
+            names.remember(member.markedName, for: member.userID)
         }
         return chat
     }
@@ -120,10 +121,10 @@ struct WebSocketCommand: AsyncParsableCommand {
         for word in (presence ?? "").split(separator: ",") {
             let name = String(word)
             if let id = UserID(name) {
-                users[id] = try await client.users([id], token: token).first?.username ?? name
+                users[id] = try await client.users([id], token: token).first?.markedName ?? name
             } else {
                 let found = try await client.user(named: name, token: token)
-                users[found.userID] = found.username
+                users[found.userID] = found.markedName
             }
         }
         return users

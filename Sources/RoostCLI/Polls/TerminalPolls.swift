@@ -66,7 +66,7 @@ extension SessionTerminal {
         Console.out(printer.line(Message(message)))
         if page.nextCursor != nil { Console.note("these are the first \(page.voters.count) voters") }
         for (index, option) in poll.options.enumerated() {
-            let voters: [String] = page.voters.filter { $0.options.contains(index) }.map(\.user.username).sorted()
+            let voters: [String] = page.voters.filter { $0.options.contains(index) }.map(\.user.markedName).sorted()
             let listed: String = voters.isEmpty ? "nobody" : voters.joined(separator: ", ")
             Console.out(Console.harmless("  \(index + 1). \(option): \(listed)", inOneLine: true))
         }

@@ -10,6 +10,16 @@ package enum Console {
     package static func progress(_ line: String) { if isatty(2) == 1 { write("\r\u{1b}[K\(line)", to: 2) } }
     package static func out(_ bytes: [UInt8]) { write(bytes, to: 1) }
 
+    /// Whether somebody is there to see a question and to answer it.
+    static var isInteractive: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
+
+    /// Returns the line that is typed, without spaces around it.
+    static func ask(_ question: String) throws -> String {
+        write(harmless(question) + ": ", to: STDERR_FILENO)
+        guard let line = readLine() else { throw Failure("cancelled") }
+        return line.trimmingCharacters(in: .whitespaces)
+    }
+
     /// Fills closed standard descriptors, or the next file opened would take their number and get our output. Call it
     /// before opening any file.
     static func occupy() {

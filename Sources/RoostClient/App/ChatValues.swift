@@ -17,6 +17,8 @@ public struct ChatUser: Identifiable, Equatable, Sendable {
     public let isQuiet: Bool
     public let status: UserStatus?
     public let isDisabled: Bool
+    /// A guest has only the conversations that they were put into.
+    public let isGuest: Bool
 }
 
 /// A message, as an app shows it.
@@ -146,6 +148,8 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     /// Nil unless the user is silenced.
     public let silencedUntil: Date?
     public let canSend: Bool
+    /// A deleted group is in no list. A chat that was open says so here, and is empty.
+    public let isDeleted: Bool
 
     public var isMuted: Bool { mutedUntil != nil }
 }

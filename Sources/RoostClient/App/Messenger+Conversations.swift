@@ -5,11 +5,11 @@ internal import RoostProtocol
 /// Conversations, and all about them that a session does not tell.
 extension Messenger {
     /// Shows what is stored of a conversation, and loads the rest in the background. It is kept up to date until `close`.
-    /// - Throws: only if the device does not know the conversation, and no node tells it.
+    /// - Throws: only if the device does not know the conversation, and no node tells it, or if it is deleted.
     public func open(_ id: ConversationID) async throws(RoostError) -> LiveChat {
         if state.conversations[id] == nil { try await fetch(id) }
         if let chat = chats[id] { return chat }
-        guard let summary = state.summary(of: id) else {
+        guard let summary = state.summary(of: id), !summary.isDeleted else {
             throw RoostError(.unknownConversation, "the user is not in it")
         }
         let chat = LiveChat(summary, messenger: self)
@@ -90,7 +90,7 @@ extension Messenger {
             guard error.status == 403 else { throw error }
             // Of a group that the user has left, nodes tell the messages, but not the name.
             told = try await get("conversations/\(id)/me")
-            if state.conversations[id] == nil {
+            if state.conversations[id] == nil, !told.isDeleted {
                 let last: [MessageRecord] = try await get("conversations/\(id)/messages", [("size", "1")])
                 (told.type, told.name, told.lastMessage) = ("group", "Former group", last.first)
                 (told.lastSeq, told.unread) = (last.first?.seq ?? 0, 0)

@@ -101,7 +101,7 @@ extension Messenger {
         }
         listed.cursor = isWhole ? page.cursor : link.cursor
         guard isWhole else { return listed }
-        let missing: [ConversationID] = unseen.sorted()
+        let missing: [ConversationID] = unseen.filter { state.conversations[$0]?.isDeleted != true }.sorted()
         listed.removed = Array((missing.filter { !hasLeft($0) } + missing.filter(hasLeft)).prefix(Self.maxUnlisted))
         return listed
     }

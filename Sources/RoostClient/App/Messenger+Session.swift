@@ -34,9 +34,21 @@ extension Messenger {
     // MARK: Signing in
 
     /// Signs in and resumes. What is stored of another user is removed.
+    /// - Throws: `codeRequired` if the account has a second factor, and `totpRequired` if it has to add one first.
     public func logIn(username: String, password: String) async throws(RoostError) {
         let credentials = Credentials(username: username, password: password)
-        let token = try await client.login(credentials, device: device, former: tokens.current)
+        try await logIn(with: client.login(credentials, device: device, former: tokens.current))
+    }
+
+    /// Signs in with a code of the account's second factor, or with a recovery code.
+    public func logIn(username: String, password: String, code: String) async throws(RoostError) {
+        let credentials = Credentials(username: username, password: password)
+        try await logIn(with: client.login(credentials, code: code, device: device, former: tokens.current))
+    }
+
+    /// Signs in with a token, such as the one that `confirmSecondFactor` returns.
+    public func logIn(with token: AccessToken) async throws(RoostError) {
+        try token.requireFull()
         await suspend()
         if account.user != token.userID { reset(for: token.userID) }
         keep(token)

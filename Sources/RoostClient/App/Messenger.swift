@@ -129,7 +129,7 @@ public final class Messenger {
             chats[id]?.show(state, summary: summaries[id])
         }
         for list in threadLists { list.show(state, changed: changed) }
-        conversations = summaries.values.filter { !$0.isBlocked || $0.lastMessage != nil }.sorted {
+        conversations = summaries.values.filter { !$0.isDeleted && (!$0.isBlocked || $0.lastMessage != nil) }.sorted {
             ($0.isPinned ? 1 : 0, $0.activeAt, $0.id) > ($1.isPinned ? 1 : 0, $1.activeAt, $1.id)
         }
         let held = changed.flatMap { state.timelines[$0]?.all ?? [] }.compactMap { $0.isDeleted ? nil : $0.expiresAt }

@@ -15,15 +15,18 @@ public struct AccessToken: Sendable, Equatable, Decodable {
     public let userID: UserID
     /// Seconds from when it was issued.
     public let expiresIn: Double
+    /// Whether it is good only for adding the second factor that the team requires.
+    @OrEmpty public var mustEnrol: Bool
 
     public init(token: String, userID: UserID, expiresIn: Double) {
         self.token = token
         self.userID = userID
         self.expiresIn = expiresIn
+        _mustEnrol = OrEmpty(wrappedValue: false)
     }
 
     private enum CodingKeys: String, CodingKey {
-        case token = "access_token", userID = "user_id", expiresIn = "expires_in"
+        case token = "access_token", userID = "user_id", expiresIn = "expires_in", mustEnrol = "totp_required"
     }
 }
 
@@ -36,10 +39,12 @@ public struct User: Sendable, Equatable, Decodable {
     public let about: String?
     @OrEmpty public var isBot: Bool
     @OrEmpty public var isDisabled: Bool
+    @OrEmpty public var isGuest: Bool
     public let status: UserStatus?
 
     private enum CodingKeys: String, CodingKey {
         case userID = "user_id", username, name, avatar, about, isBot = "bot", isDisabled = "disabled", status
+        case isGuest = "guest"
     }
 }
 
@@ -53,10 +58,12 @@ public struct Conversation: Sendable, Equatable, Decodable {
         public let avatar: String?
         public let about: String?
         @OrEmpty public var isBot: Bool
+        @OrEmpty public var isGuest: Bool
         @OrEmpty public var readSeq: UInt64
 
         private enum CodingKeys: String, CodingKey {
             case userID = "user_id", username, role, name, avatar, about, isBot = "bot", readSeq = "read_seq"
+            case isGuest = "guest"
         }
     }
     public let id: ConversationID
@@ -125,6 +132,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
 public struct ConversationSettings: Sendable, Equatable, Decodable {
     public let id: ConversationID
     @OrEmpty public var hasLeft: Bool
+    /// Whether the group is deleted.
+    @OrEmpty public var isDeleted: Bool
     /// UNIX seconds.
     public let mutedUntil: Double?
     @OrEmpty public var isArchived: Bool
@@ -133,7 +142,7 @@ public struct ConversationSettings: Sendable, Equatable, Decodable {
 
     private enum CodingKeys: String, CodingKey {
         case id, hasLeft = "left", mutedUntil = "muted_until", isArchived = "archived", isPinned = "pinned"
-        case clearedTo = "cleared_to"
+        case clearedTo = "cleared_to", isDeleted = "deleted"
     }
 }
 

@@ -10,9 +10,14 @@ public struct Profile: Sendable, Equatable, Decodable {
     /// The end of a pause, in UNIX seconds.
     public let quietUntil: Double?
     public let quietHours: QuietHours?
+    /// It is nil without a second factor.
+    public let recoveryCodesLeft: Int?
+
+    public var hasSecondFactor: Bool { recoveryCodesLeft != nil }
 
     private enum Keys: String, CodingKey {
         case meta, role, hidesReceipts = "hide_receipts", quiet, quietUntil = "quiet_until", quietHours = "quiet_hours"
+        case recoveryCodesLeft = "recovery_codes_left"
     }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
@@ -23,6 +28,7 @@ public struct Profile: Sendable, Equatable, Decodable {
         isQuiet = try values.decodeIfPresent(Bool.self, forKey: .quiet) ?? false
         quietUntil = try values.decodeIfPresent(Double.self, forKey: .quietUntil)
         quietHours = try values.decodeIfPresent(QuietHours.self, forKey: .quietHours)
+        recoveryCodesLeft = try values.decodeIfPresent(Int.self, forKey: .recoveryCodesLeft)
     }
 }
 

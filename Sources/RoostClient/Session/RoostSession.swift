@@ -54,7 +54,10 @@ public actor RoostSession {
         self.frameObserver = frameObserver
         var source = identity.source
         if let credentials = identity.credentials {
-            source = { former throws(RoostError) in try await client.login(credentials, device: device, former: former)
+            source = { former throws(RoostError) in
+                let token = try await client.login(credentials, device: device, former: former)
+                try token.requireFull()
+                return token
             }
         }
         tokenSource = source

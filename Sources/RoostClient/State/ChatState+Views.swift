@@ -10,7 +10,7 @@ extension ChatState {
             about: known?.about, isBot: known?.bot == true, isDeleted: known?.deleted == true,
             presence: presence[id]?.status, isQuiet: presence[id]?.isQuiet == true,
             status: known?.status.flatMap { Double($0.until ?? .max) > now ? $0 : nil },
-            isDisabled: known?.disabled == true)
+            isDisabled: known?.disabled == true, isGuest: known?.guest == true)
     }
 
     /// Those that are loaded, then those that are on their way.
@@ -72,7 +72,8 @@ extension ChatState {
                 visibility: .init(name: record.visibility ?? "") ?? .private,
                 history: .init(name: record.history ?? "") ?? .joined, slowSeconds: record.slowSeconds ?? 0,
                 membersAdd: record.membersAdd == true),
-            isBlocked: isBlocked, silencedUntil: silencedUntil, canSend: mayPost && !isBlocked && silencedUntil == nil)
+            isBlocked: isBlocked, silencedUntil: silencedUntil, canSend: mayPost && !isBlocked && silencedUntil == nil,
+            isDeleted: record.isDeleted)
     }
 
     private func future(_ time: Double?) -> Date? { time.flatMap { $0 > now ? Date(timeIntervalSince1970: $0) : nil } }

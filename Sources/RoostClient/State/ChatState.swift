@@ -161,6 +161,8 @@ struct ChatState: Sendable {
 
     mutating func receive(_ told: ConversationRecord) {
         let (id, known) = (told.id, conversations[told.id])
+        guard known?.isDeleted != true else { return }
+        guard !told.isDeleted else { return drop(deleted: id) }
         guard known != nil || told.type != nil else { return leftUnknown[id] = told }
         for member in told.members ?? [] { learn(member) }
         var next: ConversationRecord = known ?? told
@@ -196,7 +198,8 @@ struct ChatState: Sendable {
     mutating func learn(_ told: PersonRecord) {
         let person = PersonRecord(
             id: told.id, username: told.username, name: told.name, avatar: told.avatar, about: told.about,
-            bot: told.bot, deleted: told.deleted, revision: told.revision, status: told.status, disabled: told.disabled)
+            bot: told.bot, deleted: told.deleted, revision: told.revision, status: told.status, disabled: told.disabled,
+            guest: told.guest)
         guard told.username != nil, told.revision ?? 0 >= people[told.id]?.revision ?? 0,
             people.updateValue(person, forKey: told.id) != person
         else { return }
@@ -205,6 +208,14 @@ struct ChatState: Sendable {
     }
 
     // MARK: What is gone
+
+    private mutating func drop(deleted id: ConversationID) {
+        let marker = ConversationRecord(deleted: id)
+        (conversations[id], leftUnknown[id], typing[id]) = (marker, nil, nil)
+        effects.writes.append(.conversation(marker))
+        remove(0...marker.clearedTo, in: id)
+        for each in pending where each.operation.conversation == id { forget(each.operation.id) }
+    }
 
     /// Without a placeholder.
     mutating func remove(_ seqs: ClosedRange<UInt64>, in id: ConversationID) {

@@ -16,6 +16,7 @@ struct PersonRecord: Codable, Equatable, Sendable {
     var revision: UInt64?
     var status: UserStatus?
     var disabled: Bool?
+    var guest: Bool?
 
     /// Seqs that were not sent to a member. Both ends are included.
     struct Missed: Codable, Equatable, Sendable {
@@ -27,7 +28,7 @@ struct PersonRecord: Codable, Equatable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case id = "user_id", username, name, avatar, deleted, role, deliveredSeq = "delivered_seq", readSeq = "read_seq"
-        case about, bot, missed, revision, status, disabled
+        case about, bot, missed, revision, status, disabled, guest
     }
 }
 
@@ -52,6 +53,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var archived: Bool?
     var pinned: Bool?
     var left: Bool?
+    var deleted: Bool?
     var lastMessage: MessageRecord?
     /// Its place in the list.
     var activeAt: Double?
@@ -79,7 +81,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var expiring: [ExpiringMessage]?
 
     private enum CodingKeys: String, CodingKey {
-        case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
+        case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, deleted, unread,
+            mentions
         case slowSeconds = "slow_seconds", membersAdd = "members_add", createdAt = "created_at", memberCount =
             "member_count"
         case description, silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"

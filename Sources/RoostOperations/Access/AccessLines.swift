@@ -14,6 +14,7 @@ struct InviteLine: ExportLine {
     var maxUses: UInt32?
     var uses: UInt32?
     var conversationIds: [String]?
+    var guest: Bool?
 
     init(_ invite: Invite) {
         (id, createdBy, createdAt) = (
@@ -21,6 +22,7 @@ struct InviteLine: ExportLine {
         )
         (expiresAt, maxUses, uses) = (invite.expiresAt.map(Self.seconds), invite.maxUses, invite.uses)
         conversationIds = invite.groups.isEmpty ? nil : invite.groups.map(\.description)
+        if invite.grant == .guest { guest = true }
     }
 
     func invite() throws -> Invite {
@@ -34,6 +36,7 @@ struct InviteLine: ExportLine {
         var invite: Invite = try invite()
         invite.groups = Set(try (conversationIds ?? []).map { try uuid($0, "conversation_ids") }).sorted()
         try require(invite.groups.count <= Invite.maxGroups, "conversation_ids has more than \(Invite.maxGroups) ids")
+        if guest == true { invite.grant = .guest }
         return invite
     }
 }
@@ -73,12 +76,15 @@ extension ConversationLine {
             visibility: try choice(visibility ?? "private", "visibility"),
             history: try choice(history ?? "joined", "history"), slowSeconds: slowSeconds ?? 0)
         access.rules.membersAdd = membersAdd == true
+        try require(invites?.contains { $0.guest == true } != true, "invites: only a sign_up_invite can have guest")
         access.invites = try (invites ?? []).map { try $0.invite() }
         access.restrictions = try (restrictions ?? []).map {
             try Restraint(
                 of: userID($0.userId, "restrictions"), isBanned: $0.banned == true,
                 silencedUntil: time($0.silencedUntil, "silenced_until"))
         }
+        // That would mark the group as deleted, although it has members.
+        try require(!access.isOfDeletedGroup, "restrictions cannot ban everybody")
         try require(access.rules.slowSeconds <= ConversationRules.maxSlowSeconds, "slow_seconds is too large")
         try require(access.invites.count <= Invite.maxOfConversation, "invites is too long")
         try require(access.restrictions.count <= Restraint.maxRestrictions, "restrictions is too long")
@@ -90,6 +96,8 @@ extension ConversationLine {
 }
 
 extension ArchivedAccess {
+    var isOfDeletedGroup: Bool { restrictions.contains { $0.user == .everybody && $0.isBanned } }
+
     /// What imports it, in parts of a moderate size. None if everything has its default.
     var commands: [Command] {
         guard self != ArchivedAccess(of: conversation) else { return [] }

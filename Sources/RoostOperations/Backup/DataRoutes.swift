@@ -174,10 +174,15 @@ extension Command {
     fileprivate var isImport: Bool {
         switch self {
         case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation),
-            .other(is ArchivedAccess), .other(is RestrictImportCommand):
+            .other(is ArchivedAccess), .other(is RestrictImportCommand), .other(is ChangeTeamCommand):
             true
+        case .other(let setup as SetUpTeamCommand): setup.link == nil
         case .other(let change as ChangeInvitesCommand):
-            if case .create = change.step { change.conversation == nil } else { false }
+            if case .create(let invite) = change.step {
+                change.conversation == nil && invite.grant != .admin
+            } else {
+                false
+            }
         default:
             sending?.importedTime != nil || readMarks != nil || ServerFeature.all.contains { $0.imports(self) }
         }

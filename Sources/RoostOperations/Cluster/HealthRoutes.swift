@@ -61,9 +61,11 @@ struct HealthRoutes: FeaturePart {
         guard let picture = ClusterPicture(asked: node.nodeID.name, at: Double(at) / 1e6, reports: reports) else {
             throw Problem.unavailable("this node's own status cannot be read")
         }
+        var health = Health(picture)
+        health.add(await node.within(milliseconds: Self.milliseconds) { await node.registrationFindings(in: picture) })
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        let judgement = ByteBuffer(bytes: try encoder.encode(Health(picture)))
+        let judgement = ByteBuffer(bytes: try encoder.encode(health))
         let whole = JSONText.object {
             $0.field("node_id", node.nodeID.name)
             $0.field("at", microseconds: at)

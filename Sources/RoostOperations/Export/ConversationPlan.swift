@@ -77,7 +77,7 @@ struct ConversationPlan: Sendable {
     var subject: String { "conversation \(given.name.map(ImportReport.quoted) ?? given.id)" }
 
     /// - Throws: what completes a sentence about the conversation.
-    mutating func complete(from data: Data, report: inout ImportReport) throws(Problem) {
+    mutating func complete(from data: Data, guests: Set<UserID>, report: inout ImportReport) throws(Problem) {
         try dropRepeatedMessages(in: data, &report)
         for part in lineExtensions { part.prepare(&self, report: &report) }
         noteEnded(&report)
@@ -86,7 +86,7 @@ struct ConversationPlan: Sendable {
         schedule(&report)
         for index in members.indices { translateMarks(at: index, &report) }
         try dropRepeatedMembers(&report)
-        try settleOwner(&report)
+        try settleOwner(passingOver: head.isDirect ? [] : guests, &report)
         noteUnreadable(&report)
     }
 
@@ -269,9 +269,17 @@ struct ConversationPlan: Sendable {
         members = kept
     }
 
-    /// Puts the one owner first, and fills in what follows from the members.
-    private mutating func settleOwner(_ report: inout ImportReport) throws(Problem) {
-        let current = members.indices.filter { members[$0].member.isCurrent }
+    /// Puts the one owner first, and fills in what follows from the members. A group of only guests has no owner.
+    mutating func settleOwner(passingOver guests: Set<UserID>, _ report: inout ImportReport) throws(Problem) {
+        for (index, entry) in members.enumerated()
+        where entry.member.role != .member && guests.contains(entry.member.user) {
+            members[index].member.role = .member
+            report.note(
+                .roles, line: entry.line, "\(entry.subject) becomes member: a guest cannot be an admin or owner")
+        }
+        let current = members.indices.filter {
+            members[$0].member.isCurrent && !guests.contains(members[$0].member.user)
+        }
         if let owner = current.first(where: { members[$0].member.role == .owner }) ?? current.first {
             for index in current where (index == owner) != (members[index].member.role == .owner) {
                 let (entry, role) = (members[index], index == owner ? MemberRole.owner : .admin)

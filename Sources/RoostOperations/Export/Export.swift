@@ -67,9 +67,7 @@ package struct Export {
             let hasHooks: Bool = try await client.isUpgraded(to: Self.hooksVersion)
             noteOmissions(hasHooks: hasHooks)
             for partition in partitions { try await writeAccounts(of: partition) }
-            for invite in try await client.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator)) {
-                try write(line: InviteLine(invite))
-            }
+            try await writeTeamAndInvites()
             for partition in partitions {
                 let read = IncomingHooksRead(of: nil, for: ChangeMembersCommand.theOperator)
                 if hasHooks {
@@ -95,7 +93,7 @@ package struct Export {
 
     private mutating func noteOmissions(hasHooks: Bool) {
         if filesDirectory == nil { omissions.append("attachments and photos (add --files)") }
-        if !withPasswords { omissions.append("passwords and agents' tokens (add --passwords)") }
+        if !withPasswords { omissions.append("passwords, second factors and agents' tokens (add --passwords)") }
         if !hasHooks { omissions.append("incoming webhooks (upgrade all nodes first)") }
         omissions += [
             "logins", "devices", "push subscriptions", "API keys", "reports", "past changes of members and names",
@@ -133,7 +131,32 @@ package struct Export {
         try write(line: line)
     }
 
+    // MARK: Signing up
+
+    /// Leaves out the setup link, and the ids of deleted groups, which anybody could take in another cluster.
+    private mutating func writeTeamAndInvites() async throws {
+        let team: Team? = try await client.isUpgraded(to: Team.since) ? client.ask(TeamRead()) : nil
+        let invites = try await client.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator))
+        let named = Set(invites.flatMap(\.groups)).union(team?.defaultGroups.map(\.id) ?? [])
+        var deleted: Set<ConversationID> = []
+        for id in named where try await isDeleted(id) { deleted.insert(id) }
+        if var team {
+            team.defaultGroups.removeAll { deleted.contains($0.id) }
+            try write(line: TeamLine(team))
+        }
+        for var invite in invites where invite.grant != .admin {
+            // A guest invite ends with the last of its groups.
+            if invite.grant == .guest, !invite.groups.isEmpty, deleted.isSuperset(of: invite.groups) { continue }
+            invite.groups.removeAll(where: deleted.contains)
+            try write(line: InviteLine(invite))
+        }
+    }
+
     // MARK: Conversations
+
+    private func isDeleted(_ id: ConversationID) async throws -> Bool {
+        try await client.ask(ArchivedAccessRead(of: id)).isOfDeletedGroup
+    }
 
     private func conversations(in partition: PartitionID) async throws -> [ConversationID] {
         var (found, page) = ([ConversationID](), [ConversationID]())
@@ -158,6 +181,7 @@ package struct Export {
         var members = conversation.members
         // An unfinished import left it. Nobody can read it, and it would make the file invalid.
         if members.isEmpty { return }
+        if hasAccess, !members.contains(where: \.isCurrent), try await isDeleted(id) { return }
         while members.count == ArchivedConversationRead.limit {
             members = try await client.ask(ArchivedConversationRead(id, after: members.last?.user))?.members ?? []
             conversation.members += members

@@ -40,6 +40,10 @@ struct UserLine: ExportLine, Equatable {
     var reachableBy: String?
     var blocked: [String]?
     var agentTokens: [AgentTokenItem]?
+    var guest: Bool?
+    var wasAdmin: Bool?
+    var invitesEndedAt: Double?
+    var totp: FactorItem?
 
     /// What other users can see.
     init(naming account: AccountRecord) {
@@ -47,6 +51,7 @@ struct UserLine: ExportLine, Equatable {
         (name, avatar, deleted) = (account.profile.name, account.profile.avatar, account.isDeleted)
         about = account.profile.about
         if account.profile.isBot { bot = true }
+        if account.isGuest { guest = true }
     }
 
     init(_ account: AccountRecord, withPassword: Bool) {
@@ -58,7 +63,11 @@ struct UserLine: ExportLine, Equatable {
         (linkedTo, providerSubject) = (account.signOn.linkedTo, account.signOn.subject)
         replaced = account.signOn.isReplaced ? true : nil
         (status, quietUntil, quietHours) = (account.profile.status, account.quiet.until, account.quiet.hours)
-        if withPassword { passwordHash = account.passwordHash }
+        if account.security.wasAdmin { wasAdmin = true }
+        invitesEndedAt = account.security.invitesEndedAt.map(Self.seconds)
+        if withPassword {
+            (passwordHash, totp) = (account.passwordHash, account.security.factor.map { FactorItem($0) })
+        }
     }
 
     func account() throws -> AccountRecord {
@@ -102,6 +111,10 @@ struct UserLine: ExportLine, Equatable {
         account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject, isReplaced: replaced == true)
         account.agentTokens = try (agentTokens ?? []).map { try $0.token() }
         try require(account.agentTokens.count <= AgentToken.maxOfUser, "agent_tokens is too long")
+        try require(guest != true || account.role == .user, "role must be user for a guest")
+        (account.security.isGuest, account.security.wasAdmin) = (guest == true, wasAdmin == true)
+        account.security.invitesEndedAt = try invitesEndedAt.map { try pastTime($0, "invites_ended_at") }
+        account.security.factor = try totp?.factor()
         return account
     }
 }

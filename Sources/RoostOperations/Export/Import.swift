@@ -52,6 +52,8 @@ package struct Import: Sendable {
     let ends: NIOLockedValueBox<[ConversationID: (seq: UInt64, time: Int64)]>
     let file: ImportFile
     private let notes = NIOLockedValueBox(ImportReport())
+    /// The users who are guests in the cluster, whatever the file says of them.
+    private let guests: NIOLockedValueBox<Set<UserID>> = NIOLockedValueBox([])
 
     package init(_ file: ImportFile, to client: DataClient, as role: Role = .whole, after earlier: Import? = nil) {
         self.role = role
@@ -68,11 +70,13 @@ package struct Import: Sendable {
     package func run() async throws -> Int {
         let cluster = try await client.begin("import", as: Cluster.self)
         if file.hasExtensions { try await client.requireExtensions() }
+        try await requireTeamsIfUsed()
         try await requireUsers()
         let accounts = file.accounts.values.sorted { $0.mention.line < $1.mention.line }
         _ = try await concurrently(accounts.chunks(of: 100)) { try await add($0, to: cluster) }
+        try await addTeam()
         let messages = try await concurrently(file.conversations) {
-            var conversation = ConversationImport(job: self, plan: $0)
+            var conversation = ConversationImport(job: self, plan: try demotingGuests(in: $0))
             return try await conversation.run(in: cluster)
         }
         // After the accounts, whose names a newcomer could take. One that the cluster knows, even as revoked, stays as it is.
@@ -85,11 +89,26 @@ package struct Import: Sendable {
         return messages.reduce(0, +)
     }
 
+    private func demotingGuests(in plan: ConversationPlan) throws -> ConversationPlan {
+        let known = guests.withLockedValue { $0 }
+        guard !known.isEmpty, !plan.head.isDirect else { return plan }
+        var plan = plan
+        try notes.withLockedValue { try plan.settleOwner(passingOver: known, &$0) }
+        return plan
+    }
+
+    /// Reads an account of the cluster, and remembers whether it is a guest's.
+    private func presentAccount(_ user: UserID) async throws -> AccountRecord? {
+        let account = try await client.ask(AccountRead(user))
+        if account?.isGuest == true { guests.withLockedValue { _ = $0.insert(user) } }
+        return account
+    }
+
     /// Otherwise whoever registers such a name would get the messages.
     private func requireUsers() async throws {
         let others = file.users.filter { file.accounts[$0.key] == nil }.sorted { $0.value.line < $1.value.line }
         var flaws: [String] = []
-        for (user, mention) in others where try await client.ask(AccountRead(user)) == nil {
+        for (user, mention) in others where try await presentAccount(user) == nil {
             let name = ImportReport.quoted(mention.name)
             flaws.append("line \(mention.line): user \(name) is neither in the file nor in the cluster")
         }
@@ -102,13 +121,16 @@ package struct Import: Sendable {
     {
         try await apply(accounts.map { Command($0.record) }, allowing: .conflict, "an account")
         for (account, mention) in accounts {
-            guard let present = try await client.ask(AccountRead(account.user)) else { continue }
+            guard let present = try await presentAccount(account.user) else { continue }
             let subject = "user \(ImportReport.quoted(mention.name))"
             if UserLine(present, withPassword: true) != UserLine(account, withPassword: true) {
                 note(
                     .presentUsers, line: mention.line,
                     "\(subject) is merged with the cluster's \(ImportReport.quoted(present.username)), "
                         + "whose password and profile stay")
+            }
+            if account.isGuest, !present.isGuest {
+                note(.roles, line: mention.line, "\(subject) exists, and does not become a guest")
             }
             if !account.agentTokens.allSatisfy(present.agentTokens.contains) {
                 note(.presentUsers, line: mention.line, "\(subject) exists, so the tokens of their agents are left out")

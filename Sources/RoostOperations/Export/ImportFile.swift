@@ -28,6 +28,7 @@ package struct ImportFile: Sendable {
     private(set) var accounts: [UserID: (record: AccountRecord, mention: Mention)] = [:]
     private(set) var conversations: [ConversationPlan] = []
     private(set) var signUpInvites: [Invite] = []
+    private(set) var team: (settings: Team, line: Int)?
     /// The uploaded photos of people and groups.
     private(set) var photos: [FileID: Attachment] = [:]
     /// Members and senders.
@@ -99,10 +100,11 @@ package struct ImportFile: Sendable {
 
     private mutating func planConversations() -> [String] {
         var (flaws, lines) = ([String](), [ConversationID: Int]())
+        let guests = Set(accounts.filter(\.value.record.isGuest).keys)
         for var plan in drafts.values.sorted(by: { $0.line < $1.line }) {
             let subject = "line \(plan.line): \(plan.subject)"
             do {
-                try plan.complete(from: data, report: &report)
+                try plan.complete(from: data, guests: guests, report: &report)
                 conversations.append(plan)
             } catch {
                 flaws.append("\(subject) \(error.detail)")
@@ -159,9 +161,12 @@ package struct ImportFile: Sendable {
         case InviteLine.record:
             let given = try read(InviteLine.self)
             try take(given, line: line)
+        case TeamLine.record:
+            let given = try read(TeamLine.self)
+            try take(given, line: line)
         case let other:
             throw Problem.invalid(
-                "record must be user, conversation, member, message or sign_up_invite, not \(ImportReport.quoted(other))"
+                "record must be user, conversation, member, message, team or sign_up_invite, not \(ImportReport.quoted(other))"
             )
         }
     }
@@ -171,6 +176,7 @@ package struct ImportFile: Sendable {
         try Self.check(Command(account))
         if let first = accounts[account.user] {
             let other = "\(ImportReport.quoted(first.mention.name)) in line \(first.mention.line)"
+            try given.require(first.record.isGuest == account.isGuest, "guest differs from that of \(other)")
             let isSame = first.record == account
             return report.note(
                 isSame ? .repeated : .merged, line: line,
@@ -213,10 +219,24 @@ package struct ImportFile: Sendable {
         photos[id] = photo
     }
 
+    private mutating func take(_ given: TeamLine, line: Int) throws {
+        let settings = try given.team()
+        if let first = team {
+            try given.require(first.settings == settings, "duplicate team: see line \(first.line)")
+            return report.note(.repeated, line: line, "the team is merged with that in line \(first.line)")
+        }
+        team = (settings, line)
+        for (group, item) in zip(settings.defaultGroups, given.defaultGroups ?? []) {
+            users[group.sponsor] = users[group.sponsor] ?? (line, item.addedBy)
+        }
+        noteChange(.names, "name", from: given.name, to: settings.name, line: line)
+    }
+
     private mutating func take(_ given: InviteLine, line: Int) throws {
         let invite = try given.signUpInvite()
         if !invite.groups.isEmpty { hasExtensions = true }
-        if signUpInvites.contains(where: { $0.id == invite.id }) {
+        if let first = signUpInvites.first(where: { $0.id == invite.id }) {
+            try given.require(first.grant == invite.grant, "guest differs from an earlier line with this invite")
             return report.note(.repeated, line: line, "invite \(invite.id) is left out: an earlier line has it")
         }
         try given.require(signUpInvites.count < Invite.maxSignUps, "more than \(Invite.maxSignUps) invites to sign up")
@@ -279,7 +299,8 @@ package struct ImportFile: Sendable {
             DecodingError.dataCorrupted(let place):
             guard let key = place.codingPath.first else { return "a number is too large, negative or not whole" }
             let field = UnknownFields.snakeCase(key.stringValue)
-            let value = field == "password_hash" ? nil : JSONBody.raw(field, in: ByteBuffer(bytes: text))
+            let value =
+                ["password_hash", "totp"].contains(field) ? nil : JSONBody.raw(field, in: ByteBuffer(bytes: text))
             let shown = value.map { ": " + ImportReport.quoted(String(buffer: $0)).dropFirst().dropLast() }
             return "\(field) has the wrong type\(shown ?? "")"
         default: return "\(error)"

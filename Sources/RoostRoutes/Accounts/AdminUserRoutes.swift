@@ -48,7 +48,7 @@ struct AdminUserRoutes: FeaturePart {
         return response
     }
 
-    /// An exact match of the username or id comes first in the results.
+    /// An exact match of the username or id comes first in the results, and matches of a sign-on handle last.
     private func find(_ text: String, _ request: Request) async throws -> Response {
         let limit = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
         let text = text.split(separator: " ").joined(separator: " ")
@@ -61,6 +61,12 @@ struct AdminUserRoutes: FeaturePart {
             .sorted { ($0.username.lowercased(), $0.user) < ($1.username.lowercased(), $1.user) }
         if let user = UsernameRules.userID(named: text), let exact = try await node.ask(AccountRead(user)) {
             found = [exact] + found.filter { $0.user != user }
+        }
+        if found.count < read.limit {
+            let named = Set(found.map(\.user))
+            found += try await HandleSearch(text).run(at: node, limit: Int(read.limit)).filter {
+                !named.contains($0.user)
+            }
         }
         return .json { $0.objects(found.prefix(Int(read.limit))) { $0.fields(of: $1) } }
     }

@@ -61,12 +61,27 @@ struct LinkRoutes: FeaturePart {
             }
         }
         for changed in [user, identity.id] { services.gate.forget(changed) }
+        let groups = try await moveGroups(of: identity.id, to: account)
         return .object {
             $0.field("status", "linked")
             $0.field("user_id", user)
             $0.field("username", account.username)
             $0.field("disabled_user_id", other?.user)
+            $0.field("groups_moved", groups.count { $0.failure == nil })
+            $0.objects("groups_not_moved", groups.filter { $0.failure != nil }) { json, group in
+                json.field("id", group.id)
+                json.field("name", group.name)
+                json.field("reason", group.failure)
+            }
         }
+    }
+
+    /// An account that was disabled before the link keeps its groups, because it may have been somebody else's.
+    private func moveGroups(of identity: UserID, to account: AccountRecord) async throws -> [GroupMove.Outcome] {
+        guard identity != account.user, let own = try await node.ask(AccountRead(identity)), own.signOn.isReplaced,
+            !own.isDeleted
+        else { return [] }
+        return try await GroupMove(node: node, replaced: identity, linked: account).run()
     }
 
     /// Signs the account out everywhere, and enables the account that the link had replaced.

@@ -12,18 +12,14 @@ extension LogReplay {
         try apply(accounts.flatMap { commands(for: $0) })
     }
 
-    /// Ends the tokens of all agents, because nobody knows which of them were revoked after the backup. Returns their number.
-    package mutating func endAgentTokens() throws(StoreError) -> Int {
-        var (count, last): (Int, UserID?) = (0, nil)
+    /// Applies the commands that `changes` returns for each account of the partition.
+    package mutating func changeAccounts(_ changes: (AccountRecord) -> [Command]) throws(StoreError) {
+        var last: UserID?
         repeat {
             let accounts = try database.accounts(partition: state.partition, after: last, limit: 1_000)
-            let ends: [Command] = accounts.flatMap { account in
-                account.agentTokens.map { Command(ChangeAccountCommand(account.user, .removeAgent($0.id))) }
-            }
-            try apply(ends)
-            (count, last) = (count + ends.count, accounts.last?.user)
+            try apply(accounts.flatMap(changes))
+            last = accounts.last?.user
         } while last != nil
-        return count
     }
 
     private func commands(for account: AccountRecord) -> [Command] {

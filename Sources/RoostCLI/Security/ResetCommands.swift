@@ -1,0 +1,34 @@
+internal import ArgumentParser
+internal import RoostClient
+internal import RoostModel
+
+struct MakeResetLink: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "reset-link", abstract: "Print a link with which somebody chooses a new password.",
+        discussion: "It works once, for a day, and replaces an earlier link. A second factor stays on.")
+
+    @OptionGroup var account: NamedAccount
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        let id = try account.id()
+        try await options.with { client in
+            let links = try await ChatLinks(client)
+            let answer = try await client.post("/admin/users/\(id)/reset-link", [:])
+            options.show(answer, links.lines("reset", answer))
+            links.warnIfLocal(options)
+        }
+    }
+}
+
+struct ResetSecondFactor: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "reset-totp", abstract: "Remove an account's second factor and its recovery codes.")
+
+    @OptionGroup var account: NamedAccount
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        try await account.change("removed the second factor of", options) { try await $0.delete($1 + "/totp") }
+    }
+}

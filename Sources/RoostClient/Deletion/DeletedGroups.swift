@@ -1,0 +1,27 @@
+public import RoostModel
+
+extension RoostClient {
+    /// Deletes a group or channel for everybody, with its messages and files. Only its owner may.
+    public func deleteGroup(_ id: ConversationID, token: String) async throws(RoostError) {
+        try await submit("DELETE", "/api/conversations/\(id)", [:], token, repeatable: false)
+    }
+}
+
+extension Messenger {
+    /// Deletes a group or channel that the user owns, and drops it from `conversations` and from the store.
+    public func deleteGroup(_ id: ConversationID) async throws(RoostError) {
+        try await call { client, token throws(RoostError) in try await client.deleteGroup(id, token: token) }
+        change { $0.receive(ConversationRecord(deleted: id)) }
+    }
+}
+
+extension ConversationRecord {
+    /// This is all that a device keeps of a deleted group, so that no late copy of it or of a message brings it back.
+    init(deleted id: ConversationID) {
+        self.init(id: id)
+        (name, left, deleted) = ("Deleted group", true, true)
+        (revision, clearedTo) = (0, Message.seqs.upperBound)
+    }
+
+    var isDeleted: Bool { deleted == true }
+}

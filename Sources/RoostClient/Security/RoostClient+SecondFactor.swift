@@ -1,0 +1,81 @@
+internal import Foundation
+public import RoostModel
+
+/// A second factor that waits for its first code.
+public struct PendingFactor: Sendable, Equatable, Decodable {
+    /// Show this `otpauth://` URI as a QR code, or open it in an authenticator.
+    public let uri: String
+
+    /// The secret in Base32, for people who type it in.
+    public var key: String { URLComponents(string: uri)?.queryItems?.first { $0.name == "secret" }?.value ?? "" }
+}
+
+/// A second factor that has just been turned on.
+public struct ConfirmedFactor: Sendable, Equatable, Decodable {
+    /// Each works once in place of a code. They cannot be fetched again.
+    public let recoveryCodes: [String]
+    /// It replaces a token that was good only for enrolling. If it is nil even then, log in again.
+    public let token: AccessToken?
+
+    private enum Keys: String, CodingKey { case recoveryCodes = "recovery_codes", token = "access_token" }
+    public init(from decoder: any Decoder) throws {
+        let values = try decoder.container(keyedBy: Keys.self)
+        recoveryCodes = try values.decode([String].self, forKey: .recoveryCodes)
+        token = values.contains(.token) ? try AccessToken(from: decoder) : nil
+    }
+}
+
+extension RoostClient {
+    /// Logs in with a code from the account's authenticator, or with a recovery code.
+    /// - Throws: `unauthorized`, `wrongCode`, or `rateLimited` after several wrong codes.
+    public func login(
+        _ credentials: Credentials, code: String, device: DeviceID? = nil, former: AccessToken? = nil
+    ) async throws(RoostError) -> AccessToken {
+        let fields = [
+            "username": credentials.username, "password": credentials.password, "code": code, "device_id": device?.text,
+        ]
+        return try await submitOnce("POST", "/api/login", fields, former?.token).decoded()
+    }
+
+    /// Begins to add or replace a second factor. Nothing changes until `confirmSecondFactor`.
+    /// - Parameter code: a code of the factor that is to be replaced.
+    public func beginSecondFactor(password: String, code: String? = nil, token: String) async throws(RoostError)
+        -> PendingFactor
+    {
+        try await submitOnce("POST", "/api/me/totp", ["password": password, "code": code], token).decoded()
+    }
+
+    /// Turns the factor on with its first code, and ends the user's other tokens.
+    public func confirmSecondFactor(code: String, token: String) async throws(RoostError) -> ConfirmedFactor {
+        try await submitOnce("PUT", "/api/me/totp", ["code": code], token).decoded()
+    }
+
+    public func removeSecondFactor(password: String, code: String, token: String) async throws(RoostError) {
+        try await submitOnce("DELETE", "/api/me/totp", ["password": password, "code": code], token)
+    }
+
+    /// Permanently deletes an account that has a second factor.
+    public func deleteAccount(removingMessages: Bool, password: String? = nil, code: String, token: String)
+        async throws(RoostError)
+    {
+        let target = "/api/me?messages=\(removingMessages ? "remove" : "keep")"
+        try await submitOnce("DELETE", target, ["password": password, "code": code], token)
+    }
+
+    /// A code works once, so a request that may have arrived is not sent to another node.
+    @discardableResult
+    private func submitOnce(
+        _ method: String, _ target: String, _ fields: [String: String?], _ token: String?
+    ) async throws(RoostError) -> APIResponse {
+        try await submit(method, target, fields.mapValues { $0.map(JSONValue.string) }, token, repeatable: false)
+    }
+}
+
+extension AccessToken {
+    /// - Throws: `totpRequired` if no session can be opened with it.
+    func requireFull() throws(RoostError) {
+        if mustEnrol {
+            throw RoostError(.totpRequired, "this team requires a second factor: add one first", status: 403)
+        }
+    }
+}

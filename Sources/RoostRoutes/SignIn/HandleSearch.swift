@@ -1,0 +1,43 @@
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostServer
+
+/// Finds a provider's users by what tells namesakes apart: the login name in their `about`, or their link.
+struct HandleSearch: Sendable {
+    /// Handles have no index, so a search reads the accounts themselves, but only about this many.
+    private static let maxAccounts: Int = 50_000
+    private static let pageSize: UInt32 = 1_000
+
+    private let words: [String]
+
+    init(_ text: String) { words = Self.words(in: text) }
+
+    func run(at node: any NodeService, limit: Int) async throws -> [AccountRecord] {
+        guard !node.configuration.auth.issuers.isEmpty, !words.isEmpty, limit > 0 else { return [] }
+        let share = Self.maxAccounts / node.configuration.partitions
+        let parts: [[AccountRecord]] = try await concurrently(PartitionSet(count: node.configuration.partitions).all) {
+            partition in
+            var (found, page, count): ([AccountRecord], [AccountRecord], Int) = ([], [], 0)
+            repeat {
+                page = try await node.ask(AccountsRead(after: page.last?.user, limit: Self.pageSize), of: partition)
+                found += page.filter(matches)
+                count += page.count
+            } while page.count == Self.pageSize && count < share && found.count < limit
+            return found
+        }
+        return parts.joined().sorted { $0.username < $1.username }
+    }
+
+    private func matches(_ account: AccountRecord) -> Bool {
+        let login = AccountRecord.isExternal(account.username) ? account.profile.about : nil
+        guard !account.isDeleted, login != nil || account.signOn.linkedTo != nil else { return false }
+        let own = [login, account.signOn.linkedTo, account.profile.name].compactMap(\.self).flatMap(Self.words)
+        return words.allSatisfy { word in own.contains { $0.hasPrefix(word) } }
+    }
+
+    private static func words(in text: String) -> [String] {
+        text.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
+    }
+}
