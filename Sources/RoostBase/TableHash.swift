@@ -19,9 +19,13 @@ package enum TableHash {
     /// Hashes a text of ASCII by its bytes. Other texts can be equal although their bytes differ, so they go to `Hasher`.
     static func of(_ text: String, seed: Int) -> Int {
         var (hash, word, all): (Int, UInt64, UInt8) = (seed, 1, 0)
-        for byte in text.utf8 {
-            if word >> 56 != 0 { (hash, word) = (of(word, seed: hash), 1) }
-            (word, all) = (word << 8 | UInt64(byte), all | byte)
+        // A string's own iterator finds out for each byte how the string is stored.
+        var text: String = text
+        text.withUTF8 { bytes in
+            for byte in bytes {
+                if word >> 56 != 0 { (hash, word) = (of(word, seed: hash), 1) }
+                (word, all) = (word << 8 | UInt64(byte), all | byte)
+            }
         }
         return all < 0x80 ? of(word, seed: hash) : text._rawHashValue(seed: seed)
     }
