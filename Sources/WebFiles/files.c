@@ -460,6 +460,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/second-factor.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/second-factor.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/sendable.js"
         };
         return (struct web_file){"Clients/JavaScript/client/sendable.js", bytes, sizeof bytes};
@@ -511,6 +517,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/tabs.js"
         };
         return (struct web_file){"Clients/JavaScript/client/tabs.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/team.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/team.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1108,6 +1120,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/deletion.js"
+        };
+        return (struct web_file){"Web/chat/groups/deletion.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/groups/description.js"
         };
         return (struct web_file){"Web/chat/groups/description.js", bytes, sizeof bytes};
@@ -1135,6 +1153,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/groups/open-groups.js"
         };
         return (struct web_file){"Web/chat/groups/open-groups.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/qr-code.js"
+        };
+        return (struct web_file){"Web/chat/groups/qr-code.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1492,6 +1516,24 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/second-factor/enrol.js"
+        };
+        return (struct web_file){"Web/chat/second-factor/enrol.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/second-factor/settings.js"
+        };
+        return (struct web_file){"Web/chat/second-factor/settings.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/second-factor/sign-in.js"
+        };
+        return (struct web_file){"Web/chat/second-factor/sign-in.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/shortcuts.js"
         };
         return (struct web_file){"Web/chat/shortcuts.js", bytes, sizeof bytes};
@@ -1573,6 +1615,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/sound.js"
         };
         return (struct web_file){"Web/chat/sound.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/step.js"
+        };
+        return (struct web_file){"Web/chat/step.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1720,9 +1768,21 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/second-factor.css"
+        };
+        return (struct web_file){"Web/chat/styles/second-factor.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/sidebar.css"
         };
         return (struct web_file){"Web/chat/styles/sidebar.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/team.css"
+        };
+        return (struct web_file){"Web/chat/styles/team.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1741,6 +1801,84 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/voice.css"
         };
         return (struct web_file){"Web/chat/styles/voice.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/bar.js"
+        };
+        return (struct web_file){"Web/chat/team/bar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/current.js"
+        };
+        return (struct web_file){"Web/chat/team/current.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/follow.js"
+        };
+        return (struct web_file){"Web/chat/team/follow.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/groups.js"
+        };
+        return (struct web_file){"Web/chat/team/groups.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/guest-note.js"
+        };
+        return (struct web_file){"Web/chat/team/guest-note.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/invites.js"
+        };
+        return (struct web_file){"Web/chat/team/invites.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/logo.js"
+        };
+        return (struct web_file){"Web/chat/team/logo.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/page.js"
+        };
+        return (struct web_file){"Web/chat/team/page.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/people.js"
+        };
+        return (struct web_file){"Web/chat/team/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/reset-notice.js"
+        };
+        return (struct web_file){"Web/chat/team/reset-notice.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/reset.js"
+        };
+        return (struct web_file){"Web/chat/team/reset.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/settings.js"
+        };
+        return (struct web_file){"Web/chat/team/settings.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/setup.js"
+        };
+        return (struct web_file){"Web/chat/team/setup.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2056,6 +2194,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/team.js"
+        };
+        return (struct web_file){"Web/dashboard/model/team.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/watch.js"
         };
         return (struct web_file){"Web/dashboard/model/watch.js", bytes, sizeof bytes};
@@ -2239,6 +2383,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/parts/table.js"
         };
         return (struct web_file){"Web/dashboard/parts/table.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/team.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/team.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -14,6 +14,8 @@ import Testing
         var group = try LedGroup()
         let others = (3..<3 + members).map { user($0) }
         group.apply(ChangeMembersCommand(conversation: group.id, actor: group.ada, users: others, action: .add))
+        // This loads the memberships, which is done once for each user.
+        _ = try group.read(BadgesRead(of: [user(2)] + others))
         group.send(by: user(2))
         let root = try #require(try group.read(ConversationRead(group.id, for: group.ada))).lastSeq
         for _ in 0..<replies { try group.reply(to: root, by: group.ada) }

@@ -23,7 +23,7 @@ import Testing
             55: "descriptions", 56: "newcomers",
             60: "voice_calls", 61: "messages_above_marks",
             70: "replaced_changes", 71: "thread_sightings", 72: "identity_links", 73: "incoming_hooks",
-            74: "choice_times", 75: "frozen_totals",
+            74: "choice_times", 75: "frozen_totals", 76: "teams", 77: "group_erasures",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -75,6 +75,7 @@ import Testing
             by: ChangeEvent(conversation: conversation(1), target: 3, seq: 4, sentAt: 6)),
         IdentityLink(from: user(1), to: user(2)),
         IncomingHook(in: conversation(1), id: InviteID(.zero), user: user(2), creator: user(1), createdAt: 3),
+        Team.strictest, GroupErasure(conversation: conversation(1), end: 3),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {

@@ -23,6 +23,11 @@ extension TableStore {
                 let rows = try reader.db.rows(CheckedTable.conversations.lookup, key.integer(0))
                 for name in try reader.all(.conversations, rows, { try $0.optionalText(2) ?? "" }) {
                     guard search.matches(name) else { continue }
+                    // A deleted group has no name, and a ban on everybody.
+                    let ban: String = "SELECT 1 FROM restraints WHERE conversation = ? AND user = ?"
+                    if name.isEmpty, try reader.db.firstInteger(ban, key.integer(0), UserID.everybody) != nil {
+                        continue
+                    }
                     let place: GroupPlace = GroupPlace(sortKey: Self.sortKey(name), id: ConversationID(try key.uuid(2)))
                     if after.map({ $0 < place }) ?? true { first.insert(place) }
                 }

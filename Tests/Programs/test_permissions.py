@@ -1,0 +1,157 @@
+"""Who may use each route and frame. The tables must list all that the API's descriptions do, and other tests keep those
+descriptions equal to the code."""
+
+import json
+import re
+import uuid
+
+import pytest
+from company import Company, exchange, frame, outcome
+from team import REPOSITORY, User, request, succeed
+
+ROUTES = {
+    "anybody": """
+        GET /api/auth, GET /api/emoji, POST /api/register, POST /api/login, POST /api/login/begin,
+        POST /api/login/finish,
+        GET /api/invites/*, POST /api/password-reset, GET /openapi.json, GET /asyncapi.json""",
+    "secret": "GET /files/*, PUT /files/*, POST /hooks/*, POST /mcp",
+    "key": """
+        PUT /api/server/users/*, POST /api/server/tokens, POST /api/server/messages, GET /api/events,
+        POST /admin/users/*/password""",
+    "guest": """
+        GET /api/ws/*, POST /api/token, POST /api/logout, GET /api/me, PUT /api/me, DELETE /api/me,
+        PUT /api/me/password, POST /api/me/totp, PUT /api/me/totp, DELETE /api/me/totp, GET /api/me/tokens,
+        POST /api/me/tokens, DELETE /api/me/tokens/*, GET /api/settings, PUT /api/settings, POST /api/settings,
+        GET /api/devices,
+        DELETE /api/devices/*, GET /api/push, PUT /api/devices/*/push, DELETE /api/devices/*/push, GET /api/users,
+        GET /api/presence/*, GET /api/blocks, PUT /api/blocks/*, DELETE /api/blocks/*, GET /api/conversations,
+        GET ~, GET ~/me, PUT ~/me, GET ~/members, POST ~/members, GET ~/guests, GET ~/messages, DELETE ~/messages/*,
+        GET ~/messages/*/receipts, GET ~/messages/*/reactions, GET ~/messages/*/votes, GET ~/threads/*,
+        PUT ~/threads/*/me, GET /api/threads, POST /api/threads/read, GET /api/sync, GET /api/search, POST /api/reports,
+        POST /api/files, GET /api/files/*, POST /api/previews, POST /api/qr-code, GET /api/calls/ice""",
+    "member": """
+        POST /api/conversations, PUT ~, DELETE ~, POST ~/join, GET ~/invites, POST ~/invites, DELETE ~/invites/*,
+        GET ~/restrictions, GET ~/incoming-hooks, POST ~/incoming-hooks, DELETE ~/incoming-hooks/*, GET /api/directory,
+        GET /api/directory/*, POST /api/invites/*/join, GET /api/people""",
+    "admin": "GET /api/presence/nodes",
+    "team": """
+        GET /api/team, PUT /api/team, GET /api/team/invites, POST /api/team/invites, DELETE /api/team/invites/*,
+        GET /api/team/people, PUT /api/team/people/*, POST /api/team/people/*/reset-link""",
+}
+AUDIENCES = {
+    route.strip().replace("~", "/api/conversations/*"): audience
+    for audience, text in ROUTES.items()
+    for route in text.split(",")
+}
+ADMITTED = {"guest": {"guest", "member", "admin"}, "member": {"member", "admin"}, "admin": {"admin"}, "team": {"admin"}}
+
+# These are refused outside of one's own conversations, and an unknown call is said to have ended.
+ANSWERED = {
+    "send": {"content": "x"},
+    "edit": {"seq": 1, "content": "x"},
+    "delete": {"seq": 1},
+    "react": {"seq": 1, "emoji": ["👍"]},
+    "pin": {"seq": 1, "pinned": True},
+    "vote": {"seq": 1, "options": [0]},
+    "close_poll": {"seq": 1},
+    "press": {"seq": 1, "button": "yes"},
+    "call.answer": {},
+    "call.decline": {},
+    "call.end": {},
+}
+# These are dropped there, or concern only the session itself.
+UNANSWERED = {
+    "read": {"seq": 1},
+    "typing": {"on": True},
+    "focus": {},
+    "append": {"seq": 1, "offset": 0, "text": "x"},
+    "stop": {"seq": 1},
+    "resend": {"seq": 1, "offset": 0},
+    "call.alive": {},
+    "call.signal": {"data": {}},
+    "ack": {"n": 0},
+    "ping": {},
+}
+
+
+def described(name):
+    return json.loads((REPOSITORY / "Web/reference" / name).read_text())
+
+
+@pytest.fixture(scope="module", params=["without a team", "with a team"])
+def cast(request, tmp_path_factory):
+    """Everybody is outside of the owner's private group."""
+    with Company(tmp_path_factory.mktemp("node"), 19_600, 1) as company:
+        owner, people = company.user("owner"), {role: company.user(role) for role in ("member", "admin")}
+        succeed("PUT", f"{company.admin}/users/{people['admin'].id}/role", {"role": "admin"})
+        people["admin"] = User(company, people["admin"].username)
+        if request.param == "with a team":
+            company.set_up()
+            people["guest"] = company.hire(guest=True)
+        group = owner.group("secret name")
+        owner.send(group, "secret text")
+        yield owner, group, people
+
+
+def expected(audience, role, has_team):
+    if audience == "key" or (role == "stranger" and audience != "anybody"):
+        return "unauthorized"
+    if audience == "team" and not has_team:
+        return "no_team"
+    return None if audience == "anybody" or role in ADMITTED[audience] else "forbidden"
+
+
+def attempt(url, method, path, user, group):
+    """Names the private group, and otherwise things that do not exist, so that nothing changes."""
+    path = re.sub("(conversations|directory)/{id}", rf"\1/{group}", path).replace("{seq}", "1")
+    path = re.sub("presence/{.*}", f"presence/{user.id if user else group}", path)
+    path = re.sub("{.*?}", str(uuid.uuid4()), path)
+    token = user and (User(user.team, user.username) if path == "/api/logout" else user).token
+    headers = {}
+    if path.startswith("/api/ws/"):
+        path = "/api/ws/me"
+        headers = {
+            "Connection": "Upgrade",
+            "Upgrade": "websocket",
+            "Sec_WebSocket_Version": "13",
+            "Sec_WebSocket_Key": "A" * 22 + "==",
+        }
+    return request(method, url + path, None if method == "GET" else {"messages": "neither"}, token, **headers)
+
+
+def test_every_route(cast):
+    owner, group, people = cast
+    paths = described("openapi.json")["paths"]
+    routes = {f"{method.upper()} {re.sub('{.*?}', '*', path)}": path for path in paths for method in paths[path]}
+    assert routes.keys() == AUDIENCES.keys()
+    for route, path in routes.items():
+        for role, user in (people | {"stranger": None}).items():
+            status, body = response = attempt(owner.team.urls[0], route.split()[0], path, user, group)
+            assert status < 500 and not re.search("secret (name|text)", str(body)), (route, role, body)
+            if AUDIENCES[route] == "secret" or "/conversations/*" in route:
+                assert status >= 400, (route, role, body)
+            if AUDIENCES[route] != "secret":
+                refusal = outcome(response) if outcome(response) in ("unauthorized", "forbidden", "no_team") else None
+                assert refusal == expected(AUDIENCES[route], role, "guest" in people), (route, role, body)
+
+
+def test_every_frame(cast):
+    owner, group, people = cast
+    before = owner.call("GET", f"/conversations/{group}")
+    known = {
+        each["$ref"].split("client.")[1] for each in described("asyncapi.json")["operations"]["fromClient"]["messages"]
+    }
+    for role, user in people.items():
+        table = [({"op": op, "conversation_id": group, **fields}, {None}) for op, fields in UNANSWERED.items()]
+        refusals = {"not_member", "ended"}
+        table += [(frame(op, conversation_id=group, **fields), refusals) for op, fields in ANSWERED.items()]
+        table += [
+            (frame("subscribe", presence=[owner.id]), {"subscribed"}),
+            (frame("token", token=owner.token), {"invalid_field"}),
+            (frame("send", to_user=owner.id, content="x"), {"not_allowed" if role == "guest" else "accepted"}),
+            (frame("call.start", to_user=owner.id), {"not_allowed"} if role == "guest" else {"ringing", "ended"}),
+        ]
+        assert {sent["op"] for sent, _ in table} == known
+        for (sent, wanted), found in zip(table, exchange(user, [sent for sent, _ in table]), strict=True):
+            assert found in wanted, (sent, role)
+    assert owner.call("GET", f"/conversations/{group}") == before
