@@ -2,11 +2,12 @@
 
 import asyncio
 import hashlib
+import subprocess
 import uuid
 
 import pytest
 from company import Company, code_of, exchange, frame, groups_of, outcome, session_of, until_op
-from team import PASSWORD, User, request, succeed, until
+from team import PASSWORD, ROOST, User, request, succeed, until
 from test_mcp import Agent
 
 
@@ -110,6 +111,27 @@ def test_default_groups_are_for_people_and_only_while_their_admin_could_add_them
     assert until(lambda: groups_of(late)) == {own}
 
 
+def test_a_default_group_outlasts_its_admin_and_takes_in_a_former_guest(acme):
+    admin, guest = acme.hire(), acme.hire(guest=True)
+    acme.set(admin, role="admin")
+    group = admin.group("all", acme.boss)
+    admin.call("PUT", "/team", {"default_groups": [group]})
+    admin.call("POST", f"/conversations/{group}/members", {"action": "remove", "user_ids": [admin.id]})
+    acme.set(guest, guest=False)
+    assert until(lambda: groups_of(guest)) == {group}
+
+
+def test_a_deleted_group_comes_back_neither_by_a_link_nor_by_an_import(acme):
+    group = acme.boss.group("gone")
+    invite = acme.boss.call("POST", "/team/invites", {"guest": True, "conversation_ids": [group]})
+    lines = "\n".join(line for line in acme.run("export").splitlines() if group in line and "invite" not in line)
+    acme.boss.call("DELETE", f"/conversations/{group}")
+    assert acme.register(invite["code"])[0] == 404
+    assert invite["id"] not in str(acme.boss.call("GET", "/team/invites"))
+    done = subprocess.run([ROOST, "import", "-"], input=lines, cwd=acme.directory, capture_output=True, text=True)
+    assert "it was deleted here" in done.stdout + done.stderr
+
+
 def test_members_see_only_their_own_invites(acme):
     ann, bob = acme.hire(), acme.hire()
     acme.boss.call("PUT", "/team", {"members_invite": True})
@@ -199,8 +221,9 @@ def test_a_code_works_once_and_outlasts_a_reset(acme):
         assert outcome(ann.attempt(method, path, {"password": PASSWORD})) == "code_required"
     assert reset(acme, acme.boss.call("POST", f"/team/people/{ann.id}/reset-link")) == "ok"
     assert outcome(acme.login(ann)) == "code_required"
+    ann.token = acme.login(ann, code=codes[1])[1]["access_token"]
     succeed("DELETE", f"{acme.admin}/users/{ann.id}/totp")
-    assert outcome(acme.login(ann)) == "ok"
+    assert (outcome(acme.login(ann)), ann.attempt("GET", "/me")[0]) == ("ok", 401)
 
 
 def test_a_required_factor_must_be_added_first(acme):

@@ -115,7 +115,8 @@ struct ImportCommand: AsyncParsableCommand {
         Console.out("imported or already there: \(summary)\(imported)")
         guard imported == counts.messages else {
             throw Failure(
-                "messages left out: \(counts.messages - imported), because their conversations have later ones")
+                "messages left out: \(counts.messages - imported), because their conversations have later ones or were deleted"
+            )
         }
     }
 

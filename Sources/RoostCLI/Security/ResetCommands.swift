@@ -23,7 +23,7 @@ struct MakeResetLink: AsyncParsableCommand {
 
 struct ResetSecondFactor: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "reset-totp", abstract: "Remove an account's second factor and its recovery codes.")
+        commandName: "reset-totp", abstract: "Remove an account's second factor, and log it out everywhere.")
 
     @OptionGroup var account: NamedAccount
     @OptionGroup var options: AdminOptions

@@ -48,6 +48,14 @@ struct ConversationImport {
     /// Returns how many of its messages the cluster has.
     mutating func run(in cluster: Import.Cluster) async throws -> Int {
         let present = try await job.client.ask(ArchivedConversationRead(plan.head.id, after: nil))
+        if present?.members.contains(where: \.isCurrent) == false,
+            try await job.client.isUpgraded(to: DeleteGroupCommand.since),
+            try await job.client.ask(ArchivedAccessRead(of: plan.head.id)).isOfDeletedGroup
+        {
+            job.note(
+                .present, line: plan.line, "\(plan.subject) is left out, because it was deleted here: give it a new id")
+            return 0
+        }
         try await job.apply([Command(plan.head)] + plan.access.commands, subject)
         end = job.ends.withLockedValue { [id = plan.head.id] in $0.removeValue(forKey: id) }
         if present == nil, job.role != .whole { end = (0, .max) }

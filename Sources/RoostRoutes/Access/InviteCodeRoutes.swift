@@ -1,3 +1,4 @@
+internal import NIOHTTP1
 internal import RoostChat
 internal import RoostModel
 internal import RoostNode
@@ -47,7 +48,7 @@ struct InviteCodeRoutes: FeaturePart {
         // A team's link also works for colleagues who have an account already.
         let invite = try await SignUpInvite(code.id, for: user, at: node)
         guard invite.grant == nil, let groups = invite.listings?.map(\.id), let first = groups.first else {
-            throw Problem(.unknownInvite)
+            throw Problem(.notFound, "unknown_invite", "this invite only creates an account, and you have one already")
         }
         let own = try await node.byPartition(groups, of: \.uuid) { [node] in
             try await node.ask(ConversationsRead($0, for: user), of: $1)

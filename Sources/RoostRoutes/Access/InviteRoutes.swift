@@ -111,9 +111,16 @@ struct InviteRoutes: FeaturePart {
 
     private func invites(for caller: TeamCaller) async throws -> [Invite] {
         let account = caller.account
-        return try await invites(to: nil, for: account.user).filter {
+        let own = try await invites(to: nil, for: account.user).filter {
             account.role == .admin || $0.creator == account.user
         }
+        let groups = try await concurrently(Set(own.filter { $0.grant == .guest }.flatMap(\.groups)).sorted()) {
+            [node] in
+            try await node.ask(ConversationRead($0, for: nil))
+        }
+        // A guest invite has ended with the last of its groups.
+        let deserted = Set(groups.compactMap { $0?.memberCount == 0 ? $0?.id : nil })
+        return own.filter { $0.grant != .guest || $0.groups.isEmpty || !deserted.isSuperset(of: $0.groups) }
     }
 
     private func list(_ invites: [Invite], to conversation: ConversationID?) -> Response {

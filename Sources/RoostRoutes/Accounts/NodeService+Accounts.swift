@@ -7,8 +7,6 @@ internal import RoostProtocol
 internal import RoostServer
 
 extension NodeService {
-    static var maxAccountsPage: UInt32 { 1_000 }
-
     /// - Throws: 404 if there is no such account, or it is deleted.
     func livingAccount(_ user: UserID) async throws -> AccountRecord {
         guard let account = try await ask(AccountRead(user)), !account.isDeleted else { throw Problem(.unknownUser) }
@@ -19,18 +17,6 @@ extension NodeService {
     func accounts(after: UserID?, limit: UInt32) async throws -> [AccountRecord] {
         let found = try await askAll { _ in AccountsRead(after: after, limit: limit) }
         return Array(found.joined().sorted { $0.user < $1.user }.prefix(Int(limit)))
-    }
-
-    /// Returns the admins who are not disabled. It reads every account.
-    func admins() async throws -> [AccountRecord] {
-        try await concurrently(PartitionSet(count: configuration.partitions).all) { partition in
-            var (admins, page): ([AccountRecord], [AccountRecord]) = ([], [])
-            repeat {
-                page = try await ask(AccountsRead(after: page.last?.user, limit: Self.maxAccountsPage), of: partition)
-                admins += page.filter { $0.role == .admin && !$0.disabled }
-            } while page.count == Self.maxAccountsPage
-            return admins
-        }.flatMap(\.self)
     }
 
     /// - Throws: 409 unless another person is an admin.

@@ -17,7 +17,13 @@ struct SecondFactorRoutes: FeaturePart {
         table.post("/api/me/totp", .enrolling) { try await begin($0) }
         table.put("/api/me/totp", .enrolling) { try await confirm($0) }
         table.delete("/api/me/totp", .userOrGuest) { try await remove(from: provenAccount($0), $0) }
-        table.delete("/admin/users/:id/totp", .admin) { try await remove(from: node.livingAccount($0.user("id")), $0) }
+        table.delete("/admin/users/:id/totp", .admin) { request in
+            let account = try await node.livingAccount(request.user("id"))
+            // The phone that was lost may still be signed in.
+            if account.security.factor != nil { try await node.apply(RevokeTokensCommand(user: account.user, .all)) }
+            services.gate.forget(account.user)
+            return try await remove(from: account, request)
+        }
     }
 
     /// Checks the password, and a code if the account has a factor.

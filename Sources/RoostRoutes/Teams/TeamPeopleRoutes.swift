@@ -43,7 +43,7 @@ struct TeamPeopleRoutes: FeaturePart {
         let former = try await node.livingAccount(request.user("user"))
         if role ?? former.role == .admin, isGuest ?? former.isGuest { throw Problem.guestAsAdmin }
         defer { services.gate.forget(former.user) }
-        if isGuest == false { try await setGuest(false, former.user) }
+        if isGuest == false, former.isGuest { try await setGuest(false, former.user) }
         if former.role == .admin, !former.disabled, role == .user || isDisabled == true {
             try await depose(former.user, role, isDisabled)
         } else {
@@ -51,6 +51,9 @@ struct TeamPeopleRoutes: FeaturePart {
         }
         if isGuest == true { try await setGuest(true, former.user) }
         let changed = try await node.livingAccount(former.user)
+        if former.isGuest, !changed.isGuest {
+            try await SignUp(changed, isBot: changed.profile.isBot, at: node).joinGroups(at: node)
+        }
         return .object { $0.teamFields(of: changed, at: node.wall()) }
     }
 

@@ -1,4 +1,3 @@
-internal import Foundation
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
@@ -13,8 +12,6 @@ extension ServerFeature {
 
 /// An operator sets the team up, and its admins change its settings.
 struct TeamRoutes: FeaturePart {
-    private static let maxName: Int = 64
-    private static let maxLogoBytes: Int = 32_768
     private static let setupLinkMicroseconds: Int64 = 86_400_000_000
 
     let services: Services
@@ -35,6 +32,8 @@ struct TeamRoutes: FeaturePart {
     private func setUp(_ request: Request) async throws -> Response {
         let body = try request.json()
         try body.refuseFields(except: ["name", "username"])
+        // A cluster that has just been founded takes a moment to learn what its nodes speak.
+        for _ in 1...20 where await !node.speaks(Team.since) { try await Task.sleep(for: .milliseconds(100)) }
         let former = try await node.team()
         guard let name = try name(in: body) ?? former?.name else { throw Problem.missing("name") }
         let admin = try await firstAdmin(in: body)
@@ -76,7 +75,7 @@ struct TeamRoutes: FeaturePart {
     }
 
     private func show(_ team: Team) async throws -> Response {
-        let groups = try await node.listings(of: team.defaultGroups)
+        let groups = try await node.defaultGroups(of: team)
         return .object {
             $0.field("name", team.name)
             $0.field("logo", team.logo)
@@ -101,10 +100,12 @@ struct TeamRoutes: FeaturePart {
         )
         if let written: [String] = try body.optional("default_groups") {
             let wanted: [ConversationID] = try ids(written, "default_groups", atMost: Invite.maxGroups)
-            let working = try await node.listings(of: caller.team.defaultGroups).map(\.id).filter(wanted.contains)
-            let added = wanted.filter { !working.contains($0) }.map { SponsoredGroup($0, by: caller.account.user) }
+            let working = try await node.defaultGroups(of: caller.team).filter { wanted.contains($0.id) }
+            let added = wanted.filter { !working.map(\.id).contains($0) }.map {
+                SponsoredGroup($0, by: caller.account.user)
+            }
             try await node.require(added, as: "default_groups")
-            change.defaultGroups = caller.team.defaultGroups.filter { working.contains($0.id) } + added
+            change.defaultGroups = working + added
         }
         request.audit.set(change.summary)
         try await node.apply(change)
@@ -113,28 +114,14 @@ struct TeamRoutes: FeaturePart {
 
     private func name(in body: JSONBody) throws -> String? {
         guard body.has("name") else { return nil }
-        guard let name = DisplayName.cleaned(try body.required("name")), name.count <= Self.maxName else {
-            throw Problem.invalid("name must have 1 to \(Self.maxName) characters")
-        }
+        guard let name = Team.cleaned(name: try body.required("name")) else { throw Problem.invalid(Team.nameRule) }
         return name
     }
 
-    /// Strangers are shown the logo, so it cannot be an upload.
     private func logo(in body: JSONBody) throws -> String?? {
         let logo: String?? = try body.changed("logo")
-        guard case let text?? = logo else { return logo }
-        let data = text.prefixMatch(of: /data:image\/(?:png|jpeg|webp|gif);base64,/).map {
-            text[$0.range.upperBound...]
-        }
-        guard text.utf8.count <= Self.maxLogoBytes,
-            data.map({ Data(base64Encoded: String($0))?.isEmpty == false })
-                ?? (text.wholeMatch(of: /https:\/\/[!-~]+/) != nil)
-        else {
-            throw Problem.invalid(
-                "logo must be an https URL, or a data URL of a PNG, JPEG, WebP or GIF, of at most \(Self.maxLogoBytes) bytes"
-            )
-        }
-        return text
+        if case let text?? = logo, !Team.isLogo(text) { throw Problem.invalid(Team.logoRule) }
+        return logo
     }
 
     private func isOpen(in body: JSONBody) throws -> Bool? {

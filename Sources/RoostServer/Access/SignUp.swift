@@ -20,7 +20,7 @@ package struct SignUp: Sendable {
             (account.role, account.security.isGuest) = (grant == .admin ? .admin : .user, grant == .guest)
         }
         let team = isBot || account.isGuest ? nil : try await node.team()
-        let defaults = try await node.listings(of: team?.defaultGroups ?? []).map(\.id)
+        let defaults = try await node.defaultGroups(of: team).map(\.id)
         let invited = try await invite?.use(for: account, at: node)?.groups ?? []
         newcomer = Newcomer(account, joining: Set(defaults + invited).sorted())
         guard !newcomer.groups.isEmpty else { return }

@@ -37,6 +37,37 @@ extension NodeService {
         return found
     }
 
+    /// Returns the default groups that newcomers can join. If whoever chose one can no longer add people to it, another admin
+    /// who can takes their place.
+    package func defaultGroups(of team: Team?) async throws(Problem) -> [SponsoredGroup] {
+        var (working, others): ([SponsoredGroup], [AccountRecord]?) = ([], nil)
+        for group in team?.defaultGroups ?? [] {
+            if try await ask(SponsoredGroupRead(group)) != nil {
+                working.append(group)
+            } else if try await ask(ConversationRead(group.id, for: nil))?.memberCount ?? 0 > 0 {
+                do { if others == nil { others = try await admins() } } catch { throw Problem(Rejection.unavailable) }
+                for admin in others ?? [] where working.last?.id != group.id {
+                    let inherited = SponsoredGroup(group.id, by: admin.user)
+                    if try await ask(SponsoredGroupRead(inherited)) != nil { working.append(inherited) }
+                }
+            }
+        }
+        return working
+    }
+
+    /// Returns the admins who are not disabled. It reads every account.
+    package func admins() async throws -> [AccountRecord] {
+        try await concurrently(PartitionSet(count: configuration.partitions).all) { partition in
+            var (admins, page): ([AccountRecord], [AccountRecord]) = ([], [])
+            repeat {
+                page = try await ask(
+                    AccountsRead(after: page.last?.user, limit: UInt32(ReadLimits.accounts)), of: partition)
+                admins += page.filter { $0.role == .admin && !$0.disabled }
+            } while page.count == ReadLimits.accounts
+            return admins
+        }.flatMap(\.self)
+    }
+
     /// Returns those of the people whom a guest may look up, or all of them if `guest` is nil.
     package func visible(_ people: [Person], toGuest guest: UserID?) async throws(Problem) -> [Person] {
         guard let guest else { return people }

@@ -49,7 +49,8 @@ export const resetSecondFactor = (id, name) => ({
   button: 'Reset second factor',
   isGrave: true,
   done: `${name} no longer has a second factor.`,
-  what: `The password alone then opens the account, so make sure that the request comes from ${name}.`,
+  what: `This logs ${name} out everywhere. The password alone then opens the account, ` +
+    `so make sure that the request comes from ${name}.`,
   carryOut: (admin) => admin.delete(`/admin/users/${id}/totp`),
 })
 

@@ -15,8 +15,6 @@ struct TeamLine: ExportLine, Equatable {
     private enum Registration: CaseIterable { case open, closed }
 
     static let record: String = "team"
-    private static let maxName: Int = 64
-    private static let maxLogoBytes: Int = 32_768
 
     var name: String
     var logo: String?
@@ -35,12 +33,8 @@ struct TeamLine: ExportLine, Equatable {
 
     func team() throws -> Team {
         var team = Team.strictest
-        team.name = DisplayName.cleaned(name) ?? ""
-        try require((1...Self.maxName).contains(team.name.count), "name must have 1 to \(Self.maxName) characters")
-        try require(
-            logo.map(Self.isLogo) ?? true,
-            "logo must be an https URL, or a data URL of a PNG, JPEG, WebP or GIF, of at most \(Self.maxLogoBytes) bytes"
-        )
+        team.name = try valid(Team.cleaned(name: name), Team.nameRule)
+        try require(logo.map(Team.isLogo) ?? true, Team.logoRule)
         (team.logo, team.membersInvite, team.requiresFactor) = (logo, membersInvite == true, requireTotp == true)
         team.isRegistrationOpen = try choice(registration ?? "closed", "registration") == Registration.open
         team.defaultGroups = try (defaultGroups ?? []).map {
@@ -52,13 +46,5 @@ struct TeamLine: ExportLine, Equatable {
         try require(
             Set(team.defaultGroups.map(\.id)).count == team.defaultGroups.count, "default_groups has a group twice")
         return team
-    }
-
-    private static func isLogo(_ text: String) -> Bool {
-        guard text.utf8.count <= maxLogoBytes else { return false }
-        guard let head = text.prefixMatch(of: #/data:image/(?:png|jpeg|webp|gif);base64,/#) else {
-            return text.wholeMatch(of: #/https://[!-~]+/#) != nil
-        }
-        return Data(base64Encoded: String(text[head.range.upperBound...]))?.isEmpty == false
     }
 }
