@@ -40,6 +40,7 @@ export class SignIn extends HTMLElement {
   #wasCutOff = false
   #hasRegistered = false
   #takesPasswords = true
+  #isSuggested = false
 
   connectedCallback() {
     this.#form.addEventListener('submit', event => this.#submit(event))
@@ -63,7 +64,7 @@ export class SignIn extends HTMLElement {
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
-    this.#focus(this.querySelector('.providers button'))
+    this.#focus(this.#isSuggested ? this.#parts.password : this.querySelector('.providers button'))
   }
 
   #speakOfTeam() {
@@ -73,7 +74,10 @@ export class SignIn extends HTMLElement {
   }
 
   /** @param {string} username */
-  suggest(username) { this.#parts.username.value = username }
+  suggest(username) {
+    this.#parts.username.value = username
+    this.#isSuggested = true
+  }
 
   async readInvite() { return this.#invite = await inviteInAddress() }
 

@@ -39,7 +39,7 @@ export function step(content, label, submit, doing) {
  */
 export function showStep(place, form) {
   place.replaceChildren(form)
-  const first = /** @type {HTMLElement | null} */ (form.querySelector('[tabindex], input, button'))
+  const first = /** @type {HTMLElement | null} */ (form.querySelector('[tabindex], input:not([hidden]), button'))
   first?.focus()
 }
 

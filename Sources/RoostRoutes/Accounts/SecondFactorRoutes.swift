@@ -117,5 +117,5 @@ extension Services {
 extension Problem {
     fileprivate static let wrongCode = Problem(
         .forbidden, "wrong_code",
-        "code is wrong or was used already: wait for the next one, and check the device's clock")
+        "code is wrong or was used already: try the authenticator's next one, or another recovery code")
 }

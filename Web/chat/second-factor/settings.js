@@ -34,6 +34,10 @@ function setUp() {
   const { dialog, place } = askForProof(t('Continue'), async ({ password, code }) => {
     enrol(place, await roost.totp.begin(password, { code }), () => dialog.close())
   })
+  // Escape must not throw the recovery codes away.
+  dialog.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
+    if (event.key === 'Escape' && place.querySelector('.recovery-codes')) event.preventDefault()
+  })
   // Ending the other tokens may end this device's push address too, as a new password does.
   dialog.addEventListener('close', () => subscribe())
   return dialog

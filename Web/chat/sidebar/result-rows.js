@@ -1,4 +1,4 @@
-import { addressFor } from '../chat/unstarted-chat.js'
+import { addressFor, mayWriteTo } from '../chat/unstarted-chat.js'
 import { show } from '../dialogs/show.js'
 import { element, write } from '../dom.js'
 import { faceOf } from '../groups/invitation.js'
@@ -24,7 +24,7 @@ export const chatRow = chat => ({ who: chat, ...lastWords(chat), open: route => 
 export const personRow = person => ({
   who: person,
   words: [person.id === roost.me?.id ? t('Notes to yourself') : handleOf(person)],
-  open: route => route.go(addressFor(person)),
+  open: route => mayWriteTo(person) ? route.go(addressFor(person)) : show('person', person.id),
 })
 
 /** @param {import('/client.js').Listing} group @returns {Row} */

@@ -1,5 +1,4 @@
 import { arrowKeys } from '../arrow-keys.js'
-import { mayWriteTo } from '../chat/unstarted-chat.js'
 import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
@@ -106,7 +105,7 @@ export class SearchResults extends Follower {
     this.#draw()
     meaning.then(({ suggestions }) => hits === this.#hits && this.#suggest(suggestions))
     const [people = NOBODY, groups] = !name ? [] : await Promise.all([
-      findPeople(name, mayWriteTo).catch(() => NOBODY),
+      findPeople(name).catch(() => NOBODY),
       roost.me?.guest ? null : roost.directory({ query: name }).catch(() => null), findChats(name),
     ])
     if (hits !== this.#hits || !this.#text) return

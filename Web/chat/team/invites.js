@@ -35,7 +35,7 @@ export async function show(chat) {
 export async function teamLinks() {
   const [{ invites }, groups] = [roost.team, await groupsToOffer()]
   const [kind, hint] = kindField({ member: KINDS.member, guest: KINDS.guest })
-  const ticks = [...groups].map(([value, name]) => option(name, { value }))
+  const ticks = [...groups].map(([value, name]) => option(element('bdi', {}, name), { value }))
   const choice = element('fieldset', { hidden: !groups.size }, element('legend', {}, t('Add them to')),
     element('div', { className: 'ticks' }, ...ticks))
   const nameOf = (/** @type {string} */ id) =>
@@ -56,7 +56,8 @@ export async function teamLinks() {
  */
 function groupLinks(chat) {
   const { invites } = roost.team
-  const [kind, hint] = kindField(KINDS)
+  // A private group may be for a customer, who must not become a colleague by an oversight.
+  const [kind, hint] = kindField(KINDS, chat.conversation.visibility === 'open' ? 'member' : 'guest')
   return element('div', {}, ...inviteLinks({
     create: limits => kind.control.value === 'group' ? chat.invites.create(limits)
       : invites.create({ ...limits, conversationIds: [chat.id], guest: kind.control.value === 'guest' }),
@@ -69,7 +70,7 @@ function groupLinks(chat) {
 }
 
 /** @param {Record<string, string>} kinds */
-function kindField(kinds) {
-  const hint = element('small', { role: 'status' }, HINTS.member)
-  return [select(t('Link for'), kinds, 'member', (/** @type {string} */ kind) => write(hint, HINTS[kind])), hint]
+function kindField(kinds, chosen = 'member') {
+  const hint = element('small', { role: 'status' }, HINTS[chosen])
+  return [select(t('Link for'), kinds, chosen, (/** @type {string} */ kind) => write(hint, HINTS[kind])), hint]
 }

@@ -34,6 +34,8 @@ export function show() {
     ], t('Create group'), ({ name }) => createGroup(name.trim()), 'team')
     form.append(wayOut(offerLink, t('Skip')))
     showStep(place, form)
+    form.querySelector('input')?.focus()
+    form.querySelector('input')?.select()
   }
 
   /** @param {string} name */
@@ -48,7 +50,8 @@ export function show() {
   function offerLink() {
     const title =
       heading(3, t('Invite your colleagues'), t('Anybody with this link can create an account, for a week.'))
-    const later = element('small', {}, t('You find all this again under “Manage team”, above your chats.'))
+    const later = element('small', {}, t('Pass the link on now. It cannot be shown again.'), ' ',
+      t('You find all this again under “Manage team”, above your chats.'))
     const finish = () => route.go(group?.id ?? null)
     const form = step([title], t('Create link'), async () => {
       const { code } = await roost.team.invites.create({ expiresIn: WEEK })

@@ -43,6 +43,7 @@ suite('a team in the chat', { skip }, () => {
     await page.see('.key-picture:has(svg)')
     await page.type('[name=code]', nextCode(await page.run(() => $('.key code').textContent)) + Key.Enter)
     await page.see('.recovery-codes')
+    await page.typeBlindly(Key.Escape)
     recoveryCodes = await page.run(() => $$('.recovery-codes li').map(item => item.textContent))
     await page.click('button', 'I have saved them')
   }
@@ -109,7 +110,8 @@ suite('a team in the chat', { skip }, () => {
     await page.click('[data-show=settings]')
     await page.click('summary', 'Second factor')
     await page.click('dialog button', 'Set up')
-    await page.type(`${TOP} [name=password]`, PASSWORD + Key.Enter)
+    await page.see(`${TOP} [name=password]`)
+    await page.typeBlindly(PASSWORD + Key.Enter)
     await enrol()
     await page.see('dialog p', 'Recovery codes left: 10')
     await elsewhere('ann')

@@ -92,7 +92,9 @@ export const bareNameOf = person => person.deleted ? t('Deleted account') : pers
 export const nameOf = person =>
   person.guest && !person.deleted ? t('{name} (guest)', { name: person.name }) : bareNameOf(person)
 
-export const titleOf = ({ peer, title }) => peer?.deleted ? nameOf(peer) : title
+export const titleOf = ({ peer, title, type }) => type === 'self'
+  ? title.replace(/(.*) \(you\)$/, (_, name) => t('{name} (you)', { name }))
+  : peer?.deleted ? nameOf(peer) : title
 
 export const isGroup = ({ type }) => type === 'group' || type === 'channel'
 
