@@ -12,7 +12,7 @@ import Testing
     }
 
     @Test func threeNodesEachHoldEverything() throws {
-        let small = try #require(plan({ _ in }, [.storedBytes: 150, .sessionKilobytes: 10]))
+        let small = try #require(plan({ _ in }, [.storedBytes: 150, .tlsSessionKilobytes: 10]))
         #expect(small.nodes == 3 && small.partitions == 32)
         #expect(small.diskBytes == 60_480_000)
         #expect(small.memoryBytes == 1_000_000)

@@ -14,7 +14,7 @@ struct AbuseResultTests {
     @Test func eachHarmIsALine() {
         let harms: [(String, (inout AbuseResult) -> Void)] = [
             ("p99", { $0.attacked.p99 = 20.1 }),
-            ("event loop", { ($0.isJudgedByLoopShare, $0.attacked.loopLoad, $0.attacked.p99) = (true, 0.26, 99) }),
+            ("event loop", { ($0.isJudgedByLoopShare, $0.attacked.loopLoad, $0.attacked.p99) = (true, 0.11, 99) }),
             ("take place", { $0.hasTakenPlace = false }),
             ("dead", { $0.deaths = 1 }),
             ("grew", { $0.grownMegabytes = 257 }),

@@ -69,7 +69,7 @@ struct Sizing {
         let stored = load.messagesADay * load.days * (2 * load.contentBytes + cost(.storedBytes))
         diskBytes = Self.headroom * held * (stored + load.users * 1e3 * cost(.accountKilobytes))
 
-        let session = 1e3 * (cost(.sessionKilobytes) + (load.hasTLS ? cost(.tlsKilobytes) : 0))
+        let session = 1e3 * cost(load.hasTLS ? .tlsSessionKilobytes : .sessionKilobytes)
         let presence = load.sessions * cost(.presenceBytes)
         memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session + presence)
 

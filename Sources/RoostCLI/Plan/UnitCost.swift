@@ -8,7 +8,7 @@ enum UnitCost: String, CaseIterable {
     case sessionMicroseconds = "CPU µs a second for an idle session"
     case nodeMegabytes = "MB of memory for a busy node"
     case sessionKilobytes = "kB of memory for a session"
-    case tlsKilobytes = "kB of memory for a session's TLS"
+    case tlsSessionKilobytes = "kB of memory for a session with TLS"
     case presenceBytes = "bytes of memory on every node for a session anywhere"
     case storedBytes = "bytes of disk for a message beyond its content, on each replica"
     case accountKilobytes = "kB of disk for an account with ten conversations, on each replica"
@@ -22,7 +22,7 @@ enum UnitCost: String, CaseIterable {
         case .sessionMicroseconds: 1.7
         case .nodeMegabytes: 130
         case .sessionKilobytes: 31
-        case .tlsKilobytes: 13
+        case .tlsSessionKilobytes: 21
         case .presenceBytes: 200
         case .storedBytes: 430
         case .accountKilobytes: 2.4

@@ -7,7 +7,7 @@ struct AbuseRule: Sendable, Equatable {
     /// How much a node's memory may grow.
     var megabytes = 256.0
     /// The share of a node's event loop that an attack may take, if it is judged by that and not by the p99.
-    var loopShare: Double = 0.25
+    var loopShare: Double = 0.1
 }
 
 /// Ordinary users without an attack and with it, and the nodes meanwhile.
