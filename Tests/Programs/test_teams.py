@@ -284,5 +284,5 @@ def test_the_audit_names_only_accounts_that_exist(acme):
     log = acme.directory / "log"
     until(lambda: f"path=/api/team/people/{ann.id} status=200 what=disabled=true" in log.read_text())
     for event in "login", "login_failed":
-        assert f"audit event={event} from=127.0.0.1 user={ann.username}" in log.read_text()
+        assert f"audit event={event} from=127.0.0.1 user={ann.id}" in log.read_text()
     assert "my-real-password" not in log.read_text()

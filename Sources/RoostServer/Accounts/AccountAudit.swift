@@ -6,8 +6,8 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 
-/// Logs what happens to accounts, and what a team's admins do. It names only accounts that exist, because an unknown name
-/// may be a password that was typed into the wrong field.
+/// Logs what happens to accounts, and what a team's admins do. An event has the account's id and never a name: an unknown
+/// name may be a password that was typed into the wrong field, and a known one must go when its account is deleted.
 package struct AccountAudit: Sendable {
     package enum Event: String, Sendable {
         case login, registered
@@ -34,7 +34,7 @@ package struct AccountAudit: Sendable {
 
     package func record(_ event: Event, of account: AccountRecord?, from address: ClientAddress, what: String? = nil) {
         var details: Logger.Metadata = ["event": "\(event.rawValue)", "from": "\(address.text)"]
-        details["user"] = account.map { "\($0.shownUsername)" }
+        details["user"] = account.map { "\($0.user)" }
         details["what"] = what.map { "\($0)" }
         write(details, in: [.loginFailed, .passwordFailed, .codeFailed].contains(event) ? .failures : .accounts)
     }
