@@ -44,6 +44,7 @@ struct MarkdownSpans {
         case "|": return isRow ? keep(["\n"]) : nil
         case "`": return readCode(rest)
         case "<": return readAddress(rest)
+        case "h": return readBareURL(rest)
         case "&": return readEntity(rest)
         case "[", "!": return openBracket(rest)
         case "]": return closeBracket(rest)
@@ -76,6 +77,16 @@ struct MarkdownSpans {
             address.dropFirst().dropLast().contains(where: { $0.isOne(of: ":@") })
         else { return nil }
         return keep(address) + 2
+    }
+
+    /// Underscores and tildes within a URL belong to it. Those at its end may close an emphasis.
+    private mutating func readBareURL(_ rest: Text) -> Int? {
+        guard rest.starts(with: "http://".unicodeScalars) || rest.starts(with: "https://".unicodeScalars) else {
+            return nil
+        }
+        let url: Text = rest.prefix { !$0.isSpace && !$0.isOne(of: "<>[]|`*\\") }
+        guard let end = url.lastIndex(where: { $0 == "/" || $0.isASCII && $0.isLetterOrDigit }) else { return nil }
+        return keep(url[...end])
     }
 
     private mutating func readEntity(_ rest: Text) -> Int? {

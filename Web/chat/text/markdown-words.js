@@ -18,10 +18,12 @@ export const FORMULA = new RegExp([
 ].map(({ source }) => source).join('|'))
 /** Chinese, Japanese and Korean go on after a bracket or a quotation mark without a space. */
 export const EAST_ASIAN = /[\u3040-\u9fff\uac00-\ud7a3]/
+/** Underscores and tildes within a URL belong to it. Those at its end may close an emphasis. */
+const BARE_URL = /https?:\/\/[^\s<>[\]|`*\\]*[a-zA-Z\d/]/
 const SIGNS = new RegExp([
   FORMULA, /\\([!-/:-@[-`{-~])/, /(?<ticks>`{1,4})(?!`)(.*?[^`])\k<ticks>(?!`)/, /<([^\s<>]+[:@][^\s<>]+)>/,
   /&(#?\w{1,8});/, /!?\[|\](?:\( ?(?:<[^<>]*>|(?:[^()\s]|\([^()\s]*\))*)(?: +["'][^()]*| )?\)|\[[^[\]]*\])?/,
-  /\||(\*+|_+|~+|`+)/,
+  /\||(\*+|_+|~+|`+)/, BARE_URL,
 ].map(({ source }) => source).join('|'), 'g')
 /** @type {Record<string, string>} */
 const ENTITIES = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: '\xa0' }
