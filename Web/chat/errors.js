@@ -76,9 +76,19 @@ function brokenRule(detail = '') {
     : t('That password is too long.')
 }
 
-/** What went wrong, for people. The server's own detail stands where there is no better sentence. */
+/** The API and the browser write for programmers. Only the page and an application's hook write for the user. */
+function lastResort({ name, code, status, message, retryable }) {
+  if (message && (code === 'rejected' || (!code && name === 'Error'))) return message
+  if (code === 'limit_exceeded') return t('That would exceed a limit of this server.')
+  if (status === 400 || code === 'invalid_field') return t('That was not accepted. Check what you entered.')
+  if (status === 403) return sentences().forbidden
+  if (status === 404) return sentences().unknown_conversation
+  return retryable ? sentences().unavailable : t('That did not work.')
+}
+
+/** What went wrong, for people. */
 export const explain = (error, doing) => refusals(error)[doing]?.[error.status ?? error.code] ?? sentences()[error.code]
-  ?? (error.code ? refusals(error)[doing]?.other : null) ?? error.message ?? t('That did not work.')
+  ?? (error.code ? refusals(error)[doing]?.other : null) ?? lastResort(error)
 
 /** Waits for what the user asked for, and says so where it fails. Gives undefined then. */
 export async function attempt(promise, doing) {

@@ -91,7 +91,7 @@ async function post(path, body) {
 }
 
 /**
- * Says why in the user's language. The node's own words follow, for whoever is asked to help.
+ * Says why in the user's language. The node's own words are folded away, for whoever is asked to help.
  * @param {Failure} error @param {string} name the provider's
  */
 function report(error, name) {
@@ -107,6 +107,7 @@ function report(error, name) {
     account_taken: t('This account belongs to somebody else. Ask whoever runs this server.'),
     no_storage: t('To sign in, allow this site to save data in your browser.'),
   }[error.code]
-  const detail = sentence && error.message ? [element('small', { lang: 'en', dir: 'ltr' }, error.message)] : []
+  const words = element('small', { lang: 'en', dir: 'ltr' }, error.message)
+  const detail = sentence && error.message ? [element('details', {}, element('summary', {}, t('Details')), words)] : []
   problem.replaceChildren(sentence ?? explain(error), ...detail)
 }

@@ -94,12 +94,15 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
       const url = await begin()
       url.searchParams.set(field, 'another')
       await page.visit(await provider.authorize(url, 'ann@acme.example'))
+      if (field === 'nonce') await page.click('.providers summary', 'Details')
       await page.see('.providers [role=alert]', words)
     }
   })
 
   test('a wrong issuer and a browser without storage are told', async () => {
     await page.click('button', 'Sign in with Typo')
+    await page.see('.providers [role=alert]', 'Typo does not work')
+    await page.click('.providers summary', 'Details')
     await page.see('.providers [role=alert]', `calls itself ${provider.url}: set issuer`)
     await page.run(() => { Storage.prototype.setItem = () => { throw new DOMException('', 'SecurityError') } })
     await page.click('button', 'Sign in with Acme')

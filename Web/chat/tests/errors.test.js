@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { speak } from '../language.js'
+import { wordsOf } from './support/languages.js'
+
+// The module also shows notes, so it imports the page's helpers.
+globalThis.HTMLElement = class {}
+const { explain } = await import('../errors.js')
+
+speak('en', wordsOf('en'))
+
+const refusal = (code, status, detail) => Object.assign(new Error(detail), { code, status })
+
+test('the words of the API and of the browser are not shown', () => {
+  const detail = 'q must have 1 to 64 words'
+  for (const [error, sentence] of [
+    [refusal('invalid_field', 400, detail), /Check what you entered/],
+    [refusal('limit_exceeded', 400, detail), /a limit/],
+    [refusal('of_a_later_version', 418, detail), /^That did not work.$/],
+    [new TypeError('Failed to fetch'), /^That did not work.$/],
+    [new DOMException('The read failed', 'NotReadableError'), /^That did not work.$/],
+  ]) assert.match(explain(error), sentence)
+})
+
+test("the page's own sentences, and the reason that an application gives its users, are shown", () => {
+  assert.equal(explain(new Error('Choose at least one chat.')), 'Choose at least one chat.')
+  assert.equal(explain(refusal('rejected', null, 'No card numbers, please'), 'send'), 'No card numbers, please')
+})
