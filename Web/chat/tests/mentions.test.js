@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { EVERYBODY, mentionsAfterEdit, mentionsIn, spelling } from '../text/mentions.js'
+import { EVERYBODY, mentionsAfterEdit, mentionsIn, spelling, unreachedIn } from '../text/mentions.js'
 import { searchable } from '../text/names.js'
 
 const person = (username, name = username) => ({ id: username, username, name })
@@ -64,4 +64,10 @@ test('apostrophes and letters that keyboards lack make no difference', () => {
   assert.deepEqual(mentionsIn("@O'Brien", [person('pat', 'O’Brien')]), ['pat'])
   const pairs = [["o'b", 'O’B'], ['aesa', 'Æsa'], ['thor', 'Þór'], ['علي', 'علی'], ['سلام', 'ســلام']]
   for (const [typed, name] of pairs) assert.equal(searchable(typed), searchable(name), name)
+})
+
+test('a quotation mentions nobody, and needs no hint', () => {
+  assert.deepEqual(mentioned('> @all\n> `see` *@bob*'), [])
+  assert.deepEqual(mentioned('> @all lunch?\n- *@ann* says 2 > @bob'), ['ann', 'bob'])
+  assert.deepEqual(unreachedIn('> @gone\n@nobody', people).map(({ word }) => word), ['nobody'])
 })

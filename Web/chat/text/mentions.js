@@ -1,3 +1,4 @@
+import { format } from './format.js'
 import { findNames, fold, wordsBehindSigns } from './names.js'
 import { parse } from './parse.js'
 
@@ -12,14 +13,18 @@ export const EVERYBODY = { id: 'all', name: 'all', username: 'all' }
 export const ALSO_EVERYBODY = ['here', 'channel', 'everyone']
 
 /**
- * The ids of those whom a text mentions, by their username or the name they chose.
+ * The ids of those whom a text mentions, by their username or the name they chose. A quotation mentions nobody.
  * @param {string} text @param {Named[]} people @returns {string[]}
  */
 export function mentionsIn(text, people) {
   const ids = idsByName(people)
-  const written = parse(text, [...ids.keys()]).filter(({ kind }) => kind === 'mention')
+  const written = unquoted(format(parse(text, [...ids.keys()]))).filter(({ kind }) => kind === 'mention')
   return [...new Set(written.flatMap(({ text }) => ids.get(fold(text.slice(1))) ?? []))].slice(0, MAX_MENTIONS)
 }
+
+/** @param {import('./format.js').Part[]} parts @returns {import('./format.js').Piece[]} */
+const unquoted = parts => parts.filter(({ kind }) => kind !== 'quote')
+  .flatMap(part => 'children' in part ? unquoted(part.children) : part)
 
 /**
  * The words that look like mentions and reach nobody, each with the place of its @.
@@ -30,6 +35,7 @@ export function unreachedIn(text, people) {
   const reached = findNames(text, names).map(({ start }) => start)
   const outsideCode = parse(text).flatMap(piece => piece.kind === 'text' ? wordsBehindSigns(piece.text) : [])
   return wordsBehindSigns(text)
+    .filter(({ start }) => !text.startsWith('> ', text.lastIndexOf('\n', start) + 1))
     .filter(({ word, start }) => !reached.includes(start) && outsideCode.some(each => each.word === word))
 }
 
