@@ -13,7 +13,8 @@ export function show(chat) {
   const url = String(roost.me?.groupCallUrl).replaceAll('{room}', room)
   const what = element('p', {}, t('Everybody here gets a link to a new room at {site}.', { site: new URL(url).host }))
   const dialog = openDialog(t('Video call'), form({}, [what], t('Start the call'), () => {
-    chat.send(`📹 ${t('Join the call:')} ${url}`)
+    // Each reader's page adds the words, in its own language.
+    chat.send({ text: `📹 ${url}`, meta: { group_call: true } })
     open(url, '_blank', 'noopener,noreferrer')
     dialog.close()
   }))

@@ -10,20 +10,22 @@ import { day, exact, sameDay } from '../text/time.js'
 export class ChatEvent extends HTMLElement {
   /** @type {Happening | undefined} */
   #event
-  #beginsDay = false
+  /** The name of the day, if one begins here. */
+  #day = ''
   #namesakes = ''
 
   /** @param {Happening} event @param {{ before: { sentAt: number } | null, chat: import('/client.js').Chat }} place */
   show(event, { before, chat }) {
     const beginsDay = !before || !sameDay(before.sentAt, event.sentAt)
+    const label = beginsDay ? day(event.sentAt, roost.now()) : ''
     const namesakes = namesakesIn(event, chat.members)
-    if (event === this.#event && beginsDay === this.#beginsDay && namesakes.join() === this.#namesakes) return
+    if (event === this.#event && label === this.#day && namesakes.join() === this.#namesakes) return
     if (!this.#event) Object.assign(this, { role: 'listitem', tabIndex: -1 })
     this.#event = event
-    this.#beginsDay = beginsDay
+    this.#day = label
     this.#namesakes = namesakes.join()
     this.replaceChildren(
-      element('p', { className: 'day', hidden: !beginsDay }, day(event.sentAt, roost.now())),
+      element('p', { className: 'day', hidden: !beginsDay }, label),
       ...sentencesOf(event, roost.me?.id, namesakes)
         .map(sentence => element('p', { title: exact(event.sentAt) }, linked(event, sentence))))
   }

@@ -7,9 +7,11 @@ import { t } from '../language.js'
 import { copy } from '../markup.js'
 import { writeName } from '../people.js'
 import { roost } from '../roost.js'
+import { foldedLength } from '../text/fold.js'
+import { savedIn } from '../saved/note.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
-import { bareNameOf, isText, nameOf, summary, wordsReady } from '../text/summary.js'
+import { bareNameOf, isText, nameOf, summary, textOf, wordsReady } from '../text/summary.js'
 import { clock, day, exact, sameDay, toTheSecond } from '../text/time.js'
 
 const TOGETHER_MS = 5 * 60_000
@@ -39,7 +41,7 @@ export class ChatMessage extends HTMLElement {
 
   /** `place` is `{ before, unread, group, canSend, names, chat }`: the message before, whether unread ones begin here … */
   show(message, place) {
-    const { before, unread, group, canSend } = place
+    const { before, unread, group, canSend, date } = place
     const isInThread = Boolean(place.chat.rootSeq)
     const drawn = this.#drawn
     const names = place.names(message).join('\n')
@@ -50,8 +52,9 @@ export class ChatMessage extends HTMLElement {
     this.#drawOnDemand('call', '../calls/line', place.chat, message)
     this.#drawOnDemand('buttons', '../programs/buttons', place.chat, message)
     this.#drawOnDemand('preview', '../previews/card', place.chat, message)
-    if (drawn.message === message && drawn.before === before && drawn.unread === unread && drawn.names === names) return
-    this.#drawn = { message, before, unread, names, isInThread }
+    const isSame = drawn.message === message && drawn.names === names && drawn.date === date
+    if (isSame && drawn.before === before && drawn.unread === unread) return
+    this.#drawn = { message, before, unread, names, date, isInThread, isRoot: message.seq === place.chat.rootSeq }
 
     const newDay = !before || !sameDay(before.sentAt, message.sentAt)
     const joined = !newDay && !unread && goesOn(before, message)
@@ -73,7 +76,7 @@ export class ChatMessage extends HTMLElement {
       writeName(this.#parts.sender, senderOf(message), message.sender)
       this.#parts.sender.style.setProperty('--hue', hueOf(message.sender.id))
     }
-    if (drawn.message !== message || drawn.names !== names) this.#drawMessage(message, drawn, names)
+    if (!isSame) this.#drawMessage(message, drawn, names)
   }
 
   get message() { return this.#drawn.message }
@@ -132,12 +135,14 @@ export class ChatMessage extends HTMLElement {
     const isAlone = this.#parts.quote.hidden && !message.attachments[0] && !message.streaming && !message.poll
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
-    if (message.type !== 'markdown') return drawPlain(text, message, names, this.#limit)
+    const limit = this.#drawn.isRoot && this.#limit === LONG ? foldedLength(message.text) : this.#limit
+    if (savedIn(message)) return drawSaved(text, message)
+    if (message.type !== 'markdown') return drawPlain(text, message, names, limit)
     // The parser answers later, so it gets an element of its own, which leaves the page with a deleted message.
     const view = text.querySelector('roost-markdown') ?? element('roost-markdown')
     if (!view.parentNode) text.replaceChildren(view)
-    const fallBack = () => drawPlain(view, message, names, this.#limit)
-    view.wanted = { message, names, limit: this.#limit, fallBack }
+    const fallBack = () => drawPlain(view, message, names, limit)
+    view.wanted = { message, names, limit, fallBack }
     withModule('../markdown/view', ({ showMarkdown }) => showMarkdown(view))
     if (!view.className) fallBack()
   }
@@ -182,7 +187,15 @@ export class ChatMessage extends HTMLElement {
   }
 }
 
-function drawPlain(root, { text }, names, limit) {
+/** The note shows its link until the code for saved messages has loaded, by when it may have been deleted. */
+function drawSaved(root, message) {
+  const place = element('span', {}, richText(message.text))
+  root.replaceChildren(place)
+  withModule('../saved/card', ({ draw }) => draw(place, message))
+}
+
+function drawPlain(root, message, names, limit) {
+  const text = textOf(message)
   root.replaceChildren(richText(text, names, limit))
   if (text.length <= limit) return
   const all = () => root.replaceChildren(richText(text, names))

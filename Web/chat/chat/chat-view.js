@@ -6,6 +6,7 @@ import { attempt, explain } from '../errors.js'
 import { inviteIn } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
+import { asTimePasses } from '../new-day.js'
 import { note } from '../notes.js'
 import { mayAddTo, presenceOf, writeName } from '../people.js'
 import { followPins } from '../pins/follow.js'
@@ -45,6 +46,8 @@ export class ChatView extends Follower {
   #isJumping = false
   /** Why the wanted conversation could not be opened. */
   #problem = ''
+  /** Where the user has left each chat, by its id. */
+  #places = new Map()
 
   connectedCallback() {
     this.#route = routeOf(this)
@@ -73,6 +76,7 @@ export class ChatView extends Follower {
     this.untilRemoved(
       roost.on('status', status => status === 'online' && this.#retry()),
       roost.on('change', () => this.#chat && this.#draw()),
+      asTimePasses(() => this.#chat && this.#drawTimes()),
       () => this.#replace(this.#wanted = null))
     // Once the list and the field are in the page too.
     queueMicrotask(() => this.isConnected && this.#followRoute())
@@ -145,6 +149,7 @@ export class ChatView extends Follower {
   }
 
   #replace(chat) {
+    if (this.#chat) this.#places.set(this.#chat.id, this.#list.place)
     this.#leave?.()
     this.#leaveRootless?.()
     this.#leavePins?.()
@@ -161,7 +166,7 @@ export class ChatView extends Follower {
     this.#parts.more.hidden = isUnstarted
     this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
-    this.#list.show(isUnstarted ? null : chat, this.#isJumping)
+    this.#list.show(isUnstarted ? null : chat, this.#isJumping, !this.#isJumping && this.#places.get(chat?.id))
     this.#composer.show(chat, mayFocus && !this.#route.thread)
     this.#leaveRootless = chat && !isUnstarted ? followRootless(this.querySelector('.rootless'), chat) : null
     this.#leavePins = chat && !isUnstarted ? followPins(chat, this.#list) : null
@@ -175,8 +180,9 @@ export class ChatView extends Follower {
   async #load(id) {
     const chat = await roost.open(id, { history: 1 })
     if (this.#isJumping) return chat
-    const loading = loadToUnread(chat).then(() => {
-      if (chat === this.#chat && firstUnread(chat)) this.#list.show(chat)
+    const place = this.#places.get(id)
+    const loading = (place ? chat.jumpTo(place.seq) : loadToUnread(chat)).then(() => {
+      if (chat === this.#chat && (place || firstUnread(chat))) this.#list.show(chat, false, place)
     }, () => {})
     await Promise.race([loading, new Promise(resolve => setTimeout(resolve, PATIENCE_MS))])
     return chat
@@ -196,6 +202,11 @@ export class ChatView extends Follower {
     this.#composer.draw()
     this.#drawGuests()
     if (conversation.deleted) queueMicrotask(() => this.#leaveDeleted(conversation))
+  }
+
+  #drawTimes() {
+    write(this.#parts.status, subtitleOf(this.#chat.conversation))
+    this.#composer.draw()
   }
 
   #drawGuests() {

@@ -18,7 +18,9 @@ export const isInCodeBlock = ({ value, selectionStart }) => value.slice(0, selec
  * @param {KeyboardEvent} event @param {HTMLTextAreaElement} field
  */
 export function formatByKey(event, field) {
-  if (!(event.ctrlKey || event.metaKey) || event.altKey) return
+  // On a Mac, Ctrl with a letter moves the cursor.
+  const isCommand = event.metaKey || (event.ctrlKey && !/Mac|iP/.test(navigator.platform))
+  if (!isCommand || event.altKey) return
   const key = letterOf(event)
   const { value, selectionStart, selectionEnd } = field
   // A double click takes the space behind a word along, where a sign would not count.

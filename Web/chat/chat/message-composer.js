@@ -38,7 +38,10 @@ export class MessageComposer extends Follower {
     cancel.addEventListener('click', () => this.#cancel())
     emoji.addEventListener('click', event => this.#pickEmoji(event))
     attach.addEventListener('click', event => tray.offer(placeOf(event),
-      ['poll', t('Poll'), () => this.#newPoll()], ['info', t('Formatting and keys'), () => show('help')]))
+      ['poll', t('Poll'), () => this.#newPoll()],
+      isSecureContext && ['location', t('Location'), () => show('../phone/location', this.#chat.id, this)],
+      typesOnGlass.matches ? ['info', t('Formatting'), () => show('help', false)]
+        : ['info', t('Formatting and keys'), () => show('help')]))
     record.addEventListener('click', () => this.#record())
     tray.addEventListener('change', () => {
       keepDraft(this.#chat.id, { files: tray.files, asFiles: tray.asFiles })
@@ -193,9 +196,22 @@ export class MessageComposer extends Follower {
       this.#cancel()
     } else if (event.key === 'ArrowUp' && !event.altKey && !this.#parts.input.value) {
       event.preventDefault()
-      const last = this.#chat.messages.findLast(({ mine, text }) => mine && text)
-      if (last && !isFixedPoll(last)) this.edit(last)
+      this.#editLast()
     }
+  }
+
+  async #editLast() {
+    const chat = this.#chat
+    const list = this.closest('roost-view, roost-thread').querySelector('roost-messages')
+    // Writing moves the read mark, so the user's last message is no newer than the mark.
+    if (chat.hasNewer && !chat.messages.some(({ seq }) => seq >= chat.conversation.readSeq)) {
+      await list.toLatest(false)
+      if (chat !== this.#chat || chat.hasNewer || this.#parts.input.value) return
+    }
+    const last = chat.messages.findLast(({ mine, text }) => mine && text)
+    if (!last || isFixedPoll(last)) return
+    if (list.place) list.jumpTo(last.seq, last.id)
+    this.edit(last)
   }
 
   #send() {

@@ -5,6 +5,7 @@ import { show, withModule } from '../dialogs/show.js'
 import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
+import { onNewDay, today } from '../new-day.js'
 import { roost } from '../roost.js'
 import { ALSO_EVERYBODY } from '../text/mentions.js'
 import { listenTo } from './message-gestures.js'
@@ -67,6 +68,7 @@ export class MessageList extends Follower {
       if (!this.chat?.conversation.unread) this.#missed = null
     }
     this.untilRemoved(
+      onNewDay(() => this.#schedule()),
       listen(window, 'blur', beginAbsence),
       roost.on('status', () => {
         // The cluster's time comes right behind the status.
@@ -80,8 +82,11 @@ export class MessageList extends Follower {
 
   tell(event, detail) { this.dispatchEvent(new CustomEvent(event, { detail })) }
 
+  /** Where the user has scrolled to, for a later `show`. Undefined at the end. */
+  get place() { return this.chat ? this.#anchor.place : undefined }
+
   /** Null: none. With `isJumping`, nothing is read before `jumpTo` has arrived. */
-  show(chat, isJumping = false) {
+  show(chat, isJumping = false, place = undefined) {
     this.#leave?.()
     if (chat !== this.chat) {
       this.#mentions?.remove()
@@ -99,12 +104,35 @@ export class MessageList extends Follower {
     this.#noticeMentions()
     this.#draw()
     if (this.#isLoneRoot) this.#anchor.toStart()
+    else if (place) this.#returnTo(place)
+    else this.#revealRoot()
     this.#moved()
     this.#leave = chat.on('change', () => {
       this.#noticeMentions()
       this.#noticeMissed()
       this.#schedule()
     })
+  }
+
+  /** If the message has gone meanwhile, the next one takes its place. */
+  #returnTo({ seq, offset }) {
+    const { messages, timeline, hasOlder } = this.chat
+    const message = messages.find(each => each.seq >= seq)
+    if (!message || (hasOlder && timeline[0].seq > seq)) return
+    this.#missed = null
+    this.#window.around(this.#timeline, message.id)
+    // The message is at the top of the view, so those after it must fill even a tall one.
+    this.#window.newer(this.#timeline)
+    this.#arrange()
+    this.#anchor.restore(this.#elementOf(message), offset)
+  }
+
+  /** A thread opens at the top of its root, if its first unread reply is in view from there. */
+  #revealRoot() {
+    const [root, unread] = [this.#items.firstElementChild, this.#elementOf(this.#unread)]
+    if (!unread || !this.chat.rootSeq || root.message.seq !== this.chat.rootSeq) return
+    const distance = unread.getBoundingClientRect().top - root.getBoundingClientRect().top
+    if (distance < 0.8 * this.#view.clientHeight) this.#anchor.to(root, 1)
   }
 
   /** `withLines` takes the chat's timeline, and returns it with the lines that belong into it. */
@@ -140,14 +168,16 @@ export class MessageList extends Follower {
     shown.animate([{ backgroundColor: 'var(--chosen)' }, {}], { duration: 1500, easing: 'ease-in' })
   }
 
-  async toLatest() {
+  /** With `maySkip`, the unread messages that this passes over count as read. */
+  async toLatest(maySkip = true) {
     const { chat } = this
     const jump = ++this.#jumps
+    if (!maySkip) this.#readMark.maySkip = false
     const loading = attempt(chat.jumpToLatest())
     if (chat.hasNewer) await loading
     if (chat !== this.chat || jump !== this.#jumps) return
     this.#missed = null
-    this.#readMark.maySkip = true
+    this.#readMark.maySkip = maySkip
     this.#window.latest(this.#timeline)
     this.#draw()
     this.#anchor.toEnd()
@@ -215,10 +245,11 @@ export class MessageList extends Follower {
     const { start, end } = this.#window.of(timeline, this.#anchor.atEnd)
     const group = conversation.type !== 'direct' && conversation.type !== 'self'
     const names = message => this.#namesIn(message)
+    const date = today()
     const draw = (item, message, index) => item.show(message, {
       // What goes on above is not known yet: no day begins here until it is.
       before: timeline[start + index - 1] ?? (hasOlder ? message : null),
-      unread: message.id === this.#unread?.id, group, canSend: conversation.canSend, names, chat: this.chat,
+      unread: message.id === this.#unread?.id, group, canSend: conversation.canSend, names, chat: this.chat, date,
     })
     const make = ({ kind }) => document.createElement(kind ? 'roost-event' : 'roost-message')
     arrange(this.#items, timeline.slice(start, end), make, draw)

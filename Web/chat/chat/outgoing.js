@@ -20,7 +20,7 @@ import { UnstartedChat, release } from './unstarted-chat.js'
 
 /** In a larger conversation only the first members, and those who have written lately, can be mentioned. */
 const MAX_MEMBERS = 5000
-/** A message takes no more, so the others follow in further messages. */
+/** A message takes no more, so the others go in further messages. */
 const MAX_FILES = 10
 const EMOJI_PATIENCE_MS = 2000
 /** A message waits this long for the list of members, which is enough to get it from a second node. */
@@ -90,11 +90,12 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
   if (unread && !await ask(warning, [t('Send the original')])) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
   await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
+  // A caption stands below its files, so it goes with the last of them.
+  while (outgoing.length > MAX_FILES) chat.send({ alsoInMain, files: outgoing.splice(0, MAX_FILES) })
   const sent = chat.send({
-    text, poll, preview, alsoInMain, files: outgoing.splice(0, MAX_FILES), mentions: mentionsIn(text, peopleIn(chat)),
+    text, poll, preview, alsoInMain, files: outgoing, mentions: mentionsIn(text, peopleIn(chat)),
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
-  while (outgoing.length) chat.send({ alsoInMain, files: outgoing.splice(0, MAX_FILES) })
   if (!preview && !poll && mayHaveLink(text)) {
     Promise.all([sent, load('../previews/late')])
       .then(([message, { addPreview }]) => addPreview(chat, message, !link?.preview && link?.url)).catch(() => {})

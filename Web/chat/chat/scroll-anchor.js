@@ -34,6 +34,19 @@ export class ScrollAnchor {
 
   get atEnd() { return this.#held === null }
 
+  /** The first message in view and its distance, for `restore`. Undefined at the end. */
+  get place() {
+    let item = this.#held
+    while (item && !item.message?.seq) item = item.nextElementSibling
+    if (item) return { seq: item.message.seq, offset: this.#offset + this.#distance(item) - this.#distance(this.#held) }
+  }
+
+  restore(element, offset) {
+    this.#held = element
+    this.#offset = offset
+    this.hold()
+  }
+
   /** Puts everything back where it was. Call it after a change of the page, before it is painted. */
   hold() {
     const { scrollHeight, scrollTop, clientHeight } = this.#view

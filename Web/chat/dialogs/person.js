@@ -3,6 +3,7 @@ import { addressFor, mayWriteTo } from '../chat/unstarted-chat.js'
 import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
+import { asTimePasses } from '../new-day.js'
 import { presenceOf, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
@@ -34,15 +35,19 @@ export function show(id, ...more) {
   const card = element('div', { className: 'profile' }, avatar, name, handle, presence, status, about, actions)
   const dialog = openDialog(t('Profile'), card, ...more)
 
+  const drawTimes = () => {
+    write(presence, person.blocked ? t('Blocked') : presenceOf(person))
+    const until = person.status?.until && t('until {time}', { time: when(person.status.until, roost.now()) })
+    write(status, [statusOf(person), until].filter(Boolean).join(' · '))
+  }
+  dialog.addEventListener('close', asTimePasses(() => person && drawTimes()))
   dialog.addEventListener('close', roost.watchPerson(id, latest => {
     person = latest
     dialog.ariaLabel = nameOf(person) || t('Profile')
     avatar.show(person)
     writeName(name, bareNameOf(person), person)
     write(handle, person.username && !person.deleted && !isHook(person) ? handleOf({ ...person, about: null }) : '')
-    write(presence, person.blocked ? t('Blocked') : presenceOf(person))
-    const until = person.status?.until && t('until {time}', { time: when(person.status.until, roost.now()) })
-    write(status, [statusOf(person), until].filter(Boolean).join(' · '))
+    drawTimes()
     write(about, person.about ?? '')
     actions.hidden = person.deleted || !person.username || isHook(person)
     // A page that has chosen the conversation shows no other.

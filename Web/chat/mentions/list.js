@@ -2,10 +2,12 @@ import { arrowKeys } from '../arrow-keys.js'
 import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
+import { onNewDay } from '../new-day.js'
 import { roost } from '../roost.js'
 import { Hits } from '../sidebar/hits.js'
 import { showInstead } from '../sidebar/other-list.js'
 import { emptyRow, fill, messageRow } from '../sidebar/result-rows.js'
+import { unreadReplies } from './in-threads.js'
 
 /** @typedef {import('/client.js').Message} Message */
 
@@ -25,13 +27,16 @@ class Mentions extends Follower {
   /** @type {Set<string>} Stands for the mentions that the chats showed when they last changed. */
   #known = signsOfMentions()
   #timer = 0
+  /** @type {import('/client.js').Threads | undefined} The threads with unread replies. */
+  #threads
+  #isLoadingThreads = false
 
   connectedCallback() {
     this.append(this.#rows, this.#remark, this.#more)
     this.#more.onclick = () => this.#hits?.loadMore()
     this.addEventListener('keydown', event => arrowKeys(event, [...this.#rows.querySelectorAll('button')]))
-    this.untilRemoved(roost.conversations().on('change', () => this.#changed()),
-      () => clearTimeout(this.#timer), () => this.#hits?.close())
+    this.untilRemoved(roost.conversations().on('change', () => this.#changed()), onNewDay(() => this.#draw()),
+      () => clearTimeout(this.#timer), () => this.#hits?.close(), () => this.#threads?.close())
     this.#load()
   }
 
@@ -39,6 +44,23 @@ class Mentions extends Follower {
     this.#timer = 0
     this.#hits?.close()
     this.#hits = new Hits(page => roost.searchPage('', { ...page, mentions: true, partial: true }), () => this.#draw())
+  }
+
+  /** Loads unread threads until they account for all mentions in threads. After a failure, the next drawing does. */
+  async #loadThreads() {
+    const expected = roost.conversations().items.reduce((sum, { threadMentions }) => sum + threadMentions, 0)
+    const found = this.#threads?.items.reduce((sum, { mentions }) => sum + mentions, 0) ?? 0
+    if (found >= expected || this.#isLoadingThreads || this.#threads?.hasMore === false) return
+    this.#isLoadingThreads = true
+    const isLoaded = await (this.#threads?.loadMore() ?? this.#openThreads()).then(() => true, () => false)
+    this.#isLoadingThreads = false
+    if (!this.isConnected) this.#threads?.close()
+    else if (isLoaded) this.#draw()
+  }
+
+  async #openThreads() {
+    this.#threads = await roost.threads({ unread: true })
+    this.#threads.on('change', () => this.#draw())
   }
 
   #changed() {
@@ -52,10 +74,12 @@ class Mentions extends Follower {
   #draw() {
     if (!this.#hits?.isAnswered) return
     const { messages, problem, hasMore, isIncomplete } = this.#hits
+    const replies = unreadReplies(messages, this.#threads?.items ?? [])
+    this.#loadThreads()
     arrange(this.#rows, messages, emptyRow, (/** @type {HTMLElement} */ row, /** @type {Message} */ message) => {
       fill(row, messageRow(message))
       const { readSeq = Infinity } = roost.conversations().get(message.conversationId) ?? {}
-      row.toggleAttribute('unread', !message.thread && Number(message.seq) > readSeq)
+      row.toggleAttribute('unread', message.thread ? replies.has(message) : Number(message.seq) > readSeq)
     })
     this.#more.hidden = !hasMore && !problem
     write(this.#more, problem ? t('Try again') : t('Show more'))

@@ -3,7 +3,7 @@ import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { keep, onDevice, own } from '../storage.js'
 import { nameOf } from '../text/summary.js'
-import { when } from '../text/time.js'
+import { dateAndTime } from '../text/time.js'
 
 const DISMISSED = own('roost.reset-link.dismissed')
 
@@ -22,7 +22,7 @@ export function draw(chat) {
   remove()
   const text = element('p', { role: 'alert' })
   const say = (/** @type {string} */ name) => write(text, [
-    t('{name} made a link to reset your password ({time}).', { name, time: when(link.createdAt, roost.now()) }),
+    t('{name} made a link to reset your password ({time}).', { name, time: dateAndTime(link.createdAt) }),
     link.used ? t('It has been used.') : '', t('If you did not ask for it, change your password.'),
   ].join(' '))
   say(t('The operator'))

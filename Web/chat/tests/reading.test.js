@@ -110,6 +110,34 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await scene.search(Key.Escape)
   })
 
+  test("a chat keeps its place while another is open, and Up edits one's last message from there", async () => {
+    const [chat] = [await scene.group('Long read'), await scene.group('Aside')]
+    const mine = await ann.open(chat.id)
+    await mine.send('my first')
+    const sent = await sendMany(chat, 'line', 200)
+    await until(mine, () => mine.messages.at(-1).seq === sent.at(-1).seq)
+    await mine.send('my last')
+    await page.seeInList('my last')
+    await page.run(place => { location.hash = place }, `${chat.id}/0/${sent[15].seq}`)
+    const top = async () => {
+      const item = await page.see('roost-message', 'line 16.')
+      await scene.settle()
+      return (await page.middleOf(item)).y
+    }
+    await page.see('roost-message:focus', 'line 16.')
+    const left = await top()
+    await scene.open('Aside')
+    await scene.open('Long read')
+    assert.ok(Math.abs(await top() - left) < 2)
+
+    await page.type('textarea', Key.ArrowUp)
+    assert.equal(await page.until(() => $('textarea').value), 'my last')
+    await page.type('textarea', Key.Escape)
+    await scene.open('Aside')
+    await scene.open('Long read')
+    await page.see('roost-messages:has(.latest[hidden])', 'my last')
+  })
+
   test('days are named by the time of the cluster', async () => {
     await page.run(async () => {
       const tomorrow = new Date().setHours(36)
@@ -119,6 +147,20 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await chat.send('what day is it?')
     await page.see('roost-message [data-part=day]', 'Yesterday')
     await page.seeInList('Yesterday', ':has([aria-current=page]) time')
+    await page.run(async () => { delete (await import('/roost.js')).roost.now })
+  })
+
+  test('the dates of an open chat follow the calendar', async () => {
+    const chat = await scene.openGroup('Overnight')
+    const { seq } = await chat.send('good night')
+    const { sentAt } = await chat.send({ text: 'sleep well', thread: seq })
+    await page.see('.replies time')
+    await page.run(async sentAt => {
+      (await import('/roost.js')).roost.now = () => new Date(sentAt).setHours(36)
+      document.dispatchEvent(new Event('visibilitychange'))
+    }, sentAt)
+    await page.see('.replies time', new Date(sentAt).toLocaleString('en-US', { month: 'short' }))
+    assert.notEqual(await page.run(() => $('.day:not([hidden])').textContent), 'Today')
     await page.run(async () => { delete (await import('/roost.js')).roost.now })
   })
 

@@ -37,3 +37,11 @@ test('an excerpt begins shortly before its match', () => {
   assert.deepEqual(nearMatch(['😀'.repeat(30), '上海', '']), [`…${'😀'.repeat(22)}`, '上海', ''])
   assert.deepEqual(nearMatch(['an ', 'appl', 'e']), ['an ', 'appl', 'e'])
 })
+
+test("the link to a group call gets its words in the reader's language", context => {
+  context.after(() => speak('en', wordsOf('en')))
+  speak('de', wordsOf('de'))
+  const link = { type: 'text', text: '📹 https://meet.example/a', attachments: [] }
+  assert.equal(summary({ ...link, meta: { group_call: true } }), '📹 Am Anruf teilnehmen: https://meet.example/a')
+  assert.equal(summary(link), link.text)
+})

@@ -123,6 +123,25 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await ann.conversations().archive(chat.id, false)
   })
 
+  test('a mention is unread until its thread is opened, where a long root leaves room for it', async () => {
+    const chat = await scene.group('Minutes')
+    const root = await rootOfAnn(chat, `${'A point of the agenda\n'.repeat(40)}The last point`)
+    await chat.send({ text: 'your turn', thread: root.seq, mentions: [ann.me.id] })
+    await Promise.all(Array.from({ length: 15 }, () => chat.send({ text: 'agreed', thread: root.seq })))
+    while (!(await ann.search('your turn')).length);
+    await page.click('.filters [value=mentions]')
+    await page.see('roost-mentions [unread]', 'your turn')
+    await page.run(place => { location.hash = place }, `${chat.id}/${root.seq}`)
+    await page.see('roost-mentions li:not([unread])', 'your turn')
+    const top = selector => page.run(selector => $(selector).getBoundingClientRect().top, `roost-thread ${selector}`)
+    assert.ok(await top('.bubble') >= await top('.view'))
+    await page.click('roost-thread button', 'Read more')
+    await page.see('roost-thread', 'The last point')
+    await page.click('roost-thread header .back')
+    await page.click('.filters [value=all]')
+    ann.conversations().markRead(chat.id, { threads: true })
+  })
+
   test('on a phone a search hit opens its thread alone, although the root is deleted', async () => {
     const chat = await scene.group('Finding')
     const root = await chat.send('A mistake')

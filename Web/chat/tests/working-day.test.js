@@ -49,6 +49,18 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await page.see('.code button')
   })
 
+  test('on a Mac, only the Command key formats', async () => {
+    assert.deepEqual(await page.run(() => {
+      Object.defineProperty(navigator, 'platform', { value: 'MacIntel', configurable: true })
+      const values = ['ctrlKey', 'metaKey', 'metaKey'].map(modifier => {
+        $('textarea').dispatchEvent(new KeyboardEvent('keydown', { key: 'b', [modifier]: true }))
+        return $('textarea').value
+      })
+      delete navigator.platform
+      return values
+    }), ['', '**', ''])
+  })
+
   test('an unfinished edit waits while another chat is open', async () => {
     await page.send('half')
     await arrives('half')
@@ -69,6 +81,7 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     }))
     await page.send('files')
     await until(chat, () => chat.messages.flatMap(({ attachments }) => attachments).length === 12)
+    assert.deepEqual(chat.messages.slice(-2).map(({ text }) => text), ['', 'files'])
   })
 
   test('a mention that would reach nobody gets a hint', async () => {
@@ -98,7 +111,8 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await page.click('dialog button', 'Start the call')
     const url = await page.run(() => globalThis.opened)
     assert.match(url, /^https:..meet.example.\w{24}$/)
-    await arrives(`📹 Join the call: ${url}`)
+    await arrives(`📹 ${url}`)
+    await page.see('roost-message', `📹 Join the call: ${url}`)
   })
 
   test('an admin makes a hook, and anybody a token, a status and a pause', async () => {
@@ -117,12 +131,15 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await unfold('[data-show=settings]', 'Agents')
     assert.match(await create(), /^agent_/)
     await scene.closeDialogs()
-    await unfold('[data-show=settings]', 'Status')
-    await page.type('details[open] .line input', `Lunch${Key.Enter}`)
+    await page.click('[data-show=settings]')
+    await page.click('dialog button', 'Set a status')
+    await page.type('dialog[aria-label=Status] input', `Lunch${Key.Enter}`)
     await until(chat, () => chat.members.some(({ status }) => status?.text === 'Lunch'))
-    await page.until(() => !$('details[open]'))
-    await page.click('summary', 'Quiet time')
+    await page.until(() => !$('dialog[aria-label=Status]'))
+    await page.see('dialog button', 'Lunch')
     await page.click('dialog button', 'Pause for an hour')
+    await page.see('dialog small', 'Paused until')
+    await page.click('summary', 'Quiet time')
     await page.click('dialog label', 'Quiet hours')
     await page.see('dialog small', 'Time zone')
     await hasNoBarriers()

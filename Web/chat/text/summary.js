@@ -1,4 +1,5 @@
 import { RIGHT_TO_LEFT, locale, t } from '../language.js'
+import { commentIn, savedIn } from '../saved/note.js'
 import { format, wordsOf } from './format.js'
 import { findNames } from './names.js'
 import { beginning, cut, parse } from './parse.js'
@@ -8,6 +9,10 @@ const isResetNote = ({ meta, mine, forwarded }) => Boolean(meta?.reset_link) && 
 
 /** Whether the page knows how to show the type of a message. */
 export const isText = message => ['text', 'markdown'].includes(message.type) && !isResetNote(message)
+
+/** The text of a message. The link to a group call is sent without words, and gets them in the reader's language. */
+export const textOf = ({ text, meta }) =>
+  meta?.group_call ? text.replace(/^📹 (?=http)/, `📹 ${t('Join the call:')} `) : text
 
 /** The question of a poll is fixed once somebody has voted, or it is closed. */
 export const isFixedPoll = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
@@ -20,6 +25,7 @@ export function summary(message) {
     return `${t('A link to reset your password was made.')} ${t('If you did not ask for it, change your password.')}`
   }
   if (!isText(message)) return t('Something this page cannot show')
+  if (savedIn(message)) return `🔖 ${plainWords(commentIn(message.text)) || t('Saved message')}`
   const text = isolateMentions(firstWords(message).replace(/\s+/g, ' ').trim(), message)
   const { attachments: files } = message
   if (message.poll) return `📊 ${text}`
@@ -66,7 +72,7 @@ export const wordsReady = message => message?.type !== 'markdown' || markdownWor
 function firstWords(message) {
   const { type, text, streaming, interrupted } = message
   if (wordsReady(message)) return '…'
-  return type === 'markdown' ? cut(markdownWords(text, streaming || interrupted), 200) : plainWords(text)
+  return type === 'markdown' ? cut(markdownWords(text, streaming || interrupted), 200) : plainWords(textOf(message))
 }
 
 export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)

@@ -31,6 +31,8 @@ export const clock = time => clockFormat.format(time)
 
 export const toTheSecond = time => secondsFormat.format(time)
 
+export const dateAndTime = time => momentFormat.format(time)
+
 /** A time, with its date unless that is today. */
 export const when = (time, now) => sameDay(time, now) ? clock(time) : momentFormat.format(time)
 

@@ -7,6 +7,7 @@ import { Follower, element, icon, listen, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
+import { onNewDay } from '../new-day.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { addressOf, routeOf } from '../route.js'
@@ -81,6 +82,7 @@ export class ThreadPanel extends Follower {
     this.#list.addEventListener('reply', ({ detail }) => this.#composer.reply(detail))
     this.#list.addEventListener('edit', ({ detail }) => this.#composer.edit(detail))
     this.untilRemoved(
+      onNewDay(() => this.#composer.draw()),
       listen(this.#route, 'change', () => this.#routeChanged()),
       roost.on('status', status => status === 'online' && !this.#retry.hidden && void this.#open()))
     // A thread that the page around has opened must not take the focus from it.

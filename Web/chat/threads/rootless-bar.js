@@ -16,10 +16,10 @@ export function draw(bar, replies) {
   const label = t('Replies to earlier messages')
   /** @param {import('/client.js').Message} reply */
   const open = ({ conversationId, thread }) => routeOf(bar).go(`${conversationId}/${thread}`)
-  const entries = replies.map(reply =>
+  const entries = () => replies.map(reply =>
     ['thread', `\u2068${nameOf(reply.sender)}\u2069 · ${when(reply.sentAt, roost.now())}`, () => open(reply)])
   bar.hidden = !replies.length
   bar.ariaHasPopup = replies.length > 1 ? 'menu' : null
   bar.replaceChildren(icon('thread'), element('span', { className: 'clip' }, label))
-  bar.onclick = event => replies.length > 1 ? openMenu(label, entries, placeOf(event)) : open(replies[0])
+  bar.onclick = event => replies.length > 1 ? openMenu(label, entries(), placeOf(event)) : open(replies[0])
 }
