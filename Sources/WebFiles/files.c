@@ -1174,6 +1174,30 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/icons/192.png"
+        };
+        return (struct web_file){"Web/chat/icons/192.png", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/icons/512.png"
+        };
+        return (struct web_file){"Web/chat/icons/512.png", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/icons/apple.png"
+        };
+        return (struct web_file){"Web/chat/icons/apple.png", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/icons/maskable.png"
+        };
+        return (struct web_file){"Web/chat/icons/maskable.png", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/index.html"
         };
         return (struct web_file){"Web/chat/index.html", bytes, sizeof bytes};
@@ -1288,6 +1312,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/in-threads.js"
+        };
+        return (struct web_file){"Web/chat/mentions/in-threads.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/mentions/jump.js"
         };
         return (struct web_file){"Web/chat/mentions/jump.js", bytes, sizeof bytes};
@@ -1327,6 +1357,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/microphone.js"
         };
         return (struct web_file){"Web/chat/microphone.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/new-day.js"
+        };
+        return (struct web_file){"Web/chat/new-day.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1375,6 +1411,48 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/people.js"
         };
         return (struct web_file){"Web/chat/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/install.js"
+        };
+        return (struct web_file){"Web/chat/phone/install.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/installable.js"
+        };
+        return (struct web_file){"Web/chat/phone/installable.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/location.js"
+        };
+        return (struct web_file){"Web/chat/phone/location.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/map-link.js"
+        };
+        return (struct web_file){"Web/chat/phone/map-link.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/share.js"
+        };
+        return (struct web_file){"Web/chat/phone/share.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/shared-draft.js"
+        };
+        return (struct web_file){"Web/chat/phone/shared-draft.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/phone/start.js"
+        };
+        return (struct web_file){"Web/chat/phone/start.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1480,6 +1558,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/quiet/availability.js"
+        };
+        return (struct web_file){"Web/chat/quiet/availability.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/quiet/quiet-time.js"
         };
         return (struct web_file){"Web/chat/quiet/quiet-time.js", bytes, sizeof bytes};
@@ -1516,6 +1600,30 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/saved/card.js"
+        };
+        return (struct web_file){"Web/chat/saved/card.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/saved/note.js"
+        };
+        return (struct web_file){"Web/chat/saved/note.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/saved/originals.js"
+        };
+        return (struct web_file){"Web/chat/saved/originals.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/saved/save.js"
+        };
+        return (struct web_file){"Web/chat/saved/save.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/second-factor/enrol.js"
         };
         return (struct web_file){"Web/chat/second-factor/enrol.js", bytes, sizeof bytes};
@@ -1537,6 +1645,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/shortcuts.js"
         };
         return (struct web_file){"Web/chat/shortcuts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/best-match.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/best-match.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1570,6 +1684,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/open-row.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/open-row.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/sidebar/operators.js"
         };
         return (struct web_file){"Web/chat/sidebar/operators.js", bytes, sizeof bytes};
@@ -1597,6 +1717,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/sidebar/search-results.js"
         };
         return (struct web_file){"Web/chat/sidebar/search-results.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/sidebar/waiting.js"
+        };
+        return (struct web_file){"Web/chat/sidebar/waiting.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1768,6 +1894,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/saved.css"
+        };
+        return (struct web_file){"Web/chat/styles/saved.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/second-factor.css"
         };
         return (struct web_file){"Web/chat/styles/second-factor.css", bytes, sizeof bytes};
@@ -1915,6 +2047,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/text/excerpt.js"
         };
         return (struct web_file){"Web/chat/text/excerpt.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/fold.js"
+        };
+        return (struct web_file){"Web/chat/text/fold.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2131,6 +2269,18 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/model/changes.js"
         };
         return (struct web_file){"Web/dashboard/model/changes.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/delivery.js"
+        };
+        return (struct web_file){"Web/dashboard/model/delivery.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/device-names.js"
+        };
+        return (struct web_file){"Web/dashboard/model/device-names.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -1,4 +1,5 @@
-import { element } from './dom.js'
+import { element, icon } from './dom.js'
+import { t } from './language.js'
 import { roost } from './roost.js'
 import { HERE } from './storage.js'
 
@@ -25,12 +26,14 @@ export class UserAvatar extends HTMLElement {
     this.toggleAttribute('online', online)
     this.toggleAttribute('quiet', (who.peer ?? who).quiet === true)
     this.toggleAttribute('inactive', (who.peer ?? who).disabled === true)
+    this.toggleAttribute('group', who.type === 'group' || who.type === 'channel')
     const name = who.title ?? who.name
-    const drawing = JSON.stringify([who.avatar, name])
+    const drawing = JSON.stringify([who.avatar, name, who.visibility])
     if (drawing === this.#drawing) return
     this.#drawing = drawing
     this.style.setProperty('--hue', hueOf((who.peer ?? who).id))
     this.replaceChildren(initials(name))
+    if (who.visibility === 'open') this.prepend(icon('globe', t('Open group')))
     this.#wanted = who.avatar?.startsWith('upload:') ? who.avatar : null
     this.#failures = 0
     // Only from here: a picture from elsewhere would tell its owner who looks at it, and from where.

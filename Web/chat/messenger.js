@@ -51,6 +51,10 @@ export function showMessenger(frame, route, signal) {
     event.target.click()
   })
   frame.querySelector('#search').addEventListener('input', () => show('../sidebar/search-results'))
+  // Enter may come before the search has loaded.
+  frame.querySelector('#search').addEventListener('keydown', ({ key }) => {
+    if (key === 'Enter') withModule('../sidebar/search-results', () => frame.querySelector('roost-results').openBest())
+  })
   route.addEventListener('change', () => showThread(frame, route), { signal })
   showThread(frame, route)
   // Only Safari has this.

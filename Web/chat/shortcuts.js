@@ -68,7 +68,12 @@ function meaningOf(event, frame) {
   return null
 }
 
-const search = frame => frame.querySelector('#search').focus()
+function search(frame) {
+  const field = frame.querySelector('#search')
+  field.focus()
+  field.select()
+}
+
 const write = frame => frame.querySelector('roost-composer').focus()
 
 function goTo(frame, step) {

@@ -1,5 +1,6 @@
 import { Follower, element } from './dom.js'
 import { t } from './language.js'
+import { onNewDay } from './new-day.js'
 import { roost } from './roost.js'
 
 /** The beginning of a list, for the first screen. It calls `load` each time it comes into view. */
@@ -9,6 +10,7 @@ export class Teaser extends Follower {
     inView.observe(this)
     this.untilRemoved(
       roost.on('status', status => status === 'online' && this.offsetParent && this.load()),
+      onNewDay(() => this.offsetParent && this.load()),
       () => inView.disconnect())
   }
 

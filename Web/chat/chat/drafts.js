@@ -52,6 +52,13 @@ export async function loadDrafts() {
 export const draftOf = conversationId =>
   ({ text: onDevice.getItem(KEY + conversationId) ?? '', ...NO_EXTRAS, ...extras.get(conversationId) })
 
+/** The keys of the threads whose drafts have text or files. */
+export function threadsWithDrafts() {
+  const written = Object.keys(onDevice).filter(key => key.startsWith(KEY)).map(key => key.slice(KEY.length))
+  return [...written, ...extras.keys()]
+    .filter(key => key.includes('/') && (draftOf(key).text.trim() || draftOf(key).files.length))
+}
+
 /** Changes some of `text`, `replyTo`, `files`, `asFiles`, `alsoInMain` and `link`, which holds a link's preview. */
 export function keepDraft(conversationId, { text = /** @type {string | undefined} */ (undefined), ...changed }) {
   if (Object.keys(changed).length) {

@@ -4,8 +4,8 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { personRow } from '../people.js'
+import { Availability } from '../quiet/availability.js'
 import { quietTime } from '../quiet/quiet-time.js'
-import { statusForm } from '../quiet/status.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
 import { day, lastSeen } from '../text/time.js'
@@ -16,7 +16,7 @@ import { photoButton } from './photo-button.js'
 /** Everything about oneself. `more` goes at the end. */
 export function show(...more) {
   openDialog(t('Profile and settings'),
-    profile(), section(t('Status'), statusForm), section(t('Quiet time'), quietTime), section(t('Privacy'), privacy),
+    new Availability(), profile(), section(t('Quiet time'), quietTime), section(t('Privacy'), privacy),
     section(t('Devices'), devices), appearance(), ...more)
 }
 
@@ -29,13 +29,11 @@ function profile() {
   const about = field(t('About'), { name: 'about', value: roost.me.about ?? '', maxLength: 256, autocomplete: 'off' })
   let saved = about.lastChild.value
   const fields = [element('div', { className: 'line' }, photo, input), about]
-  return form({ className: 'own' }, fields, t('Save'), async (values, made) => {
+  return form({ className: 'own' }, fields, t('Save'), async values => {
     // The field drops the line breaks that another app may have written, so only a change is saved.
     const change = { name: values.name.trim() || null, about: values.about === saved ? undefined : values.about }
     if (!await attempt(roost.updateProfile(change))) return
     saved = values.about
-    // A status that is being written is part of what people mean to save.
-    made.parentNode.querySelector('details[open] form[data-changed]')?.requestSubmit()
     note(t('Saved'))
   })
 }

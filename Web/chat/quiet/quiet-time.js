@@ -3,44 +3,16 @@ import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { locale, t } from '../language.js'
 import { roost } from '../roost.js'
-import { when } from '../text/time.js'
 import { DAYS, rangesOf, weekOf } from './week.js'
 
-const HOUR_MS = 3_600_000
-const MORNING = 8
 const USUAL = { from: '18:00', to: '08:00', wholeDays: ['sat', 'sun'] }
 
-/** The settings for a pause and for quiet hours. Each change is saved at once. */
+/** The settings for quiet hours. Each change is saved at once. */
 export async function quietTime() {
   const settings = await attempt(roost.settings())
   return settings && element('div', { className: 'close-set' },
     element('small', {}, t('During quiet time, nothing notifies you and no call rings on any device.')),
-    ...pause(settings.quietUntil), hours(settings.quietHours))
-}
-
-/** @param {number | null} until */
-function pause(until) {
-  const state = element('p', { role: 'status' })
-  const first = element('button', { type: 'button', onclick: () => set(until ? null : roost.now() + HOUR_MS) })
-  const second = element('button', { type: 'button', onclick: () => set(nextMorning()) }, t('Pause until morning'))
-  draw()
-  return [element('div', { className: 'pair' }, first, second), state]
-
-  function draw() {
-    write(first, until ? t('Resume') : t('Pause for an hour'))
-    write(state, until ? t('Paused until {time}', { time: when(until, roost.now()) }) : '')
-  }
-
-  /** @param {number | null} quietUntil */
-  async function set(quietUntil) {
-    if (await attempt(roost.updateSettings({ quietUntil }))) until = quietUntil
-    draw()
-  }
-}
-
-function nextMorning() {
-  const now = new Date(roost.now())
-  return now.setHours(now.getHours() < MORNING ? MORNING : MORNING + 24, 0, 0, 0)
+    hours(settings.quietHours))
 }
 
 /** @param {import('/client.js').QuietHours | null} saved */

@@ -1,16 +1,15 @@
-import { durations, field, form, select } from '../dialogs/dialog.js'
+import { durations, field, form, openDialog, select } from '../dialogs/dialog.js'
 import { show } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
-import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { when } from '../text/time.js'
 
 const HOUR = 3600
 
-/** The form for the few words beside the user's name. */
-export function statusForm() {
+/** Opens the form for the few words beside the user's name. */
+export function editStatus() {
   const status = roost.me?.status
   const emoji = element('button', { type: 'button', ariaLabel: t('Emoji'), ariaHasPopup: 'dialog', onclick() {
     show('emoji-picker', emoji.getBoundingClientRect(), (/** @type {string} */ chosen) => emoji.replaceChildren(chosen))
@@ -28,15 +27,11 @@ export function statusForm() {
   })
   made.append(clear)
   made.className = 'close-set'
-  made.oninput = () => made.toggleAttribute('data-changed', true)
-  return made
+  const dialog = openDialog(t('Status'), made)
+  text.control.focus()
 
   /** @param {import('/client.js').ProfileChange['status']} status */
   async function save(status) {
-    if (!await attempt(roost.updateProfile({ status }))) return
-    note(t('Saved'))
-    const section = made.closest('details')
-    if (section) section.open = false
-    section?.firstChild.focus()
+    if (await attempt(roost.updateProfile({ status }))) dialog.close()
   }
 }

@@ -1,16 +1,19 @@
-import { hasMention } from './conversation-row.js'
+import { hasMention, hasNews } from './conversation-row.js'
 import { arrowKeys, enterAt } from '../arrow-keys.js'
 import { Follower, arrange, element, listen, write } from '../dom.js'
 import { conversationMenu } from '../chat/conversation-menu.js'
-import { followDrafts, loadDrafts } from '../chat/drafts.js'
+import { followDrafts, loadDrafts, threadsWithDrafts } from '../chat/drafts.js'
 import { followUnreadMarks, markedUnread, withPassedMentions } from '../chat/unread-marks.js'
+import { withModule } from '../dialogs/show.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
+import { onNewDay, today } from '../new-day.js'
 import { listsPeople } from '../people.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { isGroup } from '../text/summary.js'
 import { Filters } from './filters.js'
+import { OpenRow } from './open-row.js'
 
 const NEAR_END = 600
 /** So many chats are loaded without any scrolling, so that counts and choices have them all. */
@@ -20,6 +23,7 @@ const PAUSE_AFTER_FAILURE_MS = 3000
 /** All conversations, the latest first, or those of a filter. Archived chats are behind a line at the top. */
 export class ConversationList extends Follower {
   #filters = new Filters(this)
+  #openRow = new OpenRow(this)
   #remark = element('p', { className: 'empty', role: 'status', hidden: true })
   #archive = element('button', { type: 'button', className: 'link', hidden: true })
   #rows = element('div', { role: 'list' })
@@ -27,12 +31,14 @@ export class ConversationList extends Follower {
   #archived = false
   #drawnFilter
   #isLoading = false
+  #hasDrawnWaiting = false
 
   connectedCallback() {
     this.prepend(this.#archive, this.#rows, this.#remark)
     const draw = () => this.draw()
     this.untilRemoved(roost.conversations().subscribe(draw), listen(routeOf(this), 'change', draw),
       ...followUnreadMarks(draw), ...followDrafts(draw))
+    this.untilRemoved(this.#openRow.watch(), onNewDay(draw))
     loadDrafts().then(draw)
     this.#offerPeople()
     this.untilRemoved(roost.on('status', status => status === 'online' && this.#offerPeople()))
@@ -55,19 +61,27 @@ export class ConversationList extends Follower {
     const mayHaveArchived = archived.length > 0 || (hasMore && items.length >= LOADED_AHEAD)
     if (!mayHaveArchived) this.#archived = false
     const [marked, mentioned] = [new Set(markedUnread()), new Set(withPassedMentions())]
+    const isWaiting = chat => hasNews(chat) || marked.has(chat.id) || mentioned.has(chat.id)
     // A chat that is being read keeps its row until another one is opened.
-    const isUnread = ({ id, unread, threadUnread }) => unread + threadUnread > 0 || marked.has(id) ||
-      mentioned.has(id) || (id === route.open && [...this.#rows.children].some(row => row.itemId === id))
+    const isUnread = chat => isWaiting(chat) ||
+      (chat.id === route.open && [...this.#rows.children].some(row => row.itemId === chat.id))
     const listed = this.#archived ? archived : items.filter(conversation => !conversation.archived)
     const { chosen } = this.#filters
     // The open chat stays in the filtered list only if it was unread.
     if (chosen !== this.#drawnFilter) this.#rows.replaceChildren()
     this.#drawnFilter = chosen
     const shown = listed.filter({ unread: isUnread, groups: isGroup }[chosen] ?? Boolean)
+    const drafted = threadsWithDrafts().filter(key => key !== `${route.open}/${route.thread}`)
+    const date = today()
     arrange(this.#rows, shown, () => document.createElement('roost-conversation'), (row, conversation) => {
       const { id } = conversation
-      row.show(conversation, id === route.open, marked.has(id), mentioned.has(id))
+      row.show(conversation, {
+        open: id === route.open, isMarked: marked.has(id), hasPassedMention: mentioned.has(id),
+        draftedThread: drafted.find(key => key.startsWith(id)), today: date,
+      })
     })
+    this.#openRow.follow(items.find(({ id }) => id === route.open))
+    this.#drawWaiting(items.filter(chat => !chat.archived && isWaiting(chat)), mentioned)
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
     this.#filters.draw()
     const nothing = { unread: hasMore ? t('Looking for unread chats…') : t('No unread chats'), groups: t('No groups') }
@@ -92,6 +106,14 @@ export class ConversationList extends Follower {
 
   get #links() { return [...this.#rows.querySelectorAll('a')] }
 
+  /** The code for the start screen loads only once that screen has something to show. */
+  #drawWaiting(chats, mentioned) {
+    const welcome = /** @type {HTMLElement} */ (this.closest('#app').querySelector('#nothing-open'))
+    this.#hasDrawnWaiting ||= chats.length > 0 && !routeOf(this).open
+    if (!this.#hasDrawnWaiting) return
+    withModule('../sidebar/waiting', module => module.drawWaiting(welcome, chats, mentioned))
+  }
+
   async #offerPeople() { this.parentElement.querySelector('.people').toggleAttribute('hidden', !await listsPeople()) }
 
   /** A filtered list is short, so this goes on through the pages until it has filled the view. */
@@ -111,7 +133,8 @@ export class ConversationList extends Follower {
     const row = event.target.closest('roost-conversation')
     if (!row) return
     event.preventDefault()
-    conversationMenu(row.conversation, placeOf(event))
+    conversationMenu(row.conversation, placeOf(event),
+      [row.draftedThread && ['edit', t('Show the draft'), () => routeOf(this).go(row.draftedThread)]])
   }
 }
 

@@ -15,16 +15,24 @@ export class ConversationRow extends HTMLElement {
   #shown
   #hasPassedMention
   #draft = ''
+  #isDraftInThread = false
+  #today
+  /** The key of a thread of this chat that has a draft and is not open. */
+  draftedThread
 
-  show(conversation, open, isMarked, hasPassedMention) {
+  show(conversation, { open, isMarked, hasPassedMention, draftedThread, today }) {
     this.#parts ??= this.#build()
     this.link.ariaCurrent = open ? 'page' : null
     const { type, unread, threadUnread, totalUnread = unread } = conversation
     this.#parts.marked.hidden = !isMarked || totalUnread > 0
-    this.toggleAttribute('unread', isMarked || totalUnread > 0)
-    const { text, files } = draftOf(conversation.id)
-    const draft = open ? '' : text.trim().slice(0, 200) || files.map(({ name }) => `📎 ${name}`).join(' ')
-    if (conversation === this.#shown && hasPassedMention === this.#hasPassedMention && draft === this.#draft) return
+    this.toggleAttribute('unread', isMarked || hasNews(conversation))
+    this.draftedThread = draftedThread
+    const ownDraft = open ? '' : draftWords(conversation.id)
+    const draft = ownDraft || (draftedThread ? draftWords(draftedThread) : '')
+    const isSame = conversation === this.#shown && hasPassedMention === this.#hasPassedMention
+    if (isSame && draft === this.#draft && today === this.#today) return
+    this.#today = today
+    this.#isDraftInThread = !ownDraft
     this.#draft = draft
     this.toggleAttribute('draft', draft !== '')
     this.#shown = conversation
@@ -42,7 +50,8 @@ export class ConversationRow extends HTMLElement {
     pinned.toggleAttribute('hidden', !conversation.pinned)
     // Between two people, a reply is like any message.
     drawThreadCount(this.#parts.threads, type === 'direct' ? 0 : threadUnread)
-    this.#drawCount(type === 'direct' ? totalUnread : unread, hasPassedMention || hasMention(conversation))
+    drawCount(this.#parts.unread, type === 'direct' ? totalUnread : unread,
+      hasPassedMention || hasMention(conversation))
     this.toggleAttribute('muted', conversation.muted)
   }
 
@@ -50,19 +59,10 @@ export class ConversationRow extends HTMLElement {
 
   get link() { return this.querySelector('a') }
 
-  #drawCount(count, isMentioned) {
-    const { unread } = this.#parts
-    const text = !count && isMentioned ? '@' : `${isMentioned ? '@ ' : ''}${count > 999 ? '999+' : count}`
-    unread.hidden = !count && !isMentioned
-    write(unread, text)
-    unread.classList.toggle('mention', isMentioned)
-    if (!isMentioned) unread.ariaLabel = t('{count} unread', { count })
-    else unread.ariaLabel = count ? t('{count} unread, you are mentioned', { count }) : t('You are mentioned')
-  }
-
   #writeLast() {
     const shown = this.#shown
-    const line = this.#draft ? { by: t('Draft'), words: [this.#draft] } : lastWords(shown)
+    const line = this.#draft ? { by: t('Draft'), words: [this.#draft], isReply: this.#isDraftInThread }
+      : lastWords(shown)
     writeLine(this.#parts.last, shown.typing.length ? { words: [typists(shown)] } : line)
     wordsReady(shown.lastMessage)?.then(() => this.#writeLast())
   }
@@ -75,6 +75,24 @@ export class ConversationRow extends HTMLElement {
 }
 
 export const hasMention = ({ mentions, threadMentions }) => mentions > 0 || threadMentions > 0
+
+/** Whether a chat has something unread that deserves attention. In a muted chat, only a mention does. */
+export const hasNews = chat => chat.muted ? hasMention(chat) : chat.unread + chat.threadUnread > 0
+
+/** A mention shows as an @ alone, because a number beside it would read as the number of mentions. */
+export function drawCount(badge, count, isMentioned) {
+  badge.hidden = !count && !isMentioned
+  write(badge, isMentioned ? '@' : count > 999 ? '999+' : String(count))
+  badge.classList.toggle('mention', isMentioned)
+  if (!isMentioned) badge.ariaLabel = t('{count} unread', { count })
+  else badge.ariaLabel = count ? t('{count} unread, you are mentioned', { count }) : t('You are mentioned')
+  badge.title = badge.ariaLabel
+}
+
+function draftWords(key) {
+  const { text, files } = draftOf(key)
+  return text.trim().slice(0, 200) || files.map(({ name }) => `📎 ${name}`).join(' ')
+}
 
 /**
  * The line below a row's title. Every second one of `words` is a match. The words decide the direction of the line, not

@@ -2,6 +2,7 @@ import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { beginsNameOf, searchable } from '../text/names.js'
 import { handleOf, titleOf } from '../text/summary.js'
+import { bestMatches } from './best-match.js'
 import { OPERATORS, PARTS, dateOf, parseQuery, periodOf, spell } from './query.js'
 
 /**
@@ -46,8 +47,7 @@ function days(typed, bound) {
 }
 
 /** @param {string} name */
-export const loadedChats = name =>
-  roost.conversations().items.filter(({ title }) => searchable(title).includes(searchable(name)))
+export const loadedChats = name => bestMatches(roost.conversations().items, name)
 
 /**
  * The user's chats with this in their name, also those that are not loaded yet.

@@ -3,6 +3,7 @@ import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
+import { onNewDay } from '../new-day.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { Hits } from './hits.js'
@@ -40,6 +41,8 @@ export class SearchResults extends Follower {
   #groups = []
   #people = null
   #hits = null
+  /** Resolves when the chats, people and groups for the text are drawn. */
+  #namesFound
 
   connectedCallback() {
     this.append(this.#suggestions, ...Object.values(this.#sections).map(({ root }) => root), this.#more, this.#remark)
@@ -55,6 +58,7 @@ export class SearchResults extends Follower {
     }
     this.#more.addEventListener('click', () => this.#hits.loadMore())
     this.untilRemoved(roost.conversations().on('change', () => this.#text && this.#draw()), () => this.#forget())
+    this.untilRemoved(onNewDay(() => this.#text && this.#draw()))
     if (this.#field.value) this.#search()
   }
 
@@ -75,6 +79,19 @@ export class SearchResults extends Follower {
     this.#forget()
   }
 
+  /** Opens the best match for what is in the field now. A message or a suggestion is taken only if it was on screen. */
+  async openBest() {
+    const text = this.#field.value
+    const shown = text === this.#text ? this.#buttons[0] : null
+    this.#search()
+    if (!this.#text || !this.#name) return shown?.click()
+    if (!loadedChats(this.#name).length || roost.conversations().hasMore) await this.#namesFound
+    const best = this.#buttons.find(button => button.matches('.result'))
+    if (text === this.#field.value && (shown || !this.#sections.messages.root.contains(best ?? null))) best?.click()
+  }
+
+  get #buttons() { return [...this.querySelectorAll('button')].filter(each => !each.matches('[hidden], .operator')) }
+
   #forget() {
     clearTimeout(this.#timer)
     this.#hits?.close()
@@ -85,7 +102,7 @@ export class SearchResults extends Follower {
   }
 
   /** What is known here is there at once; the server's answer comes below it. */
-  async #search() {
+  #search() {
     const text = this.#field.value
     if (!text.trim()) return this.close()
     if (text === this.#text) return
@@ -95,7 +112,9 @@ export class SearchResults extends Follower {
     const hits = new Hits(async page => {
       const { words, options, problem } = await meaning
       if (problem !== undefined) throw new Error(problem)
-      return roost.searchPage(words, { ...page, conversationId: this.#within?.id, ...options, partial: true })
+      // A node lists messages without words only if there is a filter, and a chat does not count as one.
+      const after = words ? undefined : 0
+      return roost.searchPage(words, { ...page, after, conversationId: this.#within?.id, ...options, partial: true })
     }, () => this.#draw())
     const name = this.#name = this.#within || operators.length ? '' : words
     this.#text = text
@@ -104,6 +123,10 @@ export class SearchResults extends Follower {
     this.#groups = []
     this.#draw()
     meaning.then(({ suggestions }) => hits === this.#hits && this.#suggest(suggestions))
+    this.#namesFound = this.#findNames(name, hits)
+  }
+
+  async #findNames(name, hits) {
     const [people = NOBODY, groups] = !name ? [] : await Promise.all([
       findPeople(name).catch(() => NOBODY),
       roost.me?.guest ? null : roost.directory({ query: name }).catch(() => null), findChats(name),
@@ -149,18 +172,17 @@ export class SearchResults extends Follower {
     if (isAnswered || !isEmpty) this.hidden = false
   }
 
-  /** The arrows go from the field through the results, Enter takes the first. */
+  /** The arrows go from the field through the results. */
   #key(event) {
-    const buttons = [...this.querySelectorAll('button')].filter(button => !button.matches('[hidden], .operator'))
-    const isCurrent = this.#text === this.#field.value
     if (event.key === 'Escape' && (this.#field.value || this.#within)) event.preventDefault()
     if (event.key === 'Escape') this.close()
-    else if (event.key === 'Enter' && event.target === this.#field) isCurrent ? buttons[0]?.click() : this.#search()
-    else if (event.key.startsWith('Arrow')) arrowKeys(event, [this.#field, ...buttons])
+    else if (event.key.startsWith('Arrow')) arrowKeys(event, [this.#field, ...this.#buttons])
   }
 }
 
 function remark({ problem, isIncomplete, isFull, hasMore }, isEmpty) {
+  // A node refuses a text that has no words, or too many.
+  if (problem?.status === 400) return isEmpty ? t('Nothing found.') : ''
   if (problem && (isEmpty || problem.retryable)) return explain(problem)
   if (isIncomplete) return t('Some chats cannot be searched right now.')
   if (isFull) return t('There are more. Add a word to find older ones.')

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { barriers, skip as noAxe } from './support/axe.js'
+import { Key } from './support/browser.js'
 import { Scene, skip } from './support/scene.js'
 
 const JUMP = 'roost-mention-jump button'
@@ -121,6 +122,71 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     await follow(notes.id)
     await page.showList()
     await page.see('roost-conversations', 'No unread chats')
+  })
+
+  const groupWithMe = async (name, rules) => bob.createGroup({
+    name, people: [await page.run(async () => (await import('/roost.js')).roost.me.id)], ...rules,
+  })
+  const seeTitles = (place, titles) =>
+    page.until((place, titles) => $$(`${place} strong`).map(each => each.textContent).join() === titles, place, titles)
+
+  test('a muted chat waits only with a mention, which comes first on the start screen and has no number', async () => {
+    const [muted, loud] = [await groupWithMe('Noise'), await groupWithMe('News', { visibility: 'open' })]
+    await page.run(async id => {
+      const { roost } = await import('/roost.js')
+      await roost.open(id)
+      await roost.conversations().mute(id, true)
+    }, muted.id)
+    await follow('')
+    await fill(muted, 4)
+    await loud.send('first')
+    await page.click('.filters [value=all]')
+    await page.see('roost-conversation[muted]:not([unread]) .count', '4')
+    await page.see('roost-conversation:has([group] [aria-label="Open group"])', 'News')
+    await page.see('roost-conversation:has([group]):not(:has([aria-label="Open group"]))', 'Noise')
+    await page.click('.filters [value=unread]')
+    for (const place of ['roost-conversation', '.waiting']) await seeTitles(place, 'News')
+    await seeNone('.welcome')
+    await muted.send({ text: 'look', mentions: ['all'] })
+    await loud.send('second')
+    await seeTitles('roost-conversation[unread]', 'News,Noise')
+    await seeTitles('.waiting', 'Noise,News')
+    assert.equal(await page.run(() => $('roost-conversation .mention').textContent), '@')
+    await page.click('.filters [value=all]')
+  })
+
+  test('a quick Enter opens the best match, the list follows, and a chat alone finds its messages', async () => {
+    await groupWithMe('Golden')
+    await page.seeInList('Golden')
+    await scene.search(`old${Key.Enter}`)
+    await page.see('roost-view header', 'Old')
+    await page.showList()
+    await page.until(() => $('roost-conversations').scrollTop > 0 &&
+      $('roost-conversation:last-child').getBoundingClientRect().bottom <= innerHeight + 1)
+    await scene.search('in:old')
+    await page.see('roost-results .result', 'overlooked')
+    await scene.search(Key.Escape)
+  })
+
+  test("a row shows a thread's draft and leads to it, and its date follows the days", async () => {
+    const chat = await groupWithMe('Plans')
+    await follow(`${chat.id}/${(await chat.send('when?')).seq}`)
+    await page.type('roost-thread textarea', 'perhaps')
+    await follow('')
+    await page.seeInList('Draft: perhaps', ' .last:has([aria-label="In a thread"])')
+    await page.run(() => $('roost-conversation[draft] .more').click())
+    await page.click('.menu button', 'Show the draft')
+    await page.until(() => $('roost-thread textarea')?.value === 'perhaps')
+    assert.equal(await page.run(async () => {
+      const { roost } = await import('/roost.js')
+      const row = $('roost-conversation')
+      roost.now = () => new Date(row.conversation.activeAt).setHours(36)
+      document.dispatchEvent(new Event('visibilitychange'))
+      delete roost.now
+      return row.querySelector('time').textContent
+    }), 'Yesterday')
+    await follow('')
+    await page.click('.filters [value=unread]')
   })
 
   test('the button, the bar and the filter have no barriers', { skip: noAxe }, async () => {

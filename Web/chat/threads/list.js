@@ -5,6 +5,7 @@ import { openDialog } from '../dialogs/dialog.js'
 import { Follower, arrange, element, listen, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { t } from '../language.js'
+import { onNewDay } from '../new-day.js'
 import { roost } from '../roost.js'
 import { addressOf, routeOf } from '../route.js'
 import { writeLine } from '../sidebar/conversation-row.js'
@@ -59,6 +60,7 @@ export class ThreadList extends Follower {
       arrowKeys(event, [...this.querySelectorAll('a')]))
     this.untilRemoved(
       listen(routeOf(this), 'change', () => this.#draw()),
+      onNewDay(() => this.#draw()),
       roost.conversations().on('change', () => this.#draw()),
       roost.on('status', status => status === 'online' && this.#problem && void this.#loadMore()),
       () => this.#threads?.close())
@@ -136,7 +138,7 @@ function drawRow(link, { id, conversationId, root, replies, unread: count, menti
   link.toggleAttribute('unread', count > 0)
   if (chat) /** @type {import('../avatar.js').UserAvatar} */ (avatar).show(chat)
   write(title, chat ? titleOf(chat) : '')
-  write(badge, count ? `${mentions ? '@ ' : ''}${count > 999 ? '999+' : count}` : '')
+  write(badge, !count ? '' : mentions ? '@' : count > 999 ? '999+' : String(count))
   badge.classList.toggle('mention', mentions > 0)
   badge.ariaLabel = mentions ? t('{count} unread, you are mentioned', { count }) : t('{count} unread', { count })
   writeLine(line, root ? { by: speaker(chat?.type, root), words: [summary(root)] } : { words: [t('Earlier message')] })

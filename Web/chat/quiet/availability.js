@@ -1,0 +1,59 @@
+import { wideButton } from '../dialogs/dialog.js'
+import { Follower, element, write } from '../dom.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { statusOf } from '../text/summary.js'
+import { when } from '../text/time.js'
+import { editStatus } from './status.js'
+
+const HOUR_MS = 3_600_000
+const MORNING = 8
+
+/** The user's status and the buttons that pause notifications. They come first behind the user's own picture. */
+export class Availability extends Follower {
+  #status = element('span', { className: 'clip', dir: 'auto' })
+  #toggle = element('button', { type: 'button' })
+  #state = element('small', { role: 'status' })
+  /** @type {number | null} */
+  #until = null
+  #hasChosen = false
+
+  connectedCallback() {
+    const morning = element('button', { type: 'button', onclick: () => this.#pause(nextMorning()) },
+      t('Pause until morning'))
+    this.#toggle.onclick = () => this.#pause(this.#until ? null : roost.now() + HOUR_MS)
+    this.className = 'close-set'
+    this.append(wideButton('edit', this.#status, editStatus),
+      element('div', { className: 'pair' }, this.#toggle, morning), this.#state)
+    this.untilRemoved(roost.subscribe(() => this.#draw()))
+    // Without a connection, the buttons report the problem when they are pressed.
+    roost.settings().then(({ quietUntil = null }) => {
+      if (!this.#hasChosen) this.#until = quietUntil
+      this.#draw()
+    }, () => {})
+  }
+
+  #draw() {
+    if (this.#until && this.#until <= roost.now()) this.#until = null
+    write(this.#status, statusOf({ status: roost.me?.status }) || t('Set a status'))
+    write(this.#toggle, this.#until ? t('Resume') : t('Pause for an hour'))
+    write(this.#state, this.#until ? t('Paused until {time}', { time: when(this.#until, roost.now()) })
+      : t('A pause silences notifications and calls.'))
+  }
+
+  /** @param {number | null} quietUntil */
+  async #pause(quietUntil) {
+    if (!await attempt(roost.updateSettings({ quietUntil }))) return
+    this.#hasChosen = true
+    this.#until = quietUntil
+    this.#draw()
+  }
+}
+
+function nextMorning() {
+  const now = new Date(roost.now())
+  return now.setHours(now.getHours() < MORNING ? MORNING : MORNING + 24, 0, 0, 0)
+}
+
+customElements.define('roost-availability', Availability)
