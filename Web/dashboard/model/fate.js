@@ -35,7 +35,7 @@ export function arrivals(fate) {
 function atDevice({ user_id: user, device_id: device, acknowledged, came_later, explanation, online_since }, fate) {
   const isOrigin = user === fate.sender_id && device === fate.origin_device_id
   const state = isOrigin ? 'sent' : acknowledged ? 'has' : came_later ? 'later' : 'waits'
-  return { user, device, state, why: explanation, since: online_since }
+  return { user, device, state, why: state === 'has' ? 'has confirmed that it arrived' : explanation, since: online_since }
 }
 
 /**

@@ -1,18 +1,21 @@
+import { headline } from '../model/delivery.js'
+import { deviceName, ReadersDevices } from '../model/device-names.js'
 import { arrivals } from '../model/fate.js'
 import { html } from '../draw/elements.js'
-import { list } from '../draw/words.js'
 import { journey } from '../parts/journey.js'
 import { missing, toConversation, toNode, toUser } from '../parts/links.js'
 import { pushesOf } from '../parts/pushes.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
-const { section, h1, h2, p, code } = html
+const { section, h1, h2, p, code, bdi } = html
+const readersDevices = new ReadersDevices()
 
 /**
  * @typedef {import('../model/fate.js').Fate} Fate
  * @typedef {import('../model/fate.js').Arrival} Arrival
  * @typedef {(user: string) => string} Names
+ * @typedef {(user: string, device: string) => string} DeviceNames
  */
 
 /**
@@ -24,43 +27,43 @@ export const message = {
   every: 3,
   async load({ admin, people }, id) {
     const fate = /** @type {Fate} */ (await admin.get(`/admin/messages/${id}`))
-    const [names, pushes] = await Promise.all([
+    const [names, devices, pushes] = await Promise.all([
       people.names([fate.sender_id, ...fate.readers]),
+      readersDevices.load(admin, id, fate.devices),
       admin.getIfThere(`/admin/messages/${id}/push`),
     ])
-    return { fate, names, pushes: pushes?.devices }
+    return { fate, names, devices, pushes: pushes?.devices }
   },
   draw(_, loaded, id) {
     if (!loaded) return null
     const fate = /** @type {Fate} */ (loaded.fate)
     const name = /** @type {Names} */ ((user) => loaded.names.get(user) ?? user)
+    const nameOfDevice = /** @type {DeviceNames} */ ((user, id) => deviceName(id, loaded.devices.get(user) ?? []))
     const all = arrivals(fate)
     const conversation = toConversation(fate.conversation_id, 'this conversation')
     return [
-      h1({ class: 'title' }, headline(all, name)),
-      p(`Entry ${fate.seq} of `, conversation, '. ', code({ class: 'id' }, id)),
-      journey(fate, all, name(fate.sender_id)),
+      h1({ class: 'title' }, headline(all, name, nameOfDevice)),
+      p('A message in ', conversation, '.'),
+      journey(fate, all, name(fate.sender_id), nameOfDevice(fate.sender_id, fate.origin_device_id)),
       section(
         h2('Who has it'),
-        arrivalsTable(all, name, loaded.pushes),
+        arrivalsTable(all, name, nameOfDevice, loaded.pushes),
         p({ class: 'hint' }, 'Who is missing here was not a member of the conversation when it was sent.'),
       ),
       section(h2(`Stored in partition ${fate.partition}, led by ${fate.leader}`), copiesTable(fate)),
+      p({ class: 'hint' }, `It is entry ${fate.seq} of its conversation. `, code({ class: 'id' }, id)),
     ]
   },
 }
 
-/** @param {Arrival[]} all @param {Names} name */
-function headline(all, name) {
-  const waiting = [...new Set(all.filter(({ state }) => state === 'waits').map(({ user }) => name(user)))]
-  return waiting.length ? `Not yet delivered to ${list(waiting, 4)}` : 'Delivered to everybody'
-}
-
-/** @param {Arrival[]} all @param {Names} name @param {import('../parts/pushes.js').Pushes[]} [pushes] */
-const arrivalsTable = (all, name, pushes) =>
+/**
+ * @param {Arrival[]} all @param {Names} name @param {DeviceNames} nameOfDevice
+ * @param {import('../parts/pushes.js').Pushes[]} [pushes]
+ */
+const arrivalsTable = (all, name, nameOfDevice, pushes) =>
   tableOf('Devices of those who may read it', all, ({ user, device }) => `${user} ${device}`, {
     Reader: ({ user }) => toUser(user, name(user)),
-    Device: ({ device }) => device ?? '–',
+    Device: ({ user, device }) => (device ? bdi({ title: device }, nameOfDevice(user, device)) : '–'),
     'Has it': ({ state }) => ({ waits: missing('not yet'), sent: 'sent it', has: 'yes', later: 'came later' })[state],
     Why: ({ why, since }) => [why, since && [' (online since ', time(since), ')']],
     Push: ({ user, device, state }) =>

@@ -1,5 +1,5 @@
 import { deleteAccount, logOut, markAsBot } from '../model/actions.js'
-import { isID } from '../model/people.js'
+import { deviceName } from '../model/device-names.js'
 import { link, readmit, unlink } from '../model/sign-on.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
@@ -91,10 +91,7 @@ const waiting = (/** @type {number} */ messages) => (messages ? missing(count(me
 /** @param {Device[]} devices @param {import('../parts/pushes.js').Pushes[]} [pushes] */
 const devicesTable = (devices, pushes) =>
   tableOf('Devices', devices, (device) => device.device_id, {
-    Device: ({ device_id: id, name }) => {
-      const isClear = name && devices.filter((other) => other.name === name).length === 1
-      return bdi({ title: id }, isClear ? name : name || isID(id) ? `${name ?? 'A browser'} (${id.slice(-4)})` : id)
-    },
+    Device: ({ device_id: id }) => bdi({ title: id }, deviceName(id, devices)),
     'Connected to': (device) => (device.node_id ? toNode(device.node_id) : 'not connected'),
     'Waiting messages': ({ pending }) =>
       pending === null ? 'not known while a partition has no leader' : waiting(pending),

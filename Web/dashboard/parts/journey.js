@@ -9,14 +9,15 @@ const { ol, li, strong, span } = html
  * @param {import('../model/fate.js').Fate} fate
  * @param {import('../model/fate.js').Arrival[]} arrivals
  * @param {string} sender
+ * @param {string} device the name of the device that sent it
  */
-export function journey(fate, arrivals, sender) {
+export function journey(fate, arrivals, sender, device) {
   const stored = fate.replicas.filter((replica) => replica.holds).length
   const others = arrivals.filter(({ state }) => state === 'has' || state === 'waits')
   const reached = others.filter(({ state }) => state === 'has').length
   return ol(
     { class: 'journey' },
-    station('good', 'Sent', [time(fate.sent_at), ` by ${sender}, from ${fate.origin_device_id}`]),
+    station('good', 'Sent', [time(fate.sent_at), ` by ${sender}, from ${device.replace(/^A browser/, 'a browser')}`]),
     station(stored * 2 > fate.replicas.length ? 'good' : 'warn', 'Stored', [
       `on ${stored} of ${fate.replicas.length} nodes`,
     ]),
