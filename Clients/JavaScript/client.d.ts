@@ -216,6 +216,11 @@ export class Roost implements Live<RoostState> {
    */
   forward(message: Message, conversationId: string): Promise<Message>
   /**
+   * Asks a node for some messages of a conversation, which need not be open. They come oldest first, without those that
+   * are gone or that the user may not read. They are copies: see the events `gone` and `edited`.
+   */
+  fetchMessages(conversationId: string, seqs: number[]): Promise<Message[]>
+  /**
    * Asks a node what a link leads to, for the `preview` of a draft. Null if the page gives none or previews are off.
    * If they are off, it does not ask again for an hour.
    * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.

@@ -17,7 +17,7 @@ import { storeName } from './nodes.js'
 import { previewLink } from './previews.js'
 import { agentTokensOf } from './programs.js'
 import { disablePush, enablePush } from './push.js'
-import { search, searchPage } from './search.js'
+import { fetchMessages, search, searchPage } from './search.js'
 import { secondFactorOf } from './second-factor.js'
 import { devices, nameDevice, settings, updateProfile, updateSettings } from './settings.js'
 import { teamOf } from './team.js'
@@ -229,6 +229,9 @@ export class Roost extends Live {
 
   /** @param {import('../client').Message} message @param {string} id */
   forward(message, id) { return forward(this.#core, message, id) }
+
+  /** @param {string} id @param {number[]} seqs */
+  fetchMessages(id, seqs) { return fetchMessages(this.#core, id, seqs) }
 
   /** @param {string} text @param {import('../client').SearchOptions} options */
   search(text, options = {}) { return search(this.#core, text, options) }

@@ -39,6 +39,21 @@ export async function selected({ catalog, state, views }, id, which, { cursor, l
   return { messages, cursor: page[size - 1]?.seq ?? null }
 }
 
+const SEQS_PER_REQUEST = 50
+
+/**
+ * The messages with these seqs that are still there, oldest first.
+ * @param {import('./core.js').Core} core @param {string} id @param {number[]} seqs
+ */
+export async function fetchMessages({ catalog, state, views }, id, seqs) {
+  const [wanted, asked] = [[...new Set(seqs)], state.recent.heard]
+  const found = []
+  while (wanted.length) found.push(...await catalog.messages(id, { seqs: wanted.splice(0, SEQS_PER_REQUEST).join() }))
+  if (found.length) await catalog.know(id)
+  return state.upToDate(found, asked).filter(each => !each.deleted && views.isThere(each))
+    .sort((one, other) => one.seq - other.seq).map(each => views.message(each))
+}
+
 /** So many of a conversation's latest messages are searched for replies whose root is missing. */
 const LATEST = 100
 const MAX_THREADS = 20
