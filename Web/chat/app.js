@@ -6,6 +6,7 @@ import { explain } from './errors.js'
 import { direction, loadLanguage, locale, t, translate } from './language.js'
 import { loadMarkup } from './markup.js'
 import { unsubscribe } from './notifications.js'
+import { keepInstallPrompt } from './phone/installable.js'
 import { recover, reloadOnceServed } from './recover.js'
 import { OPTIONS, roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
@@ -64,6 +65,7 @@ showLogo(signIn.querySelector('img'), 'src')
 // The chat needs these next, and asks again if they fail.
 Promise.allSettled([loadMarkup(''), loadStyles()])
 followUpdates()
+keepInstallPrompt()
 loadLanguage().then(() => {
   Object.assign(document.documentElement, { lang: locale, dir: direction() })
   translate(document.body)

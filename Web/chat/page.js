@@ -6,6 +6,7 @@ import { element } from './dom.js'
 import { RoostChat } from './element.js'
 import { offerNotifications } from './notification-offer.js'
 import { keepPage } from './offline.js'
+import { startAsApp } from './phone/start.js'
 import { roost } from './roost.js'
 import { leadToField, useShortcut } from './shortcuts.js'
 import { mayInvite } from './team/current.js'
@@ -31,8 +32,9 @@ chat.addEventListener('settings', event => {
 })
 chat.addEventListener('ready', () => {
   const ofTeam = mayInvite() ? ['../team/page'] : []
-  preload('account', '../notify', '../second-factor/settings', ...ofTeam).then(keepPage).catch(() => {})
+  preload('account', '../phone/share', '../notify', '../second-factor/settings', ...ofTeam).then(keepPage).catch(() => {})
 })
+chat.addEventListener('ready', () => startAsApp(chat).catch(() => {}), { once: true })
 addEventListener('keydown', event => {
   const frame = chat.shadowRoot?.firstElementChild
   if (frame && event.target === document.body && !leadToField(event, frame)) useShortcut(event, frame)

@@ -74,7 +74,8 @@ async function keepVersion(page, files, needed) {
   const statusOf = async (/** @type {string} */ name) => (await fetch(files + name)).status
   if ((await Promise.all(needed.map(statusOf))).some(status => status !== 200)) throw new Error('a file is missing')
   await Promise.all(used.map(statusOf))
-  await Promise.all(['manifest.webmanifest', 'icon.svg'].map(name => cache.delete(HERE + name)))
+  const icons = ['icon.svg', 'icons/192.png', 'icons/512.png', 'icons/maskable.png']
+  await Promise.all(['manifest.webmanifest', ...icons].map(name => cache.delete(HERE + name)))
   // On a full disk, the next start goes to the node.
   await cache.put(HERE, page).catch(() => cache.delete(HERE))
 }

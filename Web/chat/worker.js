@@ -24,6 +24,7 @@ addEventListener('activate', event => event.waitUntil(clients.claim()))
 addEventListener('fetch', event => {
   const { method, url } = event.request
   const { scope } = registration
+  if (method === 'POST' && url === `${scope}share`) return event.respondWith(keepShared(event.request))
   // At any depth, since other nodes or clusters may have a path below this one.
   const isData = /(^|\/)(api|files)\//.test(url.slice(scope.length))
   if (method !== 'GET' || !url.startsWith(scope) || isData) return
@@ -32,6 +33,16 @@ addEventListener('fetch', event => {
   if (url === scope && !isPage) return
   event.respondWith((VERSION.test(url.slice(scope.length)) ? versioned : newest)(event.request))
 })
+
+/** Stores what the system's Share menu has posted for `phone/share.js`, and opens the page. No node sees it. */
+async function keepShared(request) {
+  const cache = await caches.open(CACHE)
+  const headers = { 'content-type': request.headers.get('content-type'), 'shared-at': Date.now() }
+  // If the files do not fit on the disk, an empty body lets the page say that sharing has failed.
+  await request.blob().then(form => cache.put('shared', new Response(form, { headers })))
+    .catch(() => keep(cache, 'shared', new Response('', { headers })))
+  return Response.redirect(registration.scope, 303)
+}
 
 async function versioned(request) {
   const [cache, key] = [await caches.open(CACHE), new URL(request.url).pathname]
@@ -74,8 +85,8 @@ async function newest(request) {
   const cache = await caches.open(CACHE)
   const copy = await cache.match(key)
   if (isPage) hasFailed = false
-  // The manifest and its icon have no version. The page drops their copies when it updates itself.
-  const page = isPage ? copy?.clone() : /(webmanifest|icon\.svg)$/.test(key) && await cache.match(registration.scope)
+  // The manifest and its icons have no version. The page drops their copies when it updates itself.
+  const page = isPage ? copy?.clone() : /\.(webmanifest|svg|png)$/.test(key) && await cache.match(registration.scope)
   if (copy && (hasFailed || (page && VERSION.test(await page.text())))) return copy
   const fallBack = () => {
     hasFailed = true

@@ -12,6 +12,7 @@ import { isFixedPoll, isText, kindOf, leads, mayRestrict, nameOf, summary } from
 import { closeWith } from './close-with.js'
 import { current, isInMain } from './gone.js'
 import { FAVOURITES, react } from './reacting.js'
+import { mayWriteTo } from './unstarted-chat.js'
 
 /** All that one may do to a message: reactions first, the rest by how often it is wanted. */
 export function messageMenu(chat, message, place, actions) {
@@ -52,6 +53,8 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     there && chat.conversation.canSend && !chat.rootSeq && roost.hasThreads !== false &&
       ['thread', t('Reply in thread'), openThread],
     isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
+    there && type !== 'self' && !routeOf().isFixed && mayWriteTo(roost.me) &&
+      ['save', t('Save for later'), () => show('../saved/save', message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],

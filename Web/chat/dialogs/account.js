@@ -4,6 +4,7 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { note, noteAfterReload } from '../notes.js'
 import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications.js'
+import { installButton } from '../phone/install.js'
 import { roost } from '../roost.js'
 import { codeField } from '../second-factor/enrol.js'
 import { SHORTEST_PASSWORD } from '../sign-in.js'
@@ -24,6 +25,7 @@ export function show() {
     section(t('Notifications'), () => element('div', {}, notifications(), sound())),
     section(t('Agents'), () => showDialog('../programs/agents')),
     ...hasPassword ? [section(t('Password'), password), factor, section(t('Delete account'), deletion)] : [],
+    installButton(),
     element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
 }
 

@@ -4,7 +4,7 @@ import { richText } from '../text/rich-text.js'
 import { openDialog } from './dialog.js'
 
 /** How to format a message, and what the keys do. */
-export function show() {
+export function show(hasKeys = true) {
   const control = /Mac|iP/.test(navigator.platform) ? '⌘' : t('Ctrl')
   const formats = [
     [`*${t('bold')}*`, 'B'], [`_${t('italic')}_`, 'I'], [`~${t('struck')}~`, '⇧ X'], [`\`${t('Code')}\``, 'E'],
@@ -16,6 +16,9 @@ export function show() {
     [t('Formatting and keys'), `${control} /`],
   ].map(([what, key]) => row(what, '', key))
   const others = [row(t('Code block'), '```'), row(t('Notify everybody'), '@all'), row('🎉', ':tada:')]
+  if (!hasKeys) {
+    return void openDialog(t('Formatting'), element('ul', { className: 'help without-keys' }, ...formats, ...others))
+  }
   openDialog(t('Formatting and keys'),
     element('small', {}, t('Type the signs, or select words and press the keys.')),
     element('ul', { className: 'help' }, ...formats, ...others), element('ul', { className: 'help' }, ...keys))

@@ -1,3 +1,4 @@
+import { isMapLink } from '../phone/map-link.js'
 import { targetOf } from '../text/links.js'
 import { parse } from '../text/parse.js'
 
@@ -22,5 +23,5 @@ export function firstLink(text) {
   const link = parse(text).find(({ kind }) => kind === 'link')
   const address = link && targetOf(link.text)
   const url = address && webAddress(address)
-  return url && !url.username && !url.password ? address : null
+  return url && !url.username && !url.password && !isMapLink(url.href) ? address : null
 }
