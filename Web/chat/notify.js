@@ -7,6 +7,7 @@ import { isUnread, whichAreRead } from './threads/unread-replies.js'
 
 /** How old the list of blocked people may be, except for a mention. */
 const BLOCKS_MAX_AGE_MS = 60_000
+const NAME_TIMEOUT_MS = 10_000
 
 /** @type {{ askedAt: number, people: Promise<{ id: string }[]> }} */
 let blocks = { askedAt: -Infinity, people: Promise.resolve([]) }
@@ -23,7 +24,20 @@ export async function notificationOf(message, conversation) {
   await wordsReady(message)
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
   const body = message.expiresAt ? t('Disappearing message') : summary(message)
-  return { title: origin(message, conversation), body: isInMain(message) ? body : `${t('In a thread')}: ${body}` }
+  const sender = message.sender.name ? message.sender : await withName(message.sender)
+  return { title: origin({ sender }, conversation), body: isInMain(message) ? body : `${t('In a thread')}: ${body}` }
+}
+
+/**
+ * Waits for the name of a sender who is new to this device, because a notification is not redrawn when it arrives.
+ * @param {import('/client.js').User} sender
+ */
+function withName(sender) {
+  let stop = () => {}
+  return new Promise(resolve => {
+    stop = roost.watchPerson(sender.id, person => person.name && resolve(person))
+    setTimeout(resolve, NAME_TIMEOUT_MS, { ...sender, name: t('Somebody') })
+  }).finally(stop)
 }
 
 /**
