@@ -180,6 +180,9 @@ def test_a_team_moves_to_another_cluster(team, ann, bob, group):
     invite = ann.call("POST", "/team/invites", {"guest": True, "conversation_ids": [group, gone]})
     for change in {"guest": True}, {"guest": False, "role": "admin"}, {"role": "user"}:
         ann.call("PUT", f"/team/people/{bob.id}", change)
+    # A former guest joins the default groups. Once he is removed, an import must not add him again.
+    until(lambda: ann.call("GET", f"/conversations/{lobby}")["member_count"] == 2)
+    ann.call("POST", f"/conversations/{lobby}/members", {"action": "remove", "user_ids": [bob.id]})
     ann.call("PUT", f"/team/people/{gus.id}", {"guest": True})
     key, codes = enrol(gus)
     assert post(team, "login", username=gus.username, code=codes[0]) == 200
