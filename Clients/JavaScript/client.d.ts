@@ -59,6 +59,8 @@ export interface RoostOptions {
    * opened, and listeners do not get what was left out. The counts are right either way. Default: no limit.
    */
   backlog?: number
+  /** Turns on the event `notice`. All tabs that share a store need the same value. */
+  notices?: boolean
   /** Where messages are kept on this device. Default: in browsers IndexedDB, apart for each path; else memory. */
   store?: Store
 }
@@ -114,10 +116,15 @@ export class Roost implements Live<RoostState> {
   /** The token has ended and there is no other: show the sign-in. */
   on(event: 'signedOut', listener: () => void): () => void
   /**
-   * A message of somebody else has arrived, once on this device: for notifications, and for programs that answer. A
+   * A message of somebody else has arrived, once on this device, as programs that answer need it. A
    * streamed one comes when it has ended. Replies in threads come too: answer there with `thread: message.thread`.
    */
   on(event: 'message', listener: (message: Message, conversation: Conversation) => void): () => void
+  /**
+   * A message should chime or notify, by the rules of pushes. It needs the option `notices`, and comes at most once for
+   * a message, in one tab. A message that is `mine` is a reminder.
+   */
+  on(event: 'notice', listener: (message: Message, conversation: Conversation) => void): () => void
   /**
    * Messages were deleted or cleared. The client's own objects follow by themselves; this is for copies that the
    * application holds, such as search results. Copies also have to go at their `expiresAt`.
@@ -238,6 +245,20 @@ export class Roost implements Live<RoostState> {
   fileURL(attachment: Attachment | LinkPreview, options?: { fresh?: boolean }): Promise<string>
   /** The same for an `avatar` that is an uploaded photo; null for any other. One has to be signed in. */
   avatarURL(avatar: string | null, options?: { fresh?: boolean }): Promise<string | null>
+
+  // -- scheduled messages, which need a connection, and reject with `unsupported` if the nodes are older than 1.4
+
+  /**
+   * Uploads the files, and has the cluster send the message at its time. In the `self` conversation it is a reminder.
+   * Rejects like a send, and with `limit_exceeded` if the user has 100 already.
+   */
+  schedule(conversationId: string, content: Json, options: ScheduleOptions): Promise<ScheduledMessage>
+  /** Those of all conversations, earliest first. Ask again when the values of a conversation's `scheduled` change. */
+  scheduled(): Promise<ScheduledMessages>
+  /** What is left out stays as it is in `item`. A failed one needs a new `at`. Rejects with `already_sent`. */
+  reschedule(item: ScheduledMessage, change?: ScheduleChange): Promise<ScheduledMessage>
+  /** Rejects with `already_sent`. */
+  unschedule(item: Pick<ScheduledMessage, 'conversationId' | 'id'>): Promise<void>
 
   // -- calls
 
@@ -398,7 +419,7 @@ export interface ConversationsState {
   hasMore: boolean
   /** Unread messages in the main lines of those that are loaded, and neither muted nor archived. */
   unread: number
-  /** As `unread`, but with the replies in the threads that one follows: for a badge. */
+  /** The sum of `badge` over the same conversations. */
   totalUnread: number
   /** Unread replies in the threads that one follows, in all conversations that are loaded. */
   threadUnread: number
@@ -427,6 +448,8 @@ declare class Conversations implements Live<ConversationsState> {
   markRead(conversationId: string, options?: { threads?: boolean }): void
   /** `until`: milliseconds since 1970, by `roost.now()`; true: for ever; false: not any more. */
   mute(conversationId: string, until?: number | boolean): Promise<void>
+  /** Null follows `me.notify`. Rejects with `unsupported` if the nodes are older than 1.4. */
+  setNotify(conversationId: string, notify: NotifyLevel | null): Promise<void>
   archive(conversationId: string, archived?: boolean): Promise<void>
   pin(conversationId: string, pinned?: boolean): Promise<void>
   /** Removes all messages there are by now, for oneself, on all devices. */
@@ -480,6 +503,12 @@ export interface Conversation extends Rules {
   readonly threadMentions: number
   /** All that is unread in the main line and in those threads. A reply that is in both counts once. */
   readonly totalUnread: number
+  /** The part of `totalUnread` that counts under its level, which is `notify ?? me.notify`. Muting leaves it alone. */
+  readonly badge: number
+  /** Null if it follows the account. */
+  readonly notify: NotifyLevel | null
+  /** How many scheduled messages the user has here; null if none. */
+  readonly scheduled: { readonly waiting: number; readonly failed: number; readonly changedAt: number } | null
   /** Who is typing right now, without oneself. */
   readonly typing: User[]
   readonly muted: boolean
@@ -504,6 +533,9 @@ export interface Conversation extends Rules {
    */
   readonly deleted: boolean
 }
+
+/** Under `mentions`, only direct chats, reminders, mentions and followed threads notify and count in the badge. */
+export type NotifyLevel = 'all' | 'mentions'
 
 export type Role = 'owner' | 'admin' | 'member'
 
@@ -890,6 +922,33 @@ export interface Draft {
   meta?: { [key: string]: Json }
 }
 
+export interface ScheduleChange extends Omit<Draft, 'files' | 'replyTo'> {
+  /** By `roost.now()`, at most 366 days ahead. Up to a minute in the past means now. */
+  at?: Date | number
+  /** Replaces all files. To keep some, include them from the item's `attachments`. */
+  files?: ArrayLike<Blob | FileDraft | Attachment>
+  /** A message that has been accepted. Null removes the quote. */
+  replyTo?: Message | null
+}
+
+export interface ScheduleOptions extends Omit<ScheduleChange, 'text' | 'content'> {
+  at: Date | number
+  /** A UUID for the message. Scheduling with the same id again replaces it, so a failed request can be repeated. */
+  id?: string
+}
+
+/** A message as it will be sent, with the same `id`. It is a copy, and does not update by itself. */
+export interface ScheduledMessage extends Omit<Message, 'state'> {
+  readonly at: number
+  /** If it has `failed`, `error` says why, such as `not_member`, `silenced`, `blocked` or `overdue`. */
+  readonly state: 'waiting' | 'failed'
+  /** The message in the protocol's form, from which `reschedule` takes what stays. */
+  readonly fields: { readonly [name: string]: any }
+}
+
+/** With `incomplete`, a part of the cluster is down, so some may be missing. */
+export type ScheduledMessages = ScheduledMessage[] & { incomplete?: true }
+
 type Texts = AsyncIterable<string | null | undefined> | Iterable<string>
 
 /** An iterator is closed at its next piece after the end. A function gets a signal that is aborted at once. */
@@ -974,6 +1033,8 @@ export interface Message {
   readonly reactions: Reaction[]
   readonly pinned: boolean
   readonly forwarded: boolean
+  /** The cluster has sent it at a time that its sender chose. */
+  readonly scheduled: boolean
   /** Its sender wants nobody to be notified of it. */
   readonly silent: boolean
   /** When it disappears. */
@@ -1118,6 +1179,8 @@ export interface ProfileChange {
   /** At most 256 characters. */
   about?: string | null
   status?: Partial<UserStatus> | null
+  /** Rejects with `unsupported` if the nodes are older than 1.4. */
+  notify?: NotifyLevel
   meta?: Json
 }
 
@@ -1147,6 +1210,8 @@ export interface Me extends User {
   readonly role: string
   /** The size of the largest file that one can send: 0 if uploads are off, and null until a node has told it. */
   readonly maxFileBytes: number | null
+  /** The level of the conversations that have none of their own. */
+  readonly notify: NotifyLevel
   /** Nothing should chime or notify now. */
   readonly quiet: boolean
   /** The address of the operator's meeting server, with `{room}` in place of a room's name. */

@@ -9,6 +9,7 @@ export { Roost } from './client/roost.js'
 import './client/account.js'
 import './client/archive.js'
 import './client/backoff.js'
+import './client/badge.js'
 import './client/blob-records.js'
 import './client/blocks.js'
 import './client/bookmark.js'
@@ -48,6 +49,7 @@ import './client/memo.js'
 import './client/message-list.js'
 import './client/message-view.js'
 import './client/nodes.js'
+import './client/notices.js'
 import './client/operations.js'
 import './client/outbox.js'
 import './client/own-changes.js'
@@ -92,5 +94,6 @@ onDemand.streaming = () => import('./client/streaming.js')
 onDemand.calls = () => import('./client/calls/calls.js')
 onDemand.lease = () => import('./client/lease.js')
 onDemand.webPush = () => import('./client/web-push.js')
+onDemand.scheduling = () => import('./client/scheduling.js')
 onDemand.thread = () => import('./client/thread.js')
 onDemand.threadList = () => import('./client/thread-list.js')

@@ -1,4 +1,4 @@
-import { unlessRetryable } from './errors.js'
+import { notifyUnsupported, unlessRetryable } from './errors.js'
 import { sayRead, seeing } from './reading.js'
 import { isEvent } from './timeline.js'
 
@@ -42,7 +42,9 @@ export class Catalog {
    * @param {string} path below `/conversations` @param {Partial<ConversationRecord>} change
    */
   async change(path, change) {
-    this.learn([await this.#core.http.put(`/conversations/${path}`, change)])
+    const changed = await this.#core.http.put(`/conversations/${path}`, change)
+    this.learn([changed])
+    if ('notify' in change && !('notify' in changed)) throw notifyUnsupported()
   }
 
   /**

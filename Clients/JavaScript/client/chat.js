@@ -69,8 +69,8 @@ export class Chat extends MessageList {
     if (upTo?.threads) markThread(this.#core, this.id, 0, state.conversations.get(this.id)?.last_seq ?? 0)
     if (!upTo?.seq) return catalog.markRead(this.id)
     if (upTo.id && !this.#core.operations.target(this.id, { id: upTo.id, seq: upTo.seq }).seq) return
-    const { readSeq, unread } = this.conversation
-    const after = (/** @type {number} */ seq) => this.messages.filter(each => countsAfter(each, seq)).length
+    const { readSeq, unread, type } = this.conversation
+    const after = (/** @type {number} */ seq) => this.messages.filter(each => countsAfter(each, seq, type)).length
     const unloaded = this.hasNewer ? Math.max(0, unread - after(readSeq)) : 0
     catalog.markRead(this.id, upTo.seq, after(upTo.seq) + unloaded)
   }

@@ -101,7 +101,8 @@ export class Connection {
     // The token is another user's. That has ended this connection, and they get their own.
     if (before && before !== user.user_id && core.isWanted) core.join()
     const device_id = await core.account.deviceId()
-    const features = `changes,signals,streams,polls,calls,buttons,state${core.isLean ? ',lean' : ''}`
+    const features = `changes,signals,streams,polls,calls,buttons,state${core.isLean ? ',lean' : ''}` +
+      (core.notices.isWanted ? ',notices' : '')
     const query = queryOf({ device_id, features, start: this.owner.start(), backlog: core.backlog })
     return `/api/ws/${user.user_id}${query}`
   }

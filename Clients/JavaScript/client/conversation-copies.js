@@ -1,3 +1,4 @@
+import { withFewerMentions } from './badge.js'
 import { erased, newer, without } from './copies.js'
 import { uncounted } from './expiring.js'
 
@@ -10,6 +11,8 @@ import { uncounted } from './expiring.js'
 
 const FORMER_FIELDS =
   ['unsure', 'counted', 'counted_at', 'outlasting', 'whole_to', 'described_to', 'held_by', 'seen_to']
+/** Nodes leave these out of a copy with counts while there is nothing to count. */
+const SPARSE_FIELDS = ['priority_unread', 'scheduled']
 
 /**
  * Returns a conversation after another copy of it has come. A copy may lack the members, and that of a conversation
@@ -18,7 +21,7 @@ const FORMER_FIELDS =
  */
 export function merged(known, told) {
   const { revision = known?.revision ?? 0, members_revision: membersRevision = revision } = told
-  const both = revision >= (known?.revision ?? 0) ? { ...known, ...told } : { ...told, ...known }
+  const both = revision >= (known?.revision ?? 0) ? overlaid(known, told) : overlaid(told, known)
   // A deleted group stays in memory, so that a late answer cannot bring it back.
   if (both.deleted) return { ...both, left: true, members: [], member_count: 0, cleared_to: Number.MAX_SAFE_INTEGER }
   const hasNewerMembers = !known || (told.members && membersRevision >= (known.members_revision ?? 0))
@@ -26,6 +29,10 @@ export function merged(known, told) {
     : isLeanRow(told) ? withMember(known, told.members[0]) : { ...told, members_revision: membersRevision }
   return { ...both, members, members_revision, cleared_to: Math.max(known?.cleared_to ?? 0, told.cleared_to ?? 0) }
 }
+
+/** @param {ConversationRecord | undefined} older @param {ConversationRecord | undefined} later */
+const overlaid = (older, later) => /** @type {ConversationRecord} */ (
+  { ...(older && later?.unread !== undefined ? without(older, SPARSE_FIELDS) : older), ...later })
 
 /**
  * Whether a copy has only the user's own membership.
@@ -48,16 +55,16 @@ function withMember(known, own) {
  * @returns {ConversationRecord}
  */
 export function withMessage(conversation, message, me) {
-  const { seq, sent_at, sender_id, thread, call, agent, deleted } = message
+  const { seq, sent_at, sender_id, thread, call, agent, scheduled, deleted } = message
   const { last_seq, active_at = 0, unread = 0, total_unread: total, own_read: own } = conversation
   if (seq <= last_seq) return withCopy(conversation, message)
-  if (thread || call || agent || deleted) return { ...conversation, last_seq: seq }
+  if (thread || call || agent || scheduled || deleted) return { ...conversation, last_seq: seq }
   const more = sender_id === me ? -unread : 1
   return {
     ...conversation, last_seq: seq, last_message: message, active_at: Math.max(active_at, sent_at),
     unread: unread + more,
     ...(total !== undefined && { total_unread: total + more }),
-    ...(sender_id === me && { read_seq: seq, mentions: 0 }),
+    ...(sender_id === me && { read_seq: seq, ...withFewerMentions(conversation, 0) }),
     ...(own?.unread !== undefined && { own_read: { ...own, unread: own.unread + 1 } }),
   }
 }
@@ -102,6 +109,7 @@ export function expired(conversation, now) {
 export function withoutSeqs(known) {
   const conversation = without(known, [
     'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'read_by_all', 'delivered_to_all', 'deleted',
+    ...SPARSE_FIELDS,
   ])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }

@@ -23,7 +23,7 @@ export class Conversations extends Live {
       loaded: state.hasList || state.cursor !== undefined,
       hasMore: state.cursor !== null,
       unread: audible.reduce((sum, { unread }) => sum + unread, 0),
-      totalUnread: audible.reduce((sum, { totalUnread }) => sum + totalUnread, 0),
+      totalUnread: audible.reduce((sum, { badge }) => sum + badge, 0),
       threadUnread: items.reduce((sum, { threadUnread }) => sum + threadUnread, 0),
     }
   }
@@ -63,6 +63,11 @@ export class Conversations extends Live {
   mute(id, until = true) {
     const seconds = typeof until === 'number' ? until / 1_000 : until ? FOREVER : null
     return this.#set(id, { muted_until: seconds })
+  }
+
+  /** @param {string} id @param {import('../client').NotifyLevel | null} notify */
+  setNotify(id, notify) {
+    return this.#set(id, { notify })
   }
 
   /** @param {string} id */

@@ -10,6 +10,7 @@ import { Http } from './http.js'
 import { Leader } from './leader.js'
 import { Listing } from './listing.js'
 import { Nodes } from './nodes.js'
+import { Notices } from './notices.js'
 import { Operations } from './operations.js'
 import { People } from './people.js'
 import { restore } from './records.js'
@@ -30,6 +31,7 @@ import { WriteBuffer } from './write-buffer.js'
  * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
+ * @property {(message: Message, conversation: Conversation) => void} noticed
  * @property {(load: () => Promise<import('../client').Press | null>) => Promise<void>} pressed
  * @property {(event: 'gone' | 'edited' | 'pinned', what: object) => void} outdated copies that the application may hold
  */
@@ -89,6 +91,7 @@ export class Core {
     this.listing = new Listing(this)
     this.rosters = new Rosters(this)
     this.blocks = new Blocks(this)
+    this.notices = new Notices(this, options.notices ?? false)
     this.expiry = new Expiry(this)
     this.operations = new Operations(this)
     this.files = new Files(this)
@@ -217,7 +220,7 @@ export class Core {
     switch (frame.op) {
       case 'cleared':
         this.buffer.abandon()
-        for (const part of [this.account, this.people, this.files]) part.forget()
+        for (const part of [this.account, this.people, this.files, this.notices]) part.forget()
         return frame.isForGood && this.operations.forgetAll()
       case 'welcome': return this.nodes.learn(frame.nodes ?? [])
       case 'me': case 'user': return this.people.learn(frame.user)

@@ -12,16 +12,23 @@ import { previewRecord } from './previews.js'
  * @param {Core} core @param {string} id of the conversation @param {import('../client').Draft} draft
  */
 export function send(core, id, draft, more = {}) {
-  const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta, files = [] } = draft
-  const { ttl, traceparent } = draft
+  const [fields, files] = [fieldsOf(core, id, draft), draft.files ?? []]
+  if (files.length === 0) return core.operations.perform('send', id, { ...fields, ...more })
+  return core.files.describe(Array.from(files))
+    .then(attachments => core.operations.perform('send', id, { ...fields, attachments }))
+}
+
+/**
+ * Returns the fields of a draft's `send`, without its files.
+ * @param {Core} core @param {string} id of the conversation @param {import('../client').Draft} draft
+ */
+export function fieldsOf(core, id, draft) {
+  const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta, ttl, traceparent } = draft
   const lifetime = ttl === undefined ? timerOf(core, id) : { ttl }
   const target = replyTo && core.operations.target(id, replyTo)
   const reply = { reply_to: target?.seq, target_id: target?.target_id }
   const extras = { ...threadOf(core, id, draft), ...extrasOf(draft), buttons: draft.buttons }
-  const fields = { type, content, ...reply, ...extras, mentions, silent, ...lifetime, meta, traceparent }
-  if (files.length === 0) return core.operations.perform('send', id, { ...fields, ...more })
-  return core.files.describe(Array.from(files))
-    .then(attachments => core.operations.perform('send', id, { ...fields, attachments }))
+  return { type, content, ...reply, ...extras, mentions, silent, ...lifetime, meta, traceparent }
 }
 
 /**

@@ -1,9 +1,10 @@
-/** These modules are only for bots, calls, pages without TLS, browsers that show notifications, and threads. */
+/** These modules are only for bots, calls, pages without TLS, notifications, scheduled messages and threads. */
 export const onDemand = {
   streaming: () => import('./streaming.js'),
   calls: () => import('./calls/calls.js'),
   lease: () => import('./lease.js'),
   webPush: () => import('./web-push.js'),
+  scheduling: () => import('./scheduling.js'),
   thread: () => import('./thread.js'),
   threadList: () => import('./thread-list.js'),
 }

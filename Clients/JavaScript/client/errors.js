@@ -25,6 +25,8 @@ export function unlessRetryable(error) {
 
 export const deletedGroup = () => new RoostError('unknown_conversation', 'the group was deleted', { status: 404 })
 
+export const notifyUnsupported = () => new RoostError('unsupported', 'notify needs Roost 1.4: upgrade the nodes')
+
 export const UNSUPPORTED = { code: 'unsupported', detail: 'threads and polls need Roost 1.2: upgrade the nodes' }
 
 export const unsupported = () => new RoostError(UNSUPPORTED.code, UNSUPPORTED.detail)

@@ -1,3 +1,5 @@
+import { withFewerMentions } from './badge.js'
+
 /**
  * Without a connection, no node tells that an unread message has expired. So a conversation lists the unread messages
  * that the device knows to expire, and lowers its counts by itself.
@@ -36,7 +38,7 @@ export function uncounted(conversation, now) {
     ...conversation,
     expiring: expiring.filter(({ at }) => at > now),
     unread: unread - gone.length,
-    mentions: Math.max(0, mentions - gone.filter(({ mentions_me }) => mentions_me).length),
+    ...withFewerMentions(conversation, Math.max(0, mentions - gone.filter(({ mentions_me }) => mentions_me).length)),
     ...(total_unread && { total_unread: total_unread - gone.length }),
     ...(own_read?.unread && { own_read: { ...own_read, unread: Math.max(0, own_read.unread - unseen) } }),
   }

@@ -41,11 +41,16 @@ export class Files {
    */
   async avatar(avatar) {
     if (!avatar || typeof avatar !== 'object') return avatar
+    return UPLOAD + (await this.upload(avatar)).file_id
+  }
+
+  /** @param {Blob | import('../client').FileDraft} draft @returns {Promise<AttachmentRecord>} */
+  async upload(draft) {
     const { http } = this.#core
-    const { blob, ...file } = await describe(avatar)
+    const { blob, ...file } = await describe(draft)
     const { file_id, upload } = await http.post('/files', file)
     await http.upload(upload, { body: blob, signal: new AbortController().signal, onProgress() {} })
-    return UPLOAD + file_id
+    return { ...file, file_id }
   }
 
   /** @param {string | null} avatar @param {boolean} fresh */

@@ -75,6 +75,7 @@ export class Hearing {
     const conversation = views.conversation(copy.conversation_id)
     if (record?.streaming) return false
     const isDue = record && views.isThere(record) && (isDelivered || !record.deleted) && record.sender_id !== state.me
+    if (record) this.#core.notices.arrived(record)
     if (isDue && conversation) await owner.arrived(views.message(record), conversation)
     return true
   }

@@ -192,6 +192,8 @@ export class Leader {
   /** @param {Frame} frame */
   #receive(frame) {
     const { op, time } = frame
+    this.#core.notices.hear(frame)
+    if (op === 'notice') return
     if (op === 'restored') return void (this.#emptied = this.#restored(frame.errors))
     // What is said about the pieces of a streamed answer is never stored, so it does not wait for the store.
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])

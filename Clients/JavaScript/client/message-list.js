@@ -45,6 +45,7 @@ export class MessageList extends Live {
 
   /** @returns {import('../client').MessageListState} */
   listState() {
+    const type = this.#core.state.conversations.get(this.id)?.type
     const [{ views }, { root }] = [this.#core, this.#timeline]
     const timeline = views.timeline(this.id, root)
     const messages = /** @type {Message[]} */ (timeline.filter(({ kind }) => !kind))
@@ -55,7 +56,7 @@ export class MessageList extends Live {
       timeline,
       members: this.#members.shown,
       typing: views.typing(this.id),
-      firstUnread: messages.find(each => countsAfter(each, after, root) && (each.seq ?? 0) <= upTo) ?? null,
+      firstUnread: messages.find(each => countsAfter(each, after, type, root) && (each.seq ?? 0) <= upTo) ?? null,
       hasOlder: this.#timeline.hasOlder,
       hasNewer: this.#timeline.hasNewer,
     }
@@ -251,7 +252,8 @@ export class MessageList extends Live {
 
 /**
  * Whether it is unread for somebody who has read the main line, or the thread of `root`, up to `readSeq`.
- * @param {Message} message @param {number} readSeq @param {number} [root]
+ * @param {Message} message @param {number} readSeq @param {string} [type] of its conversation @param {number} [root]
  */
-export const countsAfter = ({ seq, mine, deleted, thread, alsoInMain }, readSeq, root) =>
-  !mine && !deleted && (seq ?? 0) > readSeq && (!thread || alsoInMain || thread === root)
+export const countsAfter = ({ seq, mine, scheduled, deleted, thread, alsoInMain }, readSeq, type, root) =>
+  (!mine || (scheduled && type === 'self')) && !deleted && (seq ?? 0) > readSeq &&
+  (!thread || alsoInMain || thread === root)

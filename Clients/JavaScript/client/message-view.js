@@ -51,6 +51,7 @@ export function messageOf(record, sender, { me, blocked }, more) {
     reactions: reactionsOf(record),
     pinned: record.pinned ?? false,
     forwarded: record.forwarded ?? false,
+    scheduled: record.scheduled ?? false,
     silent: record.silent ?? false,
     expiresAt: record.deleted ? null : milliseconds(record.expires_at),
     meta: record.meta ?? null,

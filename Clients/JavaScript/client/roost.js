@@ -4,7 +4,7 @@ import { Chat } from './chat.js'
 import { Contacts } from './contacts.js'
 import { Conversations } from './conversations.js'
 import { Core } from './core.js'
-import { forward } from './drafts.js'
+import { fieldsOf, forward } from './drafts.js'
 import { environment, onDemand } from './environment.js'
 import { deletedGroup, RoostError, unsupported } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
@@ -14,7 +14,7 @@ import { Live } from './live.js'
 import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
 import { storeName } from './nodes.js'
-import { previewLink } from './previews.js'
+import { keptPreview, previewLink } from './previews.js'
 import { agentTokensOf } from './programs.js'
 import { disablePush, enablePush } from './push.js'
 import { fetchMessages, search, searchPage } from './search.js'
@@ -51,6 +51,7 @@ export class Roost extends Live {
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt) => this.#statusChanged(status, retryAt),
       arrived: (message, conversation) => this.emit('message', message, conversation),
+      noticed: (message, conversation) => this.emit('notice', message, conversation),
       pressed: async load => {
         const press = this.hasListeners('pressed') && await load()
         if (press) await this.emit('pressed', press)
@@ -229,6 +230,26 @@ export class Roost extends Live {
 
   /** @param {import('../client').Message} message @param {string} id */
   forward(message, id) { return forward(this.#core, message, id) }
+
+  /**
+   * @param {string} id @param {import('../client').Json} content @param {import('../client').ScheduleOptions} options
+   */
+  async schedule(id, content, options) { return (await this.#scheduling()).create(id, { ...options, content }) }
+
+  async scheduled() { return (await this.#scheduling()).list() }
+
+  /** @param {import('../client').ScheduledMessage} item @param {import('../client').ScheduleChange} change */
+  async reschedule(item, change = {}) { return (await this.#scheduling()).update(item, change) }
+
+  /** @param {{ conversationId: string, id: string }} item */
+  async unschedule(item) { await (await this.#scheduling()).delete(item) }
+
+  async #scheduling() {
+    // A browser remembers an import that has failed, so none is tried without a connection.
+    if (this.#core.http.isOffline) throw new RoostError('unreachable', 'there is no connection', { retryable: true })
+    const { Scheduling } = await onDemand.scheduling()
+    return new Scheduling(this.#core, { fieldsOf, keptPreview, newId, RoostError })
+  }
 
   /** @param {string} id @param {number[]} seqs */
   fetchMessages(id, seqs) { return fetchMessages(this.#core, id, seqs) }

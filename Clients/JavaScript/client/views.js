@@ -1,3 +1,4 @@
+import { badgeOf } from './badge.js'
 import { isCutOff } from './conversation-copies.js'
 import { erased, isInMain, isShown } from './copies.js'
 import { RoostError } from './errors.js'
@@ -52,7 +53,7 @@ export class Views {
     return this.#me.get(user, [known, quiet], () => ({
       ...known, meta: user.meta ?? null, role: user.role ?? 'user', maxFileBytes: user.max_file_bytes ?? null, quiet,
       groupCallUrl: user.group_call_url ?? null, hasPassword: user.has_password ?? true, totp: user.totp ?? false,
-      recoveryCodesLeft: user.recovery_codes_left ?? 0,
+      recoveryCodesLeft: user.recovery_codes_left ?? 0, notify: user.notify ?? 'all',
       resetLink: link
         ? { createdAt: Math.round(link.created_at * 1_000), creatorId: link.creator_id, used: link.used } : null,
     }))
@@ -223,8 +224,10 @@ export class Views {
     const typing = this.typing(id)
     const blocked = peer !== null && this.state.blocked.has(peer.id)
     const choices = [...this.state.choices].filter(choice => choice.id === id)
-    return this.#conversations.get(record, [peer, last, blocked, ...choices, ...names, '', ...typing], () => {
-      const { muted_until, archived = false, pinned = false } = Object.assign({}, record, ...choices)
+    const level = this.state.user?.notify ?? 'all'
+    return this.#conversations.get(record, [peer, last, blocked, level, ...choices, ...names, '', ...typing], () => {
+      const { muted_until, archived = false, pinned = false, notify = null } = Object.assign({}, record, ...choices)
+      const counts = reading(record)
       const member = record.members.find(({ user_id }) => user_id === this.state.me)
       const role = record.left ? null : member?.role ?? 'member'
       const [mutedUntil, silencedUntil] = [endOf(muted_until), endOf(record.silenced_until)]
@@ -238,7 +241,10 @@ export class Views {
         peer,
         lastMessage: last,
         activeAt: activeAt || Date.parse(record.created_at),
-        ...reading(record),
+        ...counts,
+        badge: badgeOf(record, notify ?? level, counts),
+        notify,
+        scheduled: scheduledOf(record),
         clearedTo: record.cleared_to ?? 0,
         typing,
         muted: mutedUntil !== null && mutedUntil > this.now(),
@@ -293,6 +299,10 @@ export class Views {
  * @param {MessageRecord} record
  */
 const leadsToReplies = record => !record.hidden && record.replies?.count
+
+/** @param {import('./wire').ConversationRecord} conversation */
+const scheduledOf = ({ scheduled, left }) => (scheduled && !left
+  ? { waiting: scheduled.waiting, failed: scheduled.failed, changedAt: milliseconds(scheduled.changed_at) ?? 0 } : null)
 
 /** @param {number | null | undefined} seconds until when something lasts */
 export const endOf = seconds => (seconds === FOREVER ? Infinity : milliseconds(seconds))

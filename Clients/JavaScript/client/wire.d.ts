@@ -1,7 +1,7 @@
 // What travels between a client and a node (docs/reference/client-protocol.md), and what is kept of it on this device:
 // the same objects, with a few fields of our own. Times are UNIX seconds, as the nodes give them.
 
-import type { Json } from '../client'
+import type { Json, NotifyLevel } from '../client'
 
 export interface MessageRecord {
   id: string
@@ -35,6 +35,7 @@ export interface MessageRecord {
   pinned?: boolean
   forwarded?: boolean
   silent?: boolean
+  scheduled?: boolean
   streaming?: boolean
   done?: boolean
   interrupted?: boolean
@@ -43,6 +44,16 @@ export interface MessageRecord {
   meta?: Record<string, Json>
   /** Makes this one of the conversation's events, with the fields of its `changed` frame, and not a message. */
   kind?: 'members' | 'conversation'
+}
+
+export interface ScheduledRecord {
+  id: string
+  conversation_id: string
+  at: number
+  state: 'waiting' | 'failed'
+  error?: Refusal | null
+  /** The fields of a send. */
+  message: Record<string, any>
 }
 
 export interface RepliesRecord {
@@ -105,6 +116,7 @@ export interface UserRecord {
   role?: string
   max_file_bytes?: number
   group_call_url?: string | null
+  notify?: NotifyLevel
   has_password?: boolean
   totp?: boolean
   recovery_codes_left?: number
@@ -159,6 +171,9 @@ export interface ConversationRecord {
   thread_unread?: number
   thread_mentions?: number
   total_unread?: number
+  priority_unread?: number
+  notify?: NotifyLevel | null
+  scheduled?: { waiting: number; failed: number; changed_at: number }
   own_read?: OwnRead
   /** Ours: the read marks of threads that no node may have yet, by root. */
   thread_marks?: Record<string, number>

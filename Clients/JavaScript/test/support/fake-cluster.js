@@ -21,6 +21,7 @@ export class FakeCluster {
   id = 'first'
   /** False: it is being upgraded, and sends neither revisions nor `updated`. */
   offersState = true
+  offersNotices = false
 
   constructor({ speed = 50 } = {}) {
     this.speed = speed
@@ -169,7 +170,7 @@ class FakeSocket {
       for (const other of cluster.sessions) if (other.user === this.user && other.device === this.device) other.closed(4409)
       this.readyState = 1
       cluster.sessions.add(this)
-      const features = cluster.offersState ? ['state'] : []
+      const features = [cluster.offersState && 'state', cluster.offersNotices && 'notices'].filter(Boolean)
       this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256, features })
       this.catchUp()
       this.tell({ op: 'caught_up' })
