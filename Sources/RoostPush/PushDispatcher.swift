@@ -93,7 +93,10 @@ struct PushDispatcher: FeaturePart {
 
     private func lookUp(_ pushes: [Push]) async -> PushPayloads {
         let users = Set(pushes.map(\.target.user)).sorted()
-        async let counts = concurrently(users.chunks(of: Self.badgesARead), width: 2) { await badges(of: $0) }
+        let onlyMentions = Set(pushes.lazy.filter { $0.subscription.level == .mentions }.map(\.target.user))
+        async let counts = concurrently(users.chunks(of: Self.badgesARead), width: 2) {
+            await badges(of: $0, onlyMentions: $0.filter(onlyMentions.contains))
+        }
         let senders = Array(Set(pushes.compactMap { $0.message?.sender }))
         let people = try? await node.byPartition(senders, of: \.uuid) { users, partition in
             (try? await node.ask(PeopleRead(users), of: partition)) ?? []
@@ -105,7 +108,7 @@ struct PushDispatcher: FeaturePart {
     }
 
     /// A partition is asked only about those who have something in it. For any other it would search its tables.
-    private func badges(of users: [UserID]) async -> [UserID: UInt64] {
+    private func badges(of users: [UserID], onlyMentions: [UserID]) async -> [UserID: UInt64] {
         let count = node.configuration.partitions
         let homes = Dictionary(grouping: users) { PartitionID(of: $0.uuid, count: count) }
         var footprints: [UserID: PartitionSet] = [:]
@@ -120,7 +123,14 @@ struct PushDispatcher: FeaturePart {
                 asked[partition, default: []].append(user)
             }
         }
-        let answers = await node.gather(from: asked.keys.sorted()) { [asked] in BadgesRead(of: asked[$0] ?? []) }
+        let answers =
+            if onlyMentions.isEmpty {
+                await node.gather(from: asked.keys.sorted()) { [asked] in BadgesRead(of: asked[$0] ?? []) }
+            } else {
+                await node.gather(from: asked.keys.sorted()) { [asked] in
+                    PriorityBadgesRead(of: asked[$0] ?? [], onlyMentions: onlyMentions)
+                }
+            }
         var badges = Dictionary(users.map { ($0, UInt64(0)) }, uniquingKeysWith: +)
         for (partition, counts) in answers.value {
             badges.merge(zip(asked.removeValue(forKey: partition) ?? [], counts), uniquingKeysWith: +)

@@ -48,7 +48,9 @@ enum Schema {
             for part in [replacedChanges, threadSightings, identityLinks, incomingHooks] { try db.execute(sql: part) }
         }
         migrator.registerMigration("1.4") { db in
-            for part in [messagesAboveMarks, choiceTimes, frozenTotals, teams] { try db.execute(sql: part) }
+            for part in [messagesAboveMarks, choiceTimes, frozenTotals, teams, scheduledMessages] {
+                try db.execute(sql: part)
+            }
         }
         return migrator
     }
@@ -244,6 +246,12 @@ enum Schema {
         CREATE TABLE group_erasures (
             partition INTEGER NOT NULL, conversation BLOB NOT NULL, seq INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, conversation)) WITHOUT ROWID;
+        """
+
+    private static let scheduledMessages: String = """
+        CREATE TABLE scheduled_messages (
+            partition INTEGER NOT NULL, sender BLOB NOT NULL, conversation BLOB NOT NULL, id BLOB NOT NULL,
+            message BLOB NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (partition, sender, conversation, id)) WITHOUT ROWID;
         """
 
     private static let frozenTotals: String = """

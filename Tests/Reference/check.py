@@ -75,7 +75,7 @@ def check_frames(client, headers, file):
 
     def session(user):
         url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=calls,changes,polls,signals,streams"
-        url += ",buttons,state" if user == "bob" else ""
+        url += ",buttons,notices,state" if user == "bob" else ""
         return connect(url, subprotocols=["roost.v1"], additional_headers={**headers, "Roost-As": user})
 
     with session("alice") as alice, session("bob") as bob:

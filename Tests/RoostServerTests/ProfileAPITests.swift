@@ -18,12 +18,12 @@ import Testing
             let id = ada.id.description
             #expect(
                 try await connection.call("GET", "/api/me", token: ada.token).text
-                    == #"{"user_id":"\#(id)","username":"ada","name":null,"avatar":null,"revision":0,"meta":null,"role":"user","hide_receipts":false,"quiet":false,"quiet_until":null,"quiet_hours":null,"has_password":false,"max_file_bytes":104857600}"#
+                    == #"{"user_id":"\#(id)","username":"ada","name":null,"avatar":null,"revision":0,"meta":null,"role":"user","hide_receipts":false,"quiet":false,"quiet_until":null,"quiet_hours":null,"notify":"all","has_password":false,"max_file_bytes":104857600}"#
             )
             // The meta field byte for byte.
             #expect(
                 try await put(#"{"name":"Ada L.","meta":{"n" : 1.50}}"#).text
-                    == #"{"user_id":"\#(id)","username":"ada","name":"Ada L.","avatar":null,"revision":1,"meta":{"n" : 1.50},"role":"user","hide_receipts":false,"quiet":false,"quiet_until":null,"quiet_hours":null,"has_password":false,"max_file_bytes":104857600}"#
+                    == #"{"user_id":"\#(id)","username":"ada","name":"Ada L.","avatar":null,"revision":1,"meta":{"n" : 1.50},"role":"user","hide_receipts":false,"quiet":false,"quiet_until":null,"quiet_hours":null,"notify":"all","has_password":false,"max_file_bytes":104857600}"#
             )
             #expect(try await put(#"{"avatar":"a.png"}"#).object["name"] as? String == "Ada L.")
             #expect(try await put(#"{"name":null}"#).object["avatar"] as? String == "a.png")

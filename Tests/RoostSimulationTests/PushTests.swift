@@ -165,6 +165,43 @@ extension CommandResult {
         #expect(push.next().first == "phone withdrawn 9 in 1")
     }
 
+    @Test func pushesAndNoticesFollowTheLevel() throws {
+        let push = try PushWorld(seed: 1)
+        var notices = 0
+        try push.world.device("bob", "desk") {
+            $0.features = ["notices"]
+            $0.onText = { if String(buffer: $0).hasPrefix(#"{"op":"notice""#) { notices += 1 } }
+        }
+        func expect(_ pushes: [String], sourceLocation: SourceLocation = #_sourceLocation) {
+            #expect(push.next() == pushes, sourceLocation: sourceLocation)
+            #expect(notices == pushes.count, sourceLocation: sourceLocation)
+            notices = 0
+        }
+        #expect(push.world.propose(Command(ChangeAccountCommand(push.bob, .notify(.mentions)))) == .done)
+        try push.write()
+        expect([])
+        try push.reply(to: 1, mentioning: [push.bob], alsoInMain: true)
+        expect(["phone 2"])
+        try push.reply(to: 1)
+        expect(["phone 3 in 1"])
+        try push.write(directly: true)
+        expect(["phone 1"])
+        let notes = ConversationID(direct: push.bob, push.bob)
+        _ = push.world.propose(
+            Command(CreateConversationCommand(id: notes, type: .self, name: nil, creator: push.bob, members: [])))
+        try push.world.schedule(in: notes, by: "bob", afterSeconds: 0)
+        expect(["phone 1"])
+        #expect(try push.badge() == 5)
+        #expect(push.world.propose(Command(SetNotifyCommand(push.group, of: push.bob, to: .mentions))) == .done)
+        #expect(try push.badge() == 4)
+        #expect(push.world.propose(Command(SetNotifyCommand(push.group, of: push.bob, to: .all))) == .done)
+        try push.write()
+        expect(["phone 4"])
+        #expect(push.world.propose(Command(ChangeAccountCommand(push.bob, .quietUntil(1 << 36)))) == .done)
+        try push.write()
+        expect([])
+    }
+
     @Test func aReplyInADirectChatIsPushedAndInTheBadge() throws {
         let push = try PushWorld(seed: 1)
         try push.write(directly: true)

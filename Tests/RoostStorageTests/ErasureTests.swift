@@ -11,7 +11,9 @@ import Testing
 /// What a deleted account, and a replaced name, leave in the tables.
 @Suite struct ErasureTests {
     /// Tables that hold names, texts or secrets of an account. `fill` must mark each, and `Feature.erase` clear it.
-    private static let personal = ["accounts", "cursors", "devices", "names", "push_lines", "push_marks", "reports"]
+    private static let personal = [
+        "accounts", "cursors", "devices", "names", "push_lines", "push_marks", "reports", "scheduled_messages",
+    ]
     /// Other tables with text or bytes. They hold ids, numbers, emoji, and what belongs to operators or to a group.
     private static let impersonal: Set = [
         "api_keys", "bases", "calls", "conversation_keys", "conversations", "expiring", "facts", "feeds", "files",
@@ -79,6 +81,10 @@ import Testing
         try send(by: ada, on: phone.text)
         try send(by: bob, on: "desk")
         for change in [.edit, .pin(true)] as [MessageChange.Kind] { try send(by: ada, on: lost.text, change) }
+        let later = SendCommand(
+            conversation: group, peer: nil, sender: ada, device: .server, id: message(99), type: "text",
+            content: ByteBuffer(string: "\"mark\""), order: .none)
+        try apply(ScheduleCommand(ScheduledMessage(later, dueAt: .max, in: .zero), replaces: false))
         let cursors = [(ada, phone), (ada, lost), (bob, device("desk"))].map {
             CursorAdvance(user: $0, device: $1, conversation: group, seq: 2)
         }

@@ -23,7 +23,7 @@ import Testing
             55: "descriptions", 56: "newcomers",
             60: "voice_calls", 61: "messages_above_marks",
             70: "replaced_changes", 71: "thread_sightings", 72: "identity_links", 73: "incoming_hooks",
-            74: "choice_times", 75: "frozen_totals", 76: "teams", 77: "group_erasures",
+            74: "choice_times", 75: "frozen_totals", 76: "teams", 77: "group_erasures", 78: "scheduled_messages",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -76,6 +76,10 @@ import Testing
         IdentityLink(from: user(1), to: user(2)),
         IncomingHook(in: conversation(1), id: InviteID(.zero), user: user(2), creator: user(1), createdAt: 3),
         Team.strictest, GroupErasure(conversation: conversation(1), end: 3),
+        ScheduledMessage(
+            SendCommand(
+                conversation: conversation(1), peer: nil, sender: user(1), device: .server, id: message(1),
+                type: "text", content: ByteBuffer(string: "1"), order: .none), dueAt: 5, in: .zero),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {

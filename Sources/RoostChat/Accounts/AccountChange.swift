@@ -42,6 +42,7 @@ package enum AccountChange: Sendable, Equatable {
     case signedOn(subject: String?, name: String?)
     case quietUntil(Int64?)
     case quietHours(QuietHours?)
+    case notify(NotifyLevel)
     case addAgent(AgentToken)
     case removeAgent(InviteID)
 }
@@ -60,6 +61,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
+        case .notify: NotifyLevel.since
         case .link, .replaced, .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent: 4
         case .profile(let change): change.neededVersion
         default: 1
@@ -108,6 +110,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .mayStream(let may): record.mayStream = may
         case .quietUntil(let end): record.quiet.until = end
         case .quietHours(let hours): record.quiet.hours = hours
+        case .notify(let level): record.quiet.level = level
         case .addAgent(let token):
             record.agentTokens = former.agentTokens(validAt: stamp) + [token]
             guard record.agentTokens.count <= AgentToken.maxOfUser else { return .rejected(.limitExceeded) }
@@ -184,6 +187,7 @@ extension AccountChange: WireValue {
         case addAgent = 16
         case removeAgent = 17
         case replaced = 18
+        case notify = 19
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -204,6 +208,7 @@ extension AccountChange: WireValue {
         case .signedOn(let subject, let name): buffer.write(Kind.signedOn, subject, name)
         case .quietUntil(let end): buffer.write(Kind.quietUntil, end)
         case .quietHours(let hours): buffer.write(Kind.quietHours, hours)
+        case .notify(let level): buffer.write(Kind.notify, level)
         case .addAgent(let token): buffer.write(Kind.addAgent, token)
         case .removeAgent(let id): buffer.write(Kind.removeAgent, id)
         }
@@ -227,6 +232,7 @@ extension AccountChange: WireValue {
         case .signedOn: self = try .signedOn(subject: buffer.read(), name: buffer.read())
         case .quietUntil: self = .quietUntil(try buffer.read())
         case .quietHours: self = .quietHours(try buffer.read())
+        case .notify: self = .notify(try buffer.read())
         case .addAgent: self = .addAgent(try buffer.read())
         case .removeAgent: self = .removeAgent(try buffer.read())
         }

@@ -59,7 +59,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
         max(
             security != AccountSecurity() || revocations.spared != nil ? Team.since : 1,
             signOn != SignOn() || quiet != QuietRule() || !agentTokens.isEmpty ? 4 : mayStream ? 2 : 1,
-            profile.neededVersion)
+            quiet.level == .all ? 1 : NotifyLevel.since, profile.neededVersion)
     }
     package var home: HomePartition { .of(user) }
 

@@ -48,7 +48,7 @@ extension Command {
         case .disabled, .passwordHash, .deleted: return true
         case .hidesLastSeen, .hidesReceipts, .reachability, .profile, .block, .unblock, .cleanedUp, .mayStream, .link,
             .replaced,
-            .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent:
+            .signedOn, .quietUntil, .quietHours, .notify, .addAgent, .removeAgent:
             return false
         }
     }

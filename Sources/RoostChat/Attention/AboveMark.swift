@@ -2,7 +2,7 @@ internal import RoostCore
 package import RoostModel
 
 /// Sending a message usually moves its sender's read mark up to it. A message stays above the mark if its sender has not
-/// seen all that came before: they wrote it offline, an agent sent it, or it records a call. See
+/// seen all that came before: they wrote it offline or scheduled it, an agent sent it, or it records a call. See
 /// docs/internals/decisions/0064-what-was-done-offline.md.
 enum AboveMarkFeature: Feature {
     static let tables: [CheckedTable] = [AboveMarkRow.table]

@@ -10,13 +10,14 @@ package enum Attention: Sendable, Comparable {
     case mention
 
     /// What matters about a message.
-    package struct Subject: Sendable {
+    package struct Subject: Sendable, Equatable {
         package var seq: UInt64
         package var sender: UserID
         package var isInMainLine: Bool = true
         package var mentionsMember: Bool = false
         /// It is deleted or has expired, or it only records a call that nobody has missed.
         package var isVoid: Bool = false
+        package var isReminder: Bool = false
 
         package init(seq: UInt64, sender: UserID) { (self.seq, self.sender) = (seq, sender) }
 
@@ -25,6 +26,7 @@ package enum Attention: Sendable, Comparable {
             isInMainLine = message.isInMainLine
             mentionsMember = message.details?.mentions.contains { $0 == member || $0 == .everybody } ?? false
             isVoid = message.state?.isDeleted == true || message.details?.call?.isMissed == false
+            isReminder = sender == member && message.details?.isReminder(from: sender, in: message.conversation) == true
         }
     }
 
@@ -75,7 +77,7 @@ package enum Attention: Sendable, Comparable {
         let mark: UInt64 = max(
             member.start, member.thread.seen, message.isInMainLine ? member.read : member.thread.read)
         guard member.isConcerned(byMessageInMainLine: message.isInMainLine), seq > mark, !message.isVoid,
-            message.sender != member.user, !member.hidden.contains(seq)
+            message.sender != member.user || message.isReminder, !member.hidden.contains(seq)
         else {
             self = .nothing
             return
@@ -102,11 +104,18 @@ package struct ThreadCounts: Sendable, Equatable {
     package var unread = UnreadCount()
     /// So many of them are in the main line too, and are counted there as well.
     package var alsoInMain: UInt64 = 0
+    /// So many of those are mentions.
+    package var mentionsAlsoInMain: UInt64 = 0
 
     package init() {}
 
     /// How many of them no other count has.
     package var onlyInThreads: UInt64 { unread.messages - min(unread.messages, alsoInMain) }
+
+    /// What counts under `NotifyLevel.mentions`: these replies and the main line's mentions, each once.
+    func priorityUnread(besideMentions mentions: UInt64) -> UInt64 {
+        unread.messages + mentions - min(mentions, mentionsAlsoInMain)
+    }
 }
 
 extension ConversationState {

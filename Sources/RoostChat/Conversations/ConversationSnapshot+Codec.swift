@@ -78,6 +78,10 @@ extension ReadingDetails: WireValue {
             NamedNumber(name: "also_in_main", value: threads.alsoInMain),
             NamedNumber(name: "revision", value: revision),
             NamedNumber(name: "receipt", value: receipt?.rawValue ?? 0),
+            NamedNumber(name: "main_mentions", value: threads.mentionsAlsoInMain),
+            NamedNumber(name: "waiting", value: scheduled.waiting),
+            NamedNumber(name: "failed", value: scheduled.failed),
+            NamedNumber(name: "scheduled_at", value: UInt64(bitPattern: scheduled.changedAt)),
         ]
         buffer.writeArray(numbers.filter { $0.value > 0 })
     }
@@ -91,6 +95,10 @@ extension ReadingDetails: WireValue {
             case "also_in_main": threads.alsoInMain = number.value
             case "revision": revision = number.value
             case "receipt": receipt = LastReceipt(rawValue: number.value)
+            case "main_mentions": threads.mentionsAlsoInMain = number.value
+            case "waiting": scheduled.waiting = number.value
+            case "failed": scheduled.failed = number.value
+            case "scheduled_at": scheduled.changedAt = Int64(bitPattern: number.value)
             default: break
             }
         }
@@ -118,12 +126,14 @@ extension MemberSettings: WireValue, BinaryCodable {
         buffer.writeVarint(clearedTo)
         buffer.writeOptional(hiddenAbove)
         buffer.writeArray(hidden)
-        buffer.writeFlag(isGone)
+        WidenedFlag(isGone, notify).encode(into: &buffer)
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         try self.init(
             mutedUntil: buffer.read(), isArchived: buffer.read(), isPinned: buffer.read(), clearedTo: buffer.read(),
-            hiddenAbove: buffer.read(), hidden: buffer.read(), isGone: buffer.read())
+            hiddenAbove: buffer.read(), hidden: buffer.read())
+        let more: WidenedFlag<NotifyLevel> = try buffer.read()
+        (isGone, notify) = (more.first, more.second)
     }
 }

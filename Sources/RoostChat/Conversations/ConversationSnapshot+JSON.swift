@@ -43,6 +43,9 @@ extension JSONText {
             $0.field("thread_unread", threads.unread.messages)
             $0.field("thread_mentions", threads.unread.mentions)
             $0.field("total_unread", reading.unread + threads.onlyInThreads)
+            let priority = threads.priorityUnread(besideMentions: reading.mentions)
+            if priority > 0, !conversation.id.isDerived { $0.field("priority_unread", priority) }
+            if let counts = details?.scheduled, counts != ScheduledCounts() { $0.field("scheduled", counts) }
             $0.field("last_message", reading.lastMessage)
             if let details { $0.field("active_at", microseconds: details.activeAt) }
             guard let receipt = details?.receipt, let seq = reading.lastMessage?.seq else { return }

@@ -86,6 +86,7 @@ package struct ReadingDetails: Sendable, Equatable {
     package var revision: UInt64 = 0
     /// Only a lean row has it, in place of the members' marks.
     package var receipt: LastReceipt?
+    var scheduled: ScheduledCounts = ScheduledCounts()
 }
 
 extension MissedSeqs: WireRecord {

@@ -61,6 +61,7 @@ struct ReadingLookup: Sendable {
         (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
         details = replica.spoken >= ReadingDetails.since ? state.readingDetails(of: conversation) : nil
         details?.revision = replica.revision(of: state, for: user)
+        details?.scheduled = ScheduledCounts(replica.state.scheduledMessages(of: user), in: state.id)
         let memberships: [SeqRange] = conversation.type == .direct ? state.members.ranges(of: user) : []
         let end: UInt64 = reader.changesEnd
         unblocked =

@@ -56,6 +56,7 @@ package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecor
     private func dropRows(from state: inout PartitionState, into output: inout ApplyOutput) {
         for invite in state.invites(to: conversation) { state.delete(invite, to: conversation, into: &output) }
         for hook in state.hooks(of: conversation) { state.resident[IncomingHook.self].delete(hook, into: &output) }
+        state.dropScheduled(into: &output) { $0.conversation == conversation }
         for report in state.reports where report.conversation == conversation {
             state.resident[MessageReport.self].delete(report, into: &output)
         }

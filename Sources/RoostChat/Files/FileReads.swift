@@ -109,14 +109,16 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let (state, partition, time) = (replica.state, replica.partition, reader == nil ? 0 : replica.time)
         let wanted = uses.prefix(FileRecord.maxUses).map { use in
             (
-                use: use, ofAvatar: AvatarOwner(use)?.standing(of: file, in: state),
+                use: use,
+                known: AvatarOwner(use)?.standing(of: file, in: state)
+                    ?? state.standing(ofScheduled: file, use, for: reader),
                 isStranger: reader.map { $0 != use.sender && state.readableRanges($0, use.conversation).isEmpty }
                     ?? false, changesEnd: reader.map { state.changesEnd(for: $0, in: use.conversation) } ?? .max
             )
         }
         return .lookUp(for: reader, .messages(in: uses.map(\.conversation))) { store in
-            try wanted.map { use, ofAvatar, isStranger, changesEnd -> (seq: UInt64?, Standing) in
-                if let ofAvatar { return (nil, ofAvatar) }
+            try wanted.map { use, known, isStranger, changesEnd -> (seq: UInt64?, Standing) in
+                if let known { return (nil, known) }
                 guard !isStranger,
                     let seq = try store.seq(of: use.message, by: use.sender, in: use.conversation, partition: partition)
                 else { return (nil, isStranger ? .hidden : .unsent) }

@@ -89,7 +89,7 @@ extension StoredCommand {
         guard let command = self as? any RevisedCommand,
             let revised = type(of: command).revisions.first(where: { $0.version == command.revision })
         else { return (Self.tag, neededVersion) }
-        return (revised.tag, revised.version)
+        return (revised.tag, max(revised.version, neededVersion))
     }
 }
 

@@ -105,6 +105,7 @@ extension PartitionState {
     }
 
     private func refusal(of command: SendCommand, in conversation: ConversationState) -> Rejection? {
+        if command.details != nil, isWithdrawn(command) { return .ended }
         // A direct message must never end up in a group that has taken its conversation's id.
         if command.peer != nil && !conversation.isDirect { return .conflict }
         guard let role = conversation.members.role(of: command.sender) else {
@@ -163,7 +164,9 @@ extension PartitionState {
             lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
             mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: expiresAt ?? 0)
         output.changes.append(.message(row))
-        if isMessage, mark < seq, details?.thread == nil {
+        if isMessage, mark < seq, details?.thread == nil,
+            details?.isReminder(from: command.sender, in: command.conversation) != true
+        {
             output.changes.append(.write(AboveMarkRow(command, seq: seq)))
             if command.readSeq != nil { output.aboveMarks.append((command.conversation, command.sender)) }
             AboveMark.add(to: &details)

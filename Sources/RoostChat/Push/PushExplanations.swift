@@ -99,8 +99,11 @@ extension PushRules {
         let thread: Attention.ThreadPart = line?.participants[user] ?? Attention.ThreadPart()
         let (read, hidden): (UInt64, UInt64) =
             message.isInMainLine ? (max(read, thread.seen), hidden) : (thread.read, joinedAfter)
+        let candidate = NotificationCandidate(message, for: user)
+        var rule = rule(for: message, [:])
+        rule.member.thread = thread
         let reasons = [
-            (message.sender == mark.target.user, "it is the user's own message"),
+            (message.sender == user && !candidate.subject.isReminder, "it is the user's own message"),
             (message.details?.isSilent == true, "it was sent as silent"),
             (subscription.since == PushSubscription.never, "the user has paused notifications, or has quiet hours now"),
             (message.sentAt < subscription.since, "the device subscribed later"),
@@ -111,6 +114,7 @@ extension PushRules {
             (message.seq <= hidden, "the user has left the conversation, or cleared it"),
             (deleted.contains(message.seq), "the user has deleted it"),
             (isMuted(message), "the user has muted the conversation"),
+            (rule.isBelowLevel(candidate), "the user is notified only of mentions here"),
             (blocked.contains(message.sender), "the user has blocked the sender"),
             (
                 [message.seq, place].contains(mark.shown) || shownLines.contains { $0.shown == message.seq },

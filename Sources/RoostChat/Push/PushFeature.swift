@@ -5,7 +5,7 @@ enum PushFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         PushSetupRead.self, PushRecipientsRead.self, ActiveDevicesRead.self, BadgesRead.self, PushAttemptsRead.self,
-        PushExemptionsRead.self, BadgeSourcesRead.self,
+        PushExemptionsRead.self, BadgeSourcesRead.self, PriorityBadgesRead.self,
     ]
     static let rows: [any TableRow.Type] = [PushSetup.self, PushMark.self, LineMarks.self]
     static var reconciliation: ReconciliationStep? { PushSetup.reconciliation }

@@ -94,6 +94,7 @@ package struct PushRules: Sendable {
     /// The seqs of messages that the user has deleted for themselves.
     package var deleted: [UInt64] = []
     package var mutedUntil: Int64 = 0
+    package var level: NotifyLevel = .all
     /// Whether the badge counts the conversation's unread messages.
     package var countsInBadge: Bool = true
     package var blocked: [UserID] = []
@@ -148,24 +149,26 @@ package struct PushRules: Sendable {
     }
 
     /// - Parameter lines: they must include the message's thread.
-    func attention(to message: Message, _ lines: [UInt64: Line]) -> Attention {
+    func rule(for message: Message, _ lines: [UInt64: Line]) -> NotificationRule {
         var member = Attention.Member(mark.target.user)
         (member.start, member.read, member.hidden, member.blocked) = (joinedAfter, unreadAfter, deleted, blocked)
         member.thread = message.details?.thread.flatMap { lines[$0.root]?.participants[member.user] } ?? member.thread
-        return Attention(to: Attention.Subject(message, for: member.user), of: member)
+        return NotificationRule(member: member, mutedUntil: mutedUntil, level: level)
     }
 
-    /// A mention gets through although the conversation is muted.
+    func attention(to message: Message, _ lines: [UInt64: Line]) -> Attention {
+        Attention(to: Attention.Subject(message, for: mark.target.user), of: rule(for: message, lines).member)
+    }
+
     func isMuted(_ message: Message) -> Bool {
-        message.sentAt < mutedUntil && !Attention.Subject(message, for: mark.target.user).mentionsMember
+        rule(for: message, [:]).isMuted(NotificationCandidate(message, for: mark.target.user))
     }
 
     func isUnread(_ message: Message, _ lines: [UInt64: Line]) -> Bool { attention(to: message, lines) != .nothing }
 
     private func wants(_ message: Message, in tail: Tail, now: Int64) -> Bool {
-        message.sentAt >= max(subscription.since, now - Self.lifetime) && isUnread(message, tail.lines)
-            && !isMuted(message) && !blocked.contains(message.sender)
-            && message.change == nil && message.details?.isSilent != true && message.details?.stream != .open
+        message.sentAt >= max(subscription.since, now - Self.lifetime) && message.change == nil
+            && rule(for: message, tail.lines).notifies(of: NotificationCandidate(message, for: mark.target.user))
     }
 }
 
@@ -194,6 +197,7 @@ extension PushState {
                 rules.shownLines = state.lineMarks(target).lines.filter(\.isShowing)
                 rules.deleted = settings.hidden
                 rules.mutedUntil = settings.mutedUntil
+                rules.level = state.notifyLevel(of: user, inAccount: device.subscription.level)
                 rules.countsInBadge = settings.countsInBadge(at: now)
                 rules.blocked = recipient.blocked
                 rules.activeDevices = activeDevices[user] ?? []

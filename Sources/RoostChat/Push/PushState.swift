@@ -17,6 +17,7 @@ extension PushRecipient {
         var subscribed: [Device] = records.filter { !replica.signIns.hasEnded(on: $0, of: account, at: replica.time) }
             .compactMap { record in record.push.map { Device(record.device, $0) } }
         guard !subscribed.isEmpty else { return nil }
+        for place in subscribed.indices { subscribed[place].subscription.level = account.quiet.level }
         // The marks pass what comes meanwhile, so the morning brings no flood.
         if replica.isQuiet(account) {
             for place in subscribed.indices { subscribed[place].subscription.since = PushSubscription.never }

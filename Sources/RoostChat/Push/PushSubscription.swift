@@ -1,5 +1,6 @@
 package import NIOCore
 package import RoostCore
+package import RoostModel
 
 /// Where a device wants its push notifications.
 package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
@@ -22,6 +23,8 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
     package var since: Int64
     /// It stands in for `since` while the user is quiet.
     static let never: Int64 = .max
+    /// The level of the user's account. `PushRecipient` fills it in, and it is never stored.
+    package var level: NotifyLevel = .all
 
     package init(_ provider: Provider, token: String, keys: ByteBuffer = .init(), clears: Bool = true, since: Int64 = 0)
     {
@@ -32,14 +35,15 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
         provider.encode(into: &buffer)
         token.encode(into: &buffer)
         keys.encode(into: &buffer)
-        clears.encode(into: &buffer)
+        WidenedFlag(clears, level, unless: .all).encode(into: &buffer)
         since.encode(into: &buffer)
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        try self.init(
-            buffer.read(), token: buffer.read(), keys: buffer.read(), clears: buffer.read(), since: buffer.read())
+        try self.init(buffer.read(), token: buffer.read(), keys: buffer.read())
+        let more: WidenedFlag<NotifyLevel> = try buffer.read()
+        (clears, level, since) = (more.first, more.second ?? .all, try buffer.read())
     }
 }
 

@@ -13,10 +13,18 @@ package struct QuietRule: Sendable, Equatable, WireRecord {
     /// The end of a pause, in UNIX seconds.
     package var until: Int64?
     package var hours: QuietHours?
+    /// It holds in the conversations for which the user has chosen no level.
+    package var level: NotifyLevel
 
-    package init(until: Int64? = nil, hours: QuietHours? = nil) { (self.until, self.hours) = (until, hours) }
+    package init(until: Int64? = nil, hours: QuietHours? = nil, level: NotifyLevel = .all) {
+        (self.until, self.hours, self.level) = (until, hours, level)
+    }
 
-    public static var fields: some WireFields<Self> { FieldList({ ($0.until, $0.hours) }, Self.init) }
+    public static var fields: some WireFields<Self> {
+        FieldList({ ($0.until, Widened($0.hours, $0.level == .all ? nil : $0.level)) }) {
+            Self(until: $0, hours: $1.first, level: $1.second ?? .all)
+        }
+    }
 
     /// - Parameter time: microseconds since 1970.
     package func isQuiet(at time: Int64, offset: ZoneOffset) -> Bool {

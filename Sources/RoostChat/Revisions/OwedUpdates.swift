@@ -80,7 +80,9 @@ package struct OwedUpdates: Sendable {
     /// Whether a client's own counting is right for a new message of the main line: one more for that of somebody else,
     /// and none left after the user's own.
     private static func isPlain(_ message: Message, for user: UserID) -> Bool {
-        guard message.details?.call == nil, message.details?.agent == nil, message.state?.isDeleted != true else {
+        guard message.details?.call == nil, message.details?.agent == nil, message.details?.isScheduled != true,
+            message.state?.isDeleted != true
+        else {
             return false
         }
         guard message.sender != user else { return message.details?.movesReadMark != false }

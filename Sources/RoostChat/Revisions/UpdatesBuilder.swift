@@ -159,6 +159,7 @@ struct UpdatesBuilder {
         }
         if var shared = readings[reader.read], fits(shared) {
             shared.details?.revision = lookup.reading.details?.revision ?? 0
+            shared.details?.scheduled = lookup.reading.details?.scheduled ?? ScheduledCounts()
             return shared
         }
         let reading: ReadingState = try lookup.reading.reading(from: store, blocked: []).reading

@@ -80,6 +80,15 @@ private enum ThreadsExtension: MessageExtension {
     }
 }
 
+extension MessageDetails {
+    /// Completes a reply with what `ThreadRootRead` has found.
+    package mutating func complete(_ found: ThreadReply, isRevised: Bool) {
+        var reply = found
+        (reply.isAlsoInMain, reply.mentioned, reply.isRevised) = (thread?.isAlsoInMain == true, mentions, isRevised)
+        thread = reply
+    }
+}
+
 extension ThreadReply: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.root, $0.isAlsoInMain, Widened($0.rootFollowers, $0.isRevised ? true : nil), $0.mentioned) }) {

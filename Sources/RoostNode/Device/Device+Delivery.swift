@@ -38,6 +38,7 @@ extension Device {
         context.counters.delivered.increment()
         write(OutgoingFrame(message.change == nil ? .message : .changed, n: n, tail: tail))
         if request.streams { followAnswer(message, isLate: isLate) }
+        if wantsNotices { node.onCore { $0.features.notices.consider(message, for: self) } }
     }
 
     func unread(_ conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>?) {

@@ -20,6 +20,7 @@ actor Device: CoreActor {
     nonisolated let wantsState: Bool
     /// The same holds for `features=lean`.
     nonisolated let isLean: Bool
+    nonisolated let wantsNotices: Bool
     /// How many more events of its backlog it wants, if it has named a number.
     var backlogBudget: UInt64?
     /// The hashes of its last `user` frames.
@@ -81,6 +82,7 @@ actor Device: CoreActor {
         let spoken: UInt16 = admitted.node.onCore { $0.links.spoken }
         wantsState = spoken >= Revisions.since && admitted.request.features.contains("state")
         isLean = spoken >= LeanConversationsRead.since && admitted.request.asksForLean
+        wantsNotices = spoken >= NotifyLevel.since && admitted.request.features.contains("notices")
         backlogBudget = wantsState ? admitted.request.backlog : nil
         openedAt = user.context.clock.now()
         knowsThreads = admitted.request.features.contains { ["calls", "polls", "state"].contains($0) }

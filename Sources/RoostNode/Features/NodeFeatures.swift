@@ -12,6 +12,7 @@ struct NodeFeatures {
     let lists: ListToucher
     let threads: ThreadKeeper
     let updates: UpdateFetcher
+    let notices: NoticeSender
     let switchboard: Switchboard
     let all: [any NodeFeature]
     let screening: Screening
@@ -21,9 +22,9 @@ struct NodeFeatures {
     init(_ parts: FeatureParts) {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
         (witness, answers, lists) = (AccountWitness(parts), AnswerSender(parts), ListToucher(parts))
-        (threads, updates) = (ThreadKeeper(parts), UpdateFetcher(parts))
+        (threads, updates, notices) = (ThreadKeeper(parts), UpdateFetcher(parts), NoticeSender(parts))
         switchboard = Switchboard(parts, notifier: push.urgent)
-        all = [push, webhooks, files, witness, answers, lists, threads, updates, switchboard]
+        all = [push, webhooks, files, witness, answers, lists, threads, updates, notices, switchboard]
         screening = Screening(parts.life, parts.leaders, by: all)
         removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context
@@ -49,6 +50,7 @@ struct NodeFeatures {
             Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
             Assignment(FootprintDuty()),
             Assignment(ReconciliationDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
+            Assignment(ScheduleDuty(seed: seeds.next())),
         ]
     }
 }

@@ -28,15 +28,18 @@ extension Node: NodeService {
         guard let given = command.sending, given.needsScreening(context) else {
             return await call(.propose(command)).result
         }
-        let verdict = await withCheckedContinuation { (continuation: CheckedContinuation<Screening.Verdict, Never>) in
-            features.screening.screen(given, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
-        }
-        switch verdict {
+        switch await screen(given) {
         case .accept(let send):
             let deadline = CallDeadline.current.map { $0 + (context.judgingTime ?? 0) }
             return await call(.propose(.send(send)), deadline: deadline).result
         case .reject(let rejection, _): return .rejected(rejection)
         case .settled(let result): return result
+        }
+    }
+
+    func screen(_ send: SendCommand) async -> Screening.Verdict {
+        await withCheckedContinuation { continuation in
+            features.screening.screen(send, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
         }
     }
 

@@ -120,7 +120,8 @@ extension Device {
 extension SessionRequest {
     /// The features that a session can name, each with the version of the peer protocol that it needs.
     private static let versions: KeyValuePairs<String, UInt16> = [
-        "buttons": 4, "calls": 3, "changes": 1, "lean": LeanConversationsRead.since, "polls": 3, "signals": 1,
+        "buttons": 4, "calls": 3, "changes": 1, "lean": LeanConversationsRead.since, "notices": NotifyLevel.since,
+        "polls": 3, "signals": 1,
         "state": Revisions.since, "streams": 2,
     ]
 

@@ -12,6 +12,8 @@ package protocol NodeService: Sendable {
     /// Proposes to the partition of the command's key, retrying within `proposal_timeout`.
     /// `.unavailable` where the outcome is unknown.
     func propose(_ command: Command) async -> CommandResult
+    /// Applies the sender's rate limits and the screening to a message that will be sent later.
+    func admit(_ send: SendCommand) async -> Result<SendCommand, Rejection>
     /// Proposes in this order without waiting in between, and without screening. After a failure, the order may be lost.
     func propose(atOnce commands: [Command], to partition: PartitionID) async -> [CommandResult]
     /// Reads from the partition's leader after it has proven its leadership. Pass nil if the request determines the

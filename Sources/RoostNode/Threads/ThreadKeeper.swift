@@ -41,13 +41,11 @@ final class ThreadKeeper: NodeFeature {
         parts.leaders.ask(ThreadRootRead(conversation: send.conversation, seq: given.root, user: send.sender)) {
             [isRevised = parts.leaders.spoken >= Revisions.since] answer in
             switch answer {
-            case .success(var reply):
-                (reply.isAlsoInMain, reply.mentioned) = (given.isAlsoInMain, send.details?.mentions ?? [])
-                reply.isRevised = isRevised
+            case .success(let reply):
                 var completed: SendCommand = send
                 // If the send is repeated when the root cannot be found any more, it is compared as its sender wrote it.
                 if reply.root != given.root { completed.originalHash = ContentHash.of(send) }
-                completed.details?.thread = reply
+                completed.details?.complete(reply, isRevised: isRevised)
                 done(.accept(completed))
             case .failure(.unknownMessage), .failure(.notMember), .failure(.unknownConversation): done(.accept(send))
             case .failure: done(.settled(.rejected(.unavailable)))

@@ -67,6 +67,7 @@ struct UserRates: Sendable {
     mutating func disconnected() { (messages, bytes, checks) = (TokenBucket(), TokenBucket(), TokenBucket()) }
 
     func isRested(at now: UInt64) -> Bool {
-        deliveries.isFull(at: now) && backlog.isFull(at: now) && coldRows.isFull(at: now)
+        deliveries.isFull(at: now) && backlog.isFull(at: now) && coldRows.isFull(at: now) && messages.isFull(at: now)
+            && bytes.isFull(at: now)
     }
 }

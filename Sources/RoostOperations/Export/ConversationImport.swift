@@ -83,6 +83,7 @@ struct ConversationImport {
         }
         let hooks: [IncomingHook] = present?.members.isEmpty ?? true ? try plan.given.hooks(of: plan.head) : []
         try await job.add(hooks, andMembers: parts, of: plan, subject)
+        try await addScheduledMessages(in: job)
         let avatar: String? = (present ?? plan.head).avatar
         try await job.addPhoto(avatar, of: .conversation(plan.head.id), by: plan.head.creator, line: plan.line)
         noteSeqs()

@@ -28,6 +28,8 @@ package struct Export {
     private var hasAccess = true
     /// False until a cluster is upgraded from 1.1, which has no message extensions.
     private var hasExtensions: Bool = false
+    /// False until all nodes know scheduled messages.
+    private var hasScheduled: Bool = false
     /// The incoming webhooks of the partition that is being written.
     private var hooks: [ConversationID: [IncomingHook]] = [:]
     private var writtenUsers: Set<UserID> = []
@@ -62,6 +64,7 @@ package struct Export {
             hasAccess = try await client.isUpgraded()
         }
         hasExtensions = try await client.isUpgraded(to: DataClient.extendedVersion)
+        hasScheduled = try await client.isUpgraded(to: ScheduledLabel.since)
         switch scope {
         case .cluster:
             let hasHooks: Bool = try await client.isUpgraded(to: Self.hooksVersion)
@@ -204,6 +207,11 @@ package struct Export {
             let users: [UserID] = reader.map { [$0] } ?? conversation.members.map(\.user)
             extended.append(try await part.fields(ofMembers: users, in: id, from: client))
         }
+        if hasScheduled {
+            let scheduled = try await client.scheduledMessages(in: id, of: reader)
+            extended.append(scheduled.mapValues { own in .object { $0.field("scheduled", own) } })
+            try await save(scheduled.values.joined().flatMap { $0.send.details?.attachments ?? [] }.map(\.file))
+        }
         for member in conversation.members {
             let isOwn = reader == nil || member.user == reader
             guard isOwn || isCurrent && member.isCurrent else { continue }
@@ -231,8 +239,7 @@ package struct Export {
         for part in lineExtensions where item.message.details?.extensions.isEmpty == false {
             if let more = try await part.fields(of: item.message, for: reader, from: client) { extended.append(more) }
         }
-        // Content is stored as it was sent, which may be with line breaks between its values.
-        try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 }, and: extended)
+        try write(MessageLine.record, object, and: extended)
         try await save(Array(item.message.usedFiles))
     }
 
@@ -265,6 +272,7 @@ package struct Export {
             line.append(UInt8(ascii: ","))
             line += part.dropFirst().dropLast()
         }
-        try output(line + "}\n".utf8)
+        // Content is stored as it was sent, which may be with line breaks between its values.
+        try output(line.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 } + "}\n".utf8)
     }
 }

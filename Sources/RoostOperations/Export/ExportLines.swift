@@ -34,6 +34,7 @@ struct UserLine: ExportLine, Equatable {
     var status: UserStatus?
     var quietUntil: Int64?
     var quietHours: QuietHours?
+    var notify: String?
     var linkedTo: String?
     var providerSubject: String?
     var replaced: Bool?
@@ -63,6 +64,7 @@ struct UserLine: ExportLine, Equatable {
         (linkedTo, providerSubject) = (account.signOn.linkedTo, account.signOn.subject)
         replaced = account.signOn.isReplaced ? true : nil
         (status, quietUntil, quietHours) = (account.profile.status, account.quiet.until, account.quiet.hours)
+        if account.quiet.level != .all { notify = account.quiet.level.name }
         if account.security.wasAdmin { wasAdmin = true }
         invitesEndedAt = account.security.invitesEndedAt.map(Self.seconds)
         if withPassword {
@@ -108,6 +110,7 @@ struct UserLine: ExportLine, Equatable {
         try require(providerSubject?.unicodeScalars.count ?? 0 <= 255, "provider_subject is too long")
         account.profile.status = try status.flatMap(QuietSettings.checked)
         account.quiet = QuietRule(until: quietUntil, hours: try quietHours.map(QuietSettings.checked))
+        account.quiet.level = try choice(notify ?? "all", "notify")
         account.signOn = SignOn(linkedTo: linkedTo, subject: providerSubject, isReplaced: replaced == true)
         account.agentTokens = try (agentTokens ?? []).map { try $0.token() }
         try require(account.agentTokens.count <= AgentToken.maxOfUser, "agent_tokens is too long")
@@ -186,6 +189,7 @@ struct MemberLine: ExportLine {
     var blockedAfter: Int128?
     var hidden: [Int128]?
     var mutedUntil: Double?
+    var notify: String?
     var archived: Bool?
     var pinned: Bool?
     var accountDeleted: Bool?
@@ -205,7 +209,7 @@ struct MemberLine: ExportLine {
         (clearedTo, blockedAfter) = (Int128(settings.clearedTo), settings.hiddenAbove.map { Int128($0) })
         hidden = settings.hidden.map { Int128($0) }
         (mutedUntil, archived, pinned) = (Self.seconds(settings.mutedUntil), settings.isArchived, settings.isPinned)
-        accountDeleted = settings.isGone
+        (accountDeleted, notify) = (settings.isGone, settings.notify?.name)
     }
 
     /// Without what names a seq: `ConversationPlan` translates that.
@@ -218,7 +222,7 @@ struct MemberLine: ExportLine {
             settings: MemberSettings(
                 mutedUntil: Timestamps.microseconds(mutedUntil ?? 0) ?? .max, isArchived: archived == true,
                 isPinned: pinned == true, clearedTo: 0, hiddenAbove: nil, hidden: [],
-                isGone: accountDeleted == true))
+                isGone: accountDeleted == true, notify: try notify.map { try choice($0, "notify") }))
     }
 }
 

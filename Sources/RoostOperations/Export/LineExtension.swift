@@ -6,7 +6,7 @@ internal import RoostServer
 
 /// Exports and imports call all of these alike.
 let lineExtensions: [any LineExtension] = [
-    ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines(), AgentLines(),
+    ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines(), AgentLines(), ScheduledLines(),
 ]
 
 /// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only

@@ -48,7 +48,7 @@ package protocol JSONChange: ExtensionValue {
 package enum JSONExtensions {
     static let values: [any JSONExtension.Type] = [
         ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self,
-        Buttons.self, AgentLabel.self,
+        Buttons.self, AgentLabel.self, ScheduledLabel.self,
     ]
     package static let changes: [any JSONChange.Type] = [PollChange.self, ButtonPress.self]
 }

@@ -1,3 +1,5 @@
+package import RoostModel
+
 /// What a member has set for themselves in a conversation.
 package struct MemberSettings: Sendable, Hashable {
     /// It causes no notification until then, microseconds since 1970; 0: it is not muted.
@@ -13,9 +15,11 @@ package struct MemberSettings: Sendable, Hashable {
     /// Their account is deleted. Nobody leaves a direct conversation, so this closes it instead. In a group, it says that the
     /// group is deleted.
     package var isGone: Bool
+    /// Nil leaves it to their account.
+    package var notify: NotifyLevel?
     package init(
         mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,
-        hiddenAbove: UInt64? = nil, hidden: [UInt64] = [], isGone: Bool = false
+        hiddenAbove: UInt64? = nil, hidden: [UInt64] = [], isGone: Bool = false, notify: NotifyLevel? = nil
     ) {
         self.mutedUntil = mutedUntil
         self.isArchived = isArchived
@@ -24,6 +28,7 @@ package struct MemberSettings: Sendable, Hashable {
         self.hiddenAbove = hiddenAbove
         self.hidden = hidden
         self.isGone = isGone
+        self.notify = notify
     }
 
 }
@@ -31,6 +36,7 @@ package struct MemberSettings: Sendable, Hashable {
 extension MemberSettings {
     package func writeFields(to json: inout JSONText) {
         json.field("muted_until", microseconds: mutedUntil > 0 ? mutedUntil : nil)
+        json.field("notify", notify?.name)
         json.field("archived", isArchived)
         json.field("pinned", isPinned)
         json.field("cleared_to", clearedTo)

@@ -113,4 +113,5 @@ extension JSONReadable where Self: NamedCase {
 }
 
 extension AccountRole: JSONReadable {}
+extension NotifyLevel: JSONReadable {}
 extension ConversationType: JSONReadable {}

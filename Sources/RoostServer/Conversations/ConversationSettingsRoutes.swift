@@ -47,11 +47,15 @@ struct ConversationSettingsRoutes: FeaturePart {
             }
             mutedUntil = time
         }
-        try await node.apply(
-            SetMemberSettingsCommand(
-                id, of: caller.user, mutedUntil: mutedUntil, isArchived: body.optional("archived"),
-                isPinned: body.optional("pinned"),
-                clearedTo: body.optional("cleared_to")))
+        let settings = try SetMemberSettingsCommand(
+            id, of: caller.user, mutedUntil: mutedUntil, isArchived: body.optional("archived"),
+            isPinned: body.optional("pinned"), clearedTo: body.optional("cleared_to"))
+        // Until all nodes are upgraded, there is no level to remove.
+        if let level = try body.changed("notify") as NotifyLevel??, await node.speaks(NotifyLevel.since) || level != nil
+        {
+            try await node.apply(SetNotifyCommand(id, of: caller.user, to: level))
+        }
+        try await node.apply(settings)
         return try await own(id, of: caller.user) { try await node.answer($0, for: caller.user) }
     }
 

@@ -87,5 +87,6 @@ extension JSONText {
         field("quiet", rule.isQuiet(at: time, offset: QuietSettings.offset))
         field("quiet_until", rule.until.flatMap { $0 > time / 1_000_000 ? $0 : nil })
         field("quiet_hours", rule.hours)
+        field("notify", rule.level.name)
     }
 }

@@ -166,6 +166,7 @@ struct MemberThreads {
             let root: UInt64 = try row.bits(0)
             counts[root, default: ThreadCounts()].unread.add(attention)
             if reply.isInMainLine { counts[root]?.alsoInMain += 1 }
+            if reply.isInMainLine, attention == .mention { counts[root]?.mentionsAlsoInMain += 1 }
         }
         return counts
     }

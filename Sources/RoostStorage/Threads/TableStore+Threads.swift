@@ -10,6 +10,7 @@ extension TableStore {
                 sum.unread.messages += thread.unread.messages
                 sum.unread.mentions += thread.unread.mentions
                 sum.alsoInMain += thread.alsoInMain
+                sum.mentionsAlsoInMain += thread.mentionsAlsoInMain
             }
         } ?? ThreadCounts()
     }

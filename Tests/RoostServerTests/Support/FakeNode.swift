@@ -110,6 +110,8 @@ final class FakeNode: NodeService {
 
     // MARK: NodeService
 
+    func admit(_ send: SendCommand) async -> Result<SendCommand, Rejection> { .success(send) }
+
     func propose(_ command: Command) async -> CommandResult {
         state.withLockedValue { state in
             state.proposals.append(command)

@@ -1,0 +1,43 @@
+package import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+enum NotificationsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [SetNotifyCommand.self]
+    static let reads: [any DeclaredRead.Type] = [NotifyPreferencesRead.self, NoticesRead.self]
+}
+
+/// Sets a member's level for one conversation. Nil leaves it to their account.
+package struct SetNotifyCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var conversation: ConversationID
+    package var user: UserID
+    package var level: NotifyLevel?
+
+    package init(_ conversation: ConversationID, of user: UserID, to level: NotifyLevel?) {
+        (self.conversation, self.user, self.level) = (conversation, user, level)
+    }
+
+    package static let tag: CommandTag = CommandTag(117, "setNotify")
+    package static var since: UInt16 { NotifyLevel.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.level) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let position = state.position(of: conversation),
+            state.conversations[position].members.isCurrentOrFormer(user)
+        else { return .rejected(.noConversation(conversation)) }
+        var settings = state.conversations[position].members.settings(of: user)
+        settings.notify = level
+        state.set(settings, of: user, at: position, into: &output)
+        return .done
+    }
+}
+
+extension ConversationState {
+    /// The level that holds for a member here, given that of their account.
+    func notifyLevel(of user: UserID, inAccount usual: NotifyLevel) -> NotifyLevel {
+        isDirect ? .all : members.settings(of: user).notify ?? usual
+    }
+}

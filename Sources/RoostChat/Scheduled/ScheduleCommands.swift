@@ -1,0 +1,77 @@
+package import RoostCore
+package import RoostModel
+
+/// Adds a scheduled message, or replaces one.
+package struct ScheduleCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    var message: ScheduledMessage
+    /// Whether the caller has found an earlier version. The answer is `conflict` if that no longer holds, because the
+    /// earlier version may have been sent meanwhile.
+    var replaces: Bool
+
+    package init(_ message: ScheduledMessage, replaces: Bool) { (self.message, self.replaces) = (message, replaces) }
+
+    package static let tag: CommandTag = CommandTag(118, "schedule")
+    package static var since: UInt16 { ScheduledLabel.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(message.send.conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? {
+        (message.send.conversation, message.send.sender)
+    }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.replaces) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        let (key, former) = (message.key, state.scheduledMessage(message.key))
+        guard let position = state.position(of: key.conversation), !state.conversations[position].isDeleted,
+            state.conversations[position].members.isCurrentOrFormer(key.sender)
+        else { return .rejected(.noConversation(key.conversation)) }
+        guard replaces == (former != nil) else { return .rejected(.conflict) }
+        let (own, growth) = (state.scheduledMessages(of: key.sender), message.bytes - (former?.bytes ?? 0))
+        guard replaces || own.count < ScheduledMessage.maxOfUser,
+            own.reduce(growth, { $0 + $1.bytes }) <= ScheduledMessage.maxBytesOfUser,
+            state.scheduledMessages.reduce(growth, { $0 + $1.bytes }) <= ScheduledMessage.maxBytes
+        else { return .rejected(.limitExceeded) }
+        state.setScheduled(key, to: message, into: &output)
+        return .done
+    }
+}
+
+/// Deletes a scheduled message. The answer is `unknownMessage` if there is none.
+package struct UnscheduleCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    var key: ScheduledMessage.Key
+
+    package init(_ key: ScheduledMessage.Key) { self.key = key }
+
+    package static let tag: CommandTag = CommandTag(119, "unschedule")
+    package static var since: UInt16 { ScheduledLabel.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(key.conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, key.sender) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.key }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.scheduledMessage(key) != nil else { return .rejected(.unknownMessage) }
+        state.setScheduled(key, to: nil, into: &output)
+        return .done
+    }
+}
+
+/// Records that one version of a scheduled message has failed, or that it waits on under the cluster's new id.
+struct SettleScheduledCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    var key: ScheduledMessage.Key
+    var version: Int64
+    var failure: Rejection?
+    var cluster: UUID128
+
+    static let tag: CommandTag = CommandTag(120, "settleScheduled")
+    static var since: UInt16 { ScheduledLabel.since }
+    var home: HomePartition { .of(key.conversation) }
+    var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, key.sender) }
+    static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.version, $0.failure, $0.cluster) }, Self.init) }
+
+    func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard var message = state.scheduledMessage(key), message.changedAt == version else { return .done }
+        (message.failure, message.cluster) = (failure, cluster)
+        state.setScheduled(key, to: message, into: &output)
+        return .done
+    }
+}

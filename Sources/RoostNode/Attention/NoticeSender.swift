@@ -1,0 +1,81 @@
+internal import OrderedCollections
+import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// Tells the sessions with `features=notices` which of their messages should notify. The sessions of a conversation
+/// share each round of reads, and what arrives meanwhile waits for the next.
+final class NoticeSender: NodeFeature {
+    private typealias Asker = (device: Device, request: NoticeRequest)
+
+    /// The pause after a round, in milliseconds. It grows by four for each session.
+    private static let pause: ClosedRange<Int> = 100...1_000
+
+    let life: NodeLife
+    private let leaders: LeaderCalls
+    /// A conversation has an entry while it is read or rests.
+    private var waiting: [ConversationID: OrderedDictionary<ObjectIdentifier, Asker>] = [:]
+
+    init(_ parts: FeatureParts) { (life, leaders) = (parts.life, parts.leaders) }
+
+    static func of(_ node: isolated Node) -> NoticeSender { node.features.notices }
+
+    var metrics: [MetricsView.Family] { [] }
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
+    func stop() { waiting = [:] }
+
+    /// The device has just been sent this event.
+    func consider(_ event: Message, for device: Device) {
+        guard event.change == nil || event.endsStream else { return }
+        let (user, conversation) = (device.user.id, event.conversation)
+        let candidate = NotificationCandidate(event, for: user)
+        guard !candidate.subject.isVoid, event.sender != user || candidate.subject.isReminder else { return }
+        // The other receivers of the same event come in this turn.
+        if waiting[conversation] == nil { schedule(after: 0) { $0.beginRound(conversation) } }
+        waiting[conversation, default: [:]][ObjectIdentifier(device), default: (device, NoticeRequest(of: user))]
+            .request.add(candidate)
+    }
+
+    /// A user whose account cannot be read is notified by the defaults, so that they miss nothing.
+    private func beginRound(_ conversation: ConversationID) {
+        guard let askers = waiting[conversation]?.values.elements, !askers.isEmpty else {
+            return waiting[conversation] = nil
+        }
+        waiting[conversation] = [:]
+        let senders = Set(askers.lazy.flatMap(\.request.candidates).map(\.subject.sender)).sorted()
+        let reads = Dictionary(grouping: askers.map(\.request.user)) { context.partition(of: $0) }
+            .sorted { $0.key < $1.key }.map {
+                (home: $0.key, read: NotifyPreferencesRead(of: $0.value, about: senders))
+            }
+        let answered = callback { (sender, outcomes: [CallOutcome]) in
+            var found: [UserID: NotifyPreferences] = [:]
+            for ((_, read), outcome) in zip(reads, outcomes) {
+                found.merge(zip(read.users, (try? read.result(outcome.answer).get()) ?? [])) { $1 }
+            }
+            var informed = askers
+            for place in askers.indices {
+                informed[place].request.preferences = found[askers[place].request.user] ?? .standard
+            }
+            sender.judge(informed[...], in: conversation)
+        }
+        leaders.callEach(reads.map { ($0.home, .read($0.read.request)) }, .skipsLeaderless, answered)
+    }
+
+    /// Serves the rest of a round's sessions, one read after the other, and then rests.
+    private func judge(_ askers: ArraySlice<Asker>, in conversation: ConversationID) {
+        guard !askers.isEmpty else {
+            let pause = min(Self.pause.lowerBound + 4 * askers.endIndex, Self.pause.upperBound)
+            return schedule(afterMilliseconds: pause) { $0.beginRound(conversation) }
+        }
+        let answered = callback { (sender, result: Result<[[UInt64]], Rejection>) in
+            for (asker, seqs) in zip(askers, (try? result.get()) ?? []) {
+                asker.device.onCore {
+                    for seq in seqs where $0.socket != nil { $0.write(NoticeFrame(conversation, seq: seq)) }
+                }
+            }
+            sender.judge(askers.dropFirst(NoticesRead.maxRequests), in: conversation)
+        }
+        leaders.ask(NoticesRead(of: conversation, askers.prefix(NoticesRead.maxRequests).map(\.request)), answered)
+    }
+}

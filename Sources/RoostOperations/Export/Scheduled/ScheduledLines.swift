@@ -1,0 +1,105 @@
+internal import NIOCore
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+internal import RoostServer
+
+/// A member's line has the messages that they have scheduled, and a message that was sent in that way keeps its label.
+struct ScheduledLines: LineExtension {
+    private struct Files: LineFields { var attachments: [MessageLine.File]? }
+
+    let messageFields: [String] = ["scheduled"]
+    let memberFields: [String] = ["scheduled"]
+
+    func read(message line: ByteBuffer, into item: inout ImportedMessage) throws {
+        try item.read(ScheduledLabel.self, in: line, asReceived: true)
+    }
+
+    func check(member line: ByteBuffer) throws {
+        _ = try Self.messages(in: line, of: .everybody, to: ConversationID(.zero))
+    }
+
+    /// They belong to no cluster yet, so the leader lets those fail whose time has passed.
+    fileprivate static func messages(in line: ByteBuffer, of sender: UserID, to conversation: ConversationID) throws
+        -> [ScheduledMessage]
+    {
+        do {
+            return try (JSONBody(line).optional("scheduled") ?? []).map { (item: JSONBody) in
+                let text: ByteBuffer = try item.required("message")
+                var given = try ClientSend(parsing: text, contentLimit: 128 << 10, userID: UsernameRules.userID(of:))
+                let files = try Files(text)
+                given.details?.attachments = try (files.attachments ?? []).map { try $0.attachment(in: "attachments") }
+                if let extensions = given.details?.extensions { given.details?.extensions = extensions.withoutPictures }
+                let send = SendCommand(
+                    given, .init(sender: sender, conversation: conversation, id: try item.required("id")))
+                let time = try files.valid(
+                    Timestamps.microseconds(item.required("at")), "scheduled: at must be UNIX seconds")
+                var message = ScheduledMessage(send, dueAt: time, in: .zero)
+                message.failure = try (item.optional("error") as JSONBody?).map {
+                    ScheduledMessage.failure(named: $0["code"] ?? "")
+                }
+                return message
+            }
+        } catch let error as FrameError {
+            throw Problem.invalid("scheduled: \(error.detail)")
+        }
+    }
+}
+
+extension DataClient {
+    /// The scheduled messages of a conversation, by their senders.
+    func scheduledMessages(in conversation: ConversationID, of user: UserID?) async throws -> [UserID:
+        [ScheduledMessage]]
+    {
+        var (all, page) = ([ScheduledMessage](), [ScheduledMessage]())
+        repeat {
+            page = try await ask(ScheduledRead(of: user, in: conversation, after: page.last?.key))
+            all += page
+        } while !page.isEmpty
+        return Dictionary(grouping: all, by: \.send.sender)
+    }
+}
+
+extension ConversationImport {
+    /// Call it once the members are there. A message that the cluster has scheduled already stays as it is.
+    func addScheduledMessages(in job: Import) async throws {
+        for entry in plan.members {
+            guard let line = entry.extended else { continue }
+            for given in try ScheduledLines.messages(in: line, of: entry.member.user, to: plan.head.id) {
+                let (message, files) = (translated(given), given.send.details?.attachments ?? [])
+                let use = FileUse(conversation: plan.head.id, sender: entry.member.user, message: given.send.id)
+                for file in files where job.file.bytes(of: file) == nil {
+                    let name = ImportReport.quoted(file.name)
+                    job.note(
+                        .attachments, line: entry.line, "attachment \(name) is left out: export and import with --files"
+                    )
+                }
+                for archive in blobArchives {
+                    try await archive.import(files, for: use, by: use.sender, line: entry.line, in: job)
+                }
+                try await job.apply(
+                    [Command(ScheduleCommand(message, replaces: false))], allowing: .conflict,
+                    "a scheduled message of \(entry.subject) (line \(entry.line))")
+            }
+        }
+    }
+
+    /// Gives a message the cluster's seqs. It fails if what it replies to was not imported.
+    private func translated(_ given: ScheduledMessage) -> ScheduledMessage {
+        var (send, failure) = (given.send, given.failure)
+        func seq(_ old: UInt64) -> UInt64? {
+            let new = plan.numbers(of: Int128(old)).first.flatMap { seqs[$0] }
+            if new == nil { failure = failure ?? .unknownMessage }
+            return new
+        }
+        send.details?.replyTo = given.send.details?.replyTo.flatMap(seq)
+        send.details?.thread = given.send.details?.thread.flatMap { old in
+            seq(old.root).map { ThreadReply(root: $0, isAlsoInMain: old.isAlsoInMain) }
+        }
+        if send.details?.isEmpty == true { send.details = nil }
+        var message = ScheduledMessage(send, dueAt: given.dueAt, in: given.cluster)
+        message.failure = failure
+        return message
+    }
+}

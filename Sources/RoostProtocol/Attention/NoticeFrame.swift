@@ -1,0 +1,15 @@
+package import RoostModel
+
+/// Tells a session with `features=notices` that a message which it has got should notify its user.
+package struct NoticeFrame: TextFrame, Sendable, Equatable {
+    package var conversation: ConversationID
+    package var seq: UInt64
+
+    package init(_ conversation: ConversationID, seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+
+    package var op: String { "notice" }
+    package func writeFields(to json: inout JSONText) {
+        json.field("conversation_id", conversation)
+        json.field("seq", seq)
+    }
+}

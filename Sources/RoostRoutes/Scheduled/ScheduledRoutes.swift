@@ -1,0 +1,86 @@
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+package import RoostServer
+
+extension ServerFeature {
+    package static let scheduled: ServerFeature = ServerFeature(
+        parts: [ScheduledRoutes.self], imports: { $0.as(ScheduleCommand.self) != nil })
+}
+
+/// Users schedule their messages, and change or delete them until they are sent.
+struct ScheduledRoutes: FeaturePart {
+    /// How many seconds from now `at` may be. A time that has just passed means "now".
+    private static let delays: ClosedRange<Double> = -60...366 * 86_400
+
+    let services: Services
+
+    func add(to table: RouteTable) {
+        let path = "/api/conversations/:id/scheduled/:message_id"
+        table.put(path, .userOrGuest) { try await schedule($0, Self.key(of: $0)) }
+        table.delete(path, .userOrGuest) { try await unschedule(Self.key(of: $0)) }
+        table.get("/api/scheduled", .userOrGuest) { try await list(of: $0.caller(calls: node.callsOfAll).user) }
+    }
+
+    private static func key(of request: Request) throws -> ScheduledMessage.Key {
+        try .init(sender: request.caller().user, conversation: request.id("id"), id: request.id("message_id"))
+    }
+
+    private func schedule(_ request: Request, _ key: ScheduledMessage.Key) async throws -> Response {
+        let body = try request.json()
+        let (at, now): (Double, Int64) = (try body.required("at"), node.wall() / 1_000_000)
+        let send = try send(in: body, key)
+        guard Self.delays.contains(at - Double(now)), let time = Timestamps.microseconds(at) else {
+            // A late retry must not be told that its message was refused.
+            if (try? await node.isSent(key)) == true { throw await problem(.idReused) }
+            throw Problem.invalid("at must be UNIX seconds within the next 366 days; the server's time is \(now)")
+        }
+        do throws(Rejection) {
+            let message = try await node.schedule(send, at: time)
+            return .object { message.writeFields(to: &$0) }
+        } catch {
+            throw await problem(error)
+        }
+    }
+
+    private func send(in body: JSONBody, _ key: ScheduledMessage.Key) throws -> SendCommand {
+        _ = try body.required("message") as JSONBody
+        let given = try ClientSend(
+            parsing: body.required("message"), contentLimit: node.configuration.limits.maxContent,
+            userID: UsernameRules.userID(of:))
+        let direct = given.toUser.flatMap(UsernameRules.userID(named:)).map { ConversationID(direct: key.sender, $0) }
+        guard given.id ?? key.id == key.id, given.conversation ?? key.conversation == key.conversation,
+            given.toUser == nil || direct == key.conversation
+        else { throw Problem.invalid("message: id, conversation_id and to_user must match the URL, or be left out") }
+        return SendCommand(given, key)
+    }
+
+    private func unschedule(_ key: ScheduledMessage.Key) async throws -> Response {
+        do throws(Rejection) { try await node.unschedule(key) } catch { throw await problem(error) }
+        return .object { $0.field("status", "deleted") }
+    }
+
+    private func list(of user: UserID) async -> Response {
+        // Until all nodes are upgraded, there are none.
+        let found = await node.speaks(ScheduledLabel.since) ? node.scheduledMessages(of: user) : nil
+        return .object {
+            $0.field("scheduled", found?.value ?? [])
+            if found?.failure != nil { $0.field("incomplete", true) }
+        }
+    }
+
+    private func problem(_ rejection: Rejection) async -> Problem {
+        switch rejection {
+        case .idReused:
+            Problem(.conflict, "already_sent", "the message has been sent: edit or delete it in the conversation")
+        case .limitExceeded:
+            .limitExceeded(
+                "there is no room for this scheduled message: you can have \(ScheduledMessage.maxOfUser), "
+                    + "or fewer if they are long. Delete some, or wait until they are sent")
+        default: await node.problem(rejection, needing: ScheduledLabel.since)
+        }
+    }
+}
