@@ -37,12 +37,14 @@ from .records import (
     Receipt,
     Replies,
     Restriction,
+    ScheduledSummary,
     Settings,
     User,
     UserStatus,
     Vote,
 )
 from .roost import Roost, connect
+from .scheduled import ScheduledMessage
 from .second_factor import Enrollment
 from .threads import Thread, with_reply
 
@@ -82,6 +84,8 @@ __all__ = [
     "Restriction",
     "Roost",
     "RoostError",
+    "ScheduledMessage",
+    "ScheduledSummary",
     "Settings",
     "SignedOut",
     "Skipped",

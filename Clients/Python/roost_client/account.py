@@ -5,7 +5,7 @@ from typing import Literal, TypedDict, Unpack
 from .api import Api, segment
 from .errors import RoostError
 from .frames import Frame, Json
-from .records import Device, Me, QuietHours, Settings, UserStatus
+from .records import Device, Me, NotifyLevel, QuietHours, Settings, UserStatus
 from .second_factor import Enrollment
 from .sign_in import SignIn
 
@@ -21,6 +21,7 @@ class Profile(TypedDict, total=False):
     status: UserStatus | None
     quiet_until: float | None
     quiet_hours: QuietHours | None
+    notify: NotifyLevel
 
 
 class SettingChanges(TypedDict, total=False):
@@ -42,6 +43,8 @@ class Account:
         answer = await self._api.call("PUT", "/me", {**profile})
         if "quiet" not in answer and any(profile.get(name) for name in ("status", "quiet_until", "quiet_hours")):
             raise RoostError("unsupported", "a status and quiet hours need nodes of version 1.3: upgrade the cluster")
+        if "notify" in profile and "notify" not in answer:
+            raise RoostError("unsupported", "notify needs nodes of version 1.4: upgrade the cluster")
         return Me.of(answer)
 
     async def settings(self) -> Settings:

@@ -13,6 +13,7 @@ from .records import (
     ConversationSettings,
     Listing,
     Member,
+    NotifyLevel,
     Readable,
     Restriction,
     Stream,
@@ -51,6 +52,8 @@ class OwnSettings(TypedDict, total=False):
     archived: bool
     pinned: bool
     cleared_to: int
+    notify: NotifyLevel | None
+    """None makes the conversation follow the account's level."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -156,6 +159,8 @@ class Conversations:
         It works for a group or channel that the user has left, too. Then the answer has `left`.
         """
         answer = await self._api.call("PUT", f"/conversations/{conversation_id}/me", {**settings})
+        if "notify" in settings and "notify" not in answer:
+            raise RoostError("unsupported", "notify needs nodes of version 1.4: upgrade the cluster")
         # Former members are not told the type.
         conversation = self._of({"type": "group", **answer})
         self._on_cleared(conversation.id, conversation.cleared_to)

@@ -105,7 +105,7 @@ class Skipped:
 
 @dataclass(frozen=True)
 class ConversationChanged:
-    """A conversation is new, was read on another device, or has other members, settings or `thread_unread`."""
+    """A conversation is new, was read elsewhere, or has other members, settings, `thread_unread` or `scheduled`."""
 
     conversation: Conversation
 

@@ -19,6 +19,8 @@ Visibility: TypeAlias = Literal["private", "open"]
 """An open conversation is in the directory, and anybody may join it."""
 Readable: TypeAlias = Literal["joined", "all"]
 """With `all`, members may read what was sent before they joined."""
+NotifyLevel: TypeAlias = Literal["all", "mentions"]
+"""With `mentions`, only direct messages, mentions, replies in followed threads and reminders notify the user."""
 
 
 @dataclass(frozen=True)
@@ -89,6 +91,7 @@ class Me(User):
     """Nothing is pushed and no call rings now, because of one of the following."""
     quiet_until: float | None = None
     quiet_hours: QuietHours | None = field(default=None, hash=False)
+    notify: NotifyLevel = "all"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -226,6 +229,8 @@ class Message(Record):
     buttons: Buttons | None = None
     agent: str | None = None
     """The name of the agent that has sent it for its sender."""
+    scheduled: bool = False
+    """Its sender has scheduled it. In the conversation with oneself, it is a reminder."""
     call: Call | None = None
     """None unless it is the message of a call. Its `text` says the same in English."""
     changed_at: dict[str, int] = field(default_factory=dict, repr=False)
@@ -296,6 +301,15 @@ class Streamable:
 
 
 @dataclass(frozen=True, kw_only=True)
+class ScheduledSummary(Record):
+    """How many scheduled messages the user has in a conversation. Load them again when this value changes."""
+
+    waiting: int = 0
+    failed: int = 0
+    changed_at: float = 0
+
+
+@dataclass(frozen=True, kw_only=True)
 class Conversation(Record, Streamable):
     id: str
     type: Literal["direct", "group", "channel", "self"]
@@ -330,6 +344,11 @@ class Conversation(Record, Streamable):
     thread_mentions: int = 0
     total_unread: int = 0
     """The main line and the followed threads together, with each message counted once."""
+    priority_unread: int = 0
+    """In a group or channel, the part of `total_unread` that counts under the level `mentions`."""
+    notify: NotifyLevel | None = None
+    """None if it follows the account's level."""
+    scheduled: ScheduledSummary | None = None
     last_message: Message | None = None
     active_at: float | None = None
     """Its place in the list: when the last message was sent, even if that has expired or was cleared since."""
@@ -351,8 +370,14 @@ class Conversation(Record, Streamable):
             | {
                 "members": [Member.of(member) for member in frame.get("members", [])],
                 "last_message": Message.of(last) if last else None,
+                "scheduled": ScheduledSummary.maybe(frame.get("scheduled")),
             }
         )
+
+    def badge(self, account_level: NotifyLevel) -> int:
+        """What it adds to a badge unless it is muted or archived. Pass the `notify` of `account.me`."""
+        counts_all = self.type in ("direct", "self") or (self.notify or account_level) != "mentions"
+        return self.total_unread if counts_all else self.priority_unread
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -363,6 +388,7 @@ class ConversationSettings(Record):
     left: bool = False
     deleted: bool = False
     """The group was deleted for everybody."""
+    notify: NotifyLevel | None = None
     muted_until: float | None = None
     archived: bool = False
     pinned: bool = False

@@ -10,7 +10,7 @@ from contextlib import asynccontextmanager, closing
 from dataclasses import asdict, replace
 from itertools import dropwhile, groupby
 from pathlib import Path
-from typing import Any, TypedDict, Unpack
+from typing import Any, Unpack
 
 import aiohttp
 
@@ -28,6 +28,8 @@ from .emoji import distinct
 from .endings import Endings
 from .errors import Closed, Replaced, RoostError, SignedOut
 from .events import Change, ConversationChanged, Event, Growing, StatusChanged, signal_of
+from .extras import Extras as Extras
+from .extras import with_extras
 from .files import Files
 from .frames import Frame, Json, repaired
 from .growing import GrowingTexts
@@ -41,7 +43,8 @@ from .outbox import is_slow_mode, without_seqs
 from .people import People
 from .previews import preview_of
 from .read_marks import ReadMarks
-from .records import Attachment, Conversation, Message, Poll, Preview, tombstone
+from .records import Conversation, Message, Preview, tombstone
+from .scheduled import Scheduled
 from .second_factor import Enroll, GetCode, SecondStep
 from .session import Session
 from .sign_in import Function, GetToken, Password, SignIn
@@ -57,31 +60,6 @@ UNANSWERABLE = {"id_reused", "not_member", "not_allowed", "rejected", "unknown_c
 def _uptime() -> float:
     """Seconds of a clock that nobody sets. Where the system has one, it counts on while the machine sleeps."""
     return time.clock_gettime(time.CLOCK_BOOTTIME) if hasattr(time, "CLOCK_BOOTTIME") else time.monotonic()
-
-
-class Extras(TypedDict, total=False):
-    """What a message may have besides its content."""
-
-    type: str
-    reply_to: int
-    """The `seq` of the message that this one quotes."""
-    thread: int | None
-    """The `seq` of the message in whose thread this one is a reply."""
-    also_in_main: bool
-    poll: Poll
-    """The content is its question. Like a reply, it raises `unsupported` at nodes before version 1.2."""
-    preview: Preview | None
-    """From `Roost.preview`."""
-    buttons: Buttons
-    mentions: list[str]
-    attachments: list[Attachment]
-    """From `files.upload`, or from another message to forward them."""
-    silent: bool
-    forwarded: bool
-    traceparent: str
-    """W3C Trace Context. If it is sampled, the nodes log what they do with the message."""
-    ttl: int
-    meta: dict[str, Any]
 
 
 @asynccontextmanager
@@ -164,6 +142,7 @@ class Roost:
         self.conversations = Conversations(self.api, self._copies.clear, self.stream, lean)
         self.invites = Invites(self.api, nodes.home, self.stream)
         self.people = People(self.api)
+        self.scheduled = Scheduled(self.api)
         self.threads = Threads(self.api, store, lambda reply: self._mark(reply, reply.thread))
         self.status: Status = "idle"
         self._sign_in = sign_in
@@ -204,6 +183,12 @@ class Roost:
         """The cluster's time, to compare with `expires_at` and `muted_until`. This machine's until a node has told."""
         told = self._clock.at(_uptime())
         return told if math.isfinite(told) else time.time()
+
+    async def badge(self) -> int:
+        """Loads the list, and adds up the `badge` of the conversations that are neither muted nor archived."""
+        level = (await self.account.me()).notify
+        chats = {each.id: each async for each in self.conversations.all() if not each.archived}
+        return sum(each.badge(level) for each in chats.values() if (each.muted_until or 0) <= self.now())
 
     # Receiving
 
@@ -356,18 +341,8 @@ class Roost:
         return None if until is None else self.now() + until - asyncio.get_running_loop().time()
 
     async def _send(self, id: str, conversation_id: str, content: Json, extras: Extras, **flags: bool) -> Message:
-        fields: dict[str, Any] = {"type": "text", "content": content, **extras, **flags}
-        if "attachments" in extras:
-            fields["attachments"] = [asdict(each) for each in extras["attachments"]]
-        if poll := fields.pop("poll", None):
-            fields["poll"] = {"options": poll.options, "multiple": poll.multiple}
-        if preview := fields.pop("preview", None):
-            fields["preview"] = asdict(preview)
-        if "buttons" in extras:
-            fields["buttons"] = extras["buttons"].frame()
-        if fields.get("thread") is None:
-            fields.pop("thread", None)
-            fields.pop("also_in_main", None)
+        fields = with_extras({"type": "text", "content": content}, extras) | flags
+        poll, preview = extras.get("poll"), extras.get("preview")
         if "thread" in fields or poll:
             await self.threads.require()
         fields = repaired(fields)
