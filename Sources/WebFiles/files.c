@@ -28,6 +28,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/badge.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/badge.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/blob-records.js"
         };
         return (struct web_file){"Clients/JavaScript/client/blob-records.js", bytes, sizeof bytes};
@@ -328,6 +334,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/notices.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/notices.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/operations.js"
         };
         return (struct web_file){"Clients/JavaScript/client/operations.js", bytes, sizeof bytes};
@@ -451,6 +463,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/rosters.js"
         };
         return (struct web_file){"Clients/JavaScript/client/rosters.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/scheduling.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/scheduling.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1564,6 +1582,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/quiet/level.js"
+        };
+        return (struct web_file){"Web/chat/quiet/level.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/quiet/quiet-time.js"
         };
         return (struct web_file){"Web/chat/quiet/quiet-time.js", bytes, sizeof bytes};
@@ -1621,6 +1645,60 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/saved/save.js"
         };
         return (struct web_file){"Web/chat/saved/save.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/edit.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/edit.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/line.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/line.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/list.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/list.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/remind.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/remind.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/row.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/row.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/send-later.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/send-later.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/time-dialog.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/time-dialog.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/times.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/times.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/words.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/words.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1900,6 +1978,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/scheduled.css"
+        };
+        return (struct web_file){"Web/chat/styles/scheduled.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/second-factor.css"
         };
         return (struct web_file){"Web/chat/styles/second-factor.css", bytes, sizeof bytes};
@@ -2143,6 +2227,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/threads/panel.js"
         };
         return (struct web_file){"Web/chat/threads/panel.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/reveal-root.js"
+        };
+        return (struct web_file){"Web/chat/threads/reveal-root.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

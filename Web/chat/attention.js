@@ -30,7 +30,7 @@ export function callAttention(chat) {
   liveSince = roost.now()
   // The cluster's time comes right behind the status.
   roost.on('status', () => queueMicrotask(() => { liveSince = roost.now() }))
-  roost.on('message', (message, conversation) => tellOf(message, conversation, chat.route))
+  roost.on('notice', (message, conversation) => tellOf(message, conversation, chat.route))
   otherTabs.onmessage = () => withModule('../sound', sound => sound.soundForOtherTab())
   roost.subscribe(drawTitle)
   followTeam(drawTitle)
@@ -53,21 +53,18 @@ function drawTitle() {
 }
 
 function tellOf(message, conversation, { open, thread }) {
-  if (roost.me?.quiet) return
   const isOpen = conversation.id === open && (isInMain(message) || message.thread === thread)
-  const bySound = (isAway() || !isOpen) && message.sentAt >= liveSince
-  const bySystem = isAway() && notifications.isOn()
-  if (!bySound && !bySystem) return
+  const isAudible = (isAway() || !isOpen) && message.sentAt >= liveSince
+  if (isAudible) withModule('../sound', sound => sound.soundFor(message, otherTabs))
+  if (!isAway() || !notifications.isOn()) return
   preparing.add(message)
-  notify(message, conversation, { bySound, bySystem }).finally(() => preparing.delete(message))
+  notify(message, conversation).finally(() => preparing.delete(message))
 }
 
-async function notify(message, conversation, { bySound, bySystem }) {
+async function notify(message, conversation) {
   const { notificationOf } = await import('./notify.js')
   const notification = await notificationOf(message, conversation)
-  if (!notification || !preparing.has(message)) return
-  if (bySound) withModule('../sound', sound => sound.soundFor(message, otherTabs))
-  if (!bySystem) return
+  if (!preparing.has(message)) return
   await notifications.show(notification.title, notification.body, message)
   closeOutdated()
 }

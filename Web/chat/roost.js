@@ -8,7 +8,7 @@ import { HERE } from './storage.js'
 export let roost
 
 /** How the chat uses the SDK. */
-export const OPTIONS = { events: true, threads: true, lean: true, backlog: 1000 }
+export const OPTIONS = { events: true, threads: true, lean: true, backlog: 1000, notices: true }
 
 /** `{ getToken, client }`, of the element that was given either last. */
 let access = null

@@ -164,9 +164,13 @@ async function notify({ conversation, sender, message, thread, text: words }) {
   const t = await translation()
   const name = sender.name ?? t('Somebody')
   const values = { '{name}': name, '{chat}': conversation.name }
-  const title = conversation.name ? t('{name} in {chat}').replace(/\{\w+\}/g, key => values[key]) : name
+  const isReminder = conversation.type === 'self'
+  const title = isReminder ? t('Reminder')
+    : conversation.name ? t('{name} in {chat}').replace(/\{\w+\}/g, key => values[key]) : name
   const isText = message.type === 'text' && typeof message.content === 'string'
-  const text = words ?? (isText && [...message.content].slice(0, 200).join(''))
+  let text = words ?? (isText && [...message.content].slice(0, 200).join(''))
+  // The link of a saved message is there only for other clients.
+  if (isReminder && text) text = text.replace(/🔖 http\S+/, `🔖 ${t('Saved message')}`)
   // Nothing runs when such a message expires, so its words must not be here.
   const body = message.expires_at ? t('Disappearing message') : message.call ? `📞 ${t('Missed call')}`
     : (message.poll ? '📊 ' : '') + (text || message.attachments?.[0]?.name || t('New message'))

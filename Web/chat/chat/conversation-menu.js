@@ -1,9 +1,11 @@
 import { ask } from '../ask.js'
+import { show } from '../dialogs/show.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
+import { hasLevel } from '../text/summary.js'
 import { dismissMentions, markUnread, markedUnread, passedMentions } from './unread-marks.js'
 
 const HOUR = 3_600_000
@@ -20,6 +22,7 @@ export function conversationMenu(conversation, place, more = []) {
     isUnread && ['sent', t('Mark as read'), () => markRead(list, id)],
     !isUnread && hasList && ['unread', t('Mark as unread'), () => leaveUnread(id)],
     hasList && ['pin', pinned ? t('Unpin') : t('Pin to the top'), () => attempt(list.pin(id, !pinned))],
+    !muted && hasLevel(conversation) && ['bell', t('Notifications'), () => show('../quiet/level', conversation)],
     !muted && ['sending', t('Mute for 8 hours'), () => attempt(list.mute(id, roost.now() + 8 * HOUR))],
     [muted ? 'bell' : 'muted', muted ? t('Unmute') : t('Mute'), () => attempt(list.mute(id, !muted))],
     hasList && ['archive', archived ? t('Unarchive') : t('Archive'), () => attempt(list.archive(id, !archived))],

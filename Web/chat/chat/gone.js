@@ -46,7 +46,8 @@ export const current = ({ messages }, message) => messages.find(({ id }) => id =
 export function isOutdated({ seq, sentAt = 0 }, { unread, mentions, muted, lastMessage, clearedTo, activeAt }) {
   // The tab that has the connection notifies before it tells the other tabs of the message.
   if (activeAt < sentAt) return false
-  if (!(muted ? mentions : unread) || seq <= clearedTo) return true
+  // The count of mentions may arrive after the notification.
+  if (!(muted && !lastMessage?.mentionsMe ? mentions : unread) || seq <= clearedTo) return true
   const lastSeq = lastMessage ? lastMessage.seq ?? Infinity : 0
   return lastSeq < seq || (lastSeq === seq && Boolean(lastMessage?.deleted))
 }

@@ -9,10 +9,11 @@ import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
 import { note } from '../notes.js'
 import { mayAddTo, personRow, writeName } from '../people.js'
+import { GroupLevel } from '../quiet/level.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { richText } from '../text/rich-text.js'
-import { bareNameOf, handleOf, howMany, leads, mayRestrict } from '../text/summary.js'
+import { bareNameOf, handleOf, hasLevel, howMany, leads, mayRestrict } from '../text/summary.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from './dialog.js'
 import { photoButton } from './photo-button.js'
 import { show as showDialog } from './show.js'
@@ -43,6 +44,7 @@ export function show(chat, isAdding = false) {
   const dialog = openDialog(title,
     element('div', { className: 'invitation' }, avatar, description, facts),
     element('div', { className: 'tiles' }, mute, ...ways(chat)),
+    hasLevel(chat.conversation) ? section(t('Notifications'), () => new GroupLevel(id)) : '',
     ...mayAddTo(chat.conversation)
       ? [wideButton('link', t('Invite with a link'), () => showDialog('invite-links', chat)), adding] : [],
     ...leads(chat.conversation) ? [

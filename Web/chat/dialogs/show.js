@@ -13,10 +13,11 @@ const NAMES = [
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../chat/mention-list', '../mentions/jump', '../sidebar/waiting', '../pins/bar',
   '../phone/location', '../saved/card', '../saved/save',
+  '../scheduled/line', '../scheduled/list', '../scheduled/remind', '../scheduled/send-later',
   '../calls/actions', '../calls/line', '../calls/window',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
   '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',
-  '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../threads/unread-replies',
+  '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../quiet/level',
 ]
 const VISITED = own('roost.visited')
 

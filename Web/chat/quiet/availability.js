@@ -1,4 +1,4 @@
-import { wideButton } from '../dialogs/dialog.js'
+import { option, wideButton } from '../dialogs/dialog.js'
 import { Follower, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -10,11 +10,14 @@ import { editStatus } from './status.js'
 const HOUR_MS = 3_600_000
 const MORNING = 8
 
-/** The user's status and the buttons that pause notifications. They come first behind the user's own picture. */
+/** The user's status and what pauses or limits notifications. They come first behind the user's own picture. */
 export class Availability extends Follower {
   #status = element('span', { className: 'clip', dir: 'auto' })
   #toggle = element('button', { type: 'button' })
   #state = element('small', { role: 'status' })
+  #level = option(t('Only mentions and direct messages'), { onchange: () => this.#saveLevel() },
+    t('Other messages in groups stay quiet, except in threads that you follow.'))
+  #saving = Promise.resolve()
   /** @type {number | null} */
   #until = null
   #hasChosen = false
@@ -25,7 +28,7 @@ export class Availability extends Follower {
     this.#toggle.onclick = () => this.#pause(this.#until ? null : roost.now() + HOUR_MS)
     this.className = 'close-set'
     this.append(wideButton('edit', this.#status, editStatus),
-      element('div', { className: 'pair' }, this.#toggle, morning), this.#state)
+      element('div', { className: 'pair' }, this.#toggle, morning), this.#state, roost.me?.notify ? this.#level : '')
     this.untilRemoved(roost.subscribe(() => this.#draw()))
     // Without a connection, the buttons report the problem when they are pressed.
     roost.settings().then(({ quietUntil = null }) => {
@@ -36,10 +39,16 @@ export class Availability extends Follower {
 
   #draw() {
     if (this.#until && this.#until <= roost.now()) this.#until = null
+    this.#level.control.checked = roost.me?.notify === 'mentions'
     write(this.#status, statusOf({ status: roost.me?.status }) || t('Set a status'))
     write(this.#toggle, this.#until ? t('Resume') : t('Pause for an hour'))
     write(this.#state, this.#until ? t('Paused until {time}', { time: when(this.#until, roost.now()) })
       : t('A pause silences notifications and calls.'))
+  }
+
+  #saveLevel() {
+    const notify = this.#level.control.checked ? 'mentions' : 'all'
+    this.#saving = this.#saving.then(() => attempt(roost.updateProfile({ notify }))).then(() => this.#draw())
   }
 
   /** @param {number | null} quietUntil */

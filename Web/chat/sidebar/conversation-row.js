@@ -3,7 +3,7 @@ import { element, icon, parts, write } from '../dom.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
 import { writeName } from '../people.js'
-import { lastWords, titleOf, typists, wordsReady } from '../text/summary.js'
+import { isGroup, lastWords, titleOf, typists, wordsReady } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { roost } from '../roost.js'
 import { addressOf } from '../route.js'
@@ -26,6 +26,7 @@ export class ConversationRow extends HTMLElement {
     const { type, unread, threadUnread, totalUnread = unread } = conversation
     this.#parts.marked.hidden = !isMarked || totalUnread > 0
     this.toggleAttribute('unread', isMarked || hasNews(conversation))
+    this.toggleAttribute('calm', isMentionsOnly(conversation))
     this.draftedThread = draftedThread
     const ownDraft = open ? '' : draftWords(conversation.id)
     const draft = ownDraft || (draftedThread ? draftWords(draftedThread) : '')
@@ -48,6 +49,7 @@ export class ConversationRow extends HTMLElement {
     timer.toggleAttribute('hidden', !conversation.ttl)
     muted.toggleAttribute('hidden', !conversation.muted)
     pinned.toggleAttribute('hidden', !conversation.pinned)
+    this.#parts.failed.toggleAttribute('hidden', !conversation.scheduled?.failed)
     // Between two people, a reply is like any message.
     drawThreadCount(this.#parts.threads, type === 'direct' ? 0 : threadUnread)
     drawCount(this.#parts.unread, type === 'direct' ? totalUnread : unread,
@@ -77,7 +79,9 @@ export class ConversationRow extends HTMLElement {
 export const hasMention = ({ mentions, threadMentions }) => mentions > 0 || threadMentions > 0
 
 /** Whether a chat has something unread that deserves attention. In a muted chat, only a mention does. */
-export const hasNews = chat => chat.muted ? hasMention(chat) : chat.unread + chat.threadUnread > 0
+export const hasNews = chat => chat.muted ? hasMention(chat) : (chat.badge ?? chat.unread + chat.threadUnread) > 0
+
+export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? roost.me?.notify) === 'mentions'
 
 /** A mention shows as an @ alone, because a number beside it would read as the number of mentions. */
 export function drawCount(badge, count, isMentioned) {

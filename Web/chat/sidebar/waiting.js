@@ -27,7 +27,7 @@ export function drawWaiting(welcome, chats, mentioned) {
     row.chat = chat
     avatar.show(chat)
     writeName(title, titleOf(chat), chat.peer)
-    drawCount(badge, chat.totalUnread, isMentioned(chat))
+    drawCount(badge, chat.badge ?? chat.totalUnread, isMentioned(chat))
     writeLine(line, lastWords(chat))
     wordsReady(chat.lastMessage)?.then(() => writeLine(line, lastWords(row.chat)))
   })

@@ -68,6 +68,9 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     await push({ ...about, message: { seq: 1, type: 'text', content: 'one' } }, 'Ann in Team: one')
     await push({ ...about, message: { seq: 2, type: 'text', content: 'two', poll: {} } }, 'Ann in Team: 📊 two')
     await push({ type: 'push.read', conversation_id: 'team', read: 2 })
+    const message = { seq: 3, type: 'text', content: '🔖 https://chat.example/#team/0/1' }
+    await push({ ...about, conversation: { id: 'team', type: 'self' }, message }, 'Reminder: 🔖 Saved message')
+    await push({ type: 'push.read', conversation_id: 'team', read: 3 })
   })
 
   test('what somebody writes is never read as HTML', async () => {

@@ -29,6 +29,12 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
     await shows('Disappearing message')
   })
 
+  test('a reminder says that it is one', async () => {
+    const { id } = await ann.openDirect(ann.me.id)
+    await ann.schedule(id, 'water the plants', { at: ann.now() })
+    await page.seeNotifications(id, 'Reminder: water the plants')
+  })
+
   test('no notification is forgotten because others are being closed', async () => {
     const listed = await page.run(async () => {
       const { show, close } = await import('/notifications.js')
@@ -94,13 +100,18 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
 
     test('a message that is edited or deleted while its notification is being prepared makes none', async () => {
       const chat = await scene.group('Slow')
-      // A mention makes the page ask who is blocked, and the answer is held back.
+      // The page waits for the name of a sender who is new to it, and that name is held back.
       await page.run(async () => {
         const { roost } = await import('/roost.js')
         const answer = new Promise(resolve => { globalThis.release = resolve })
-        roost.blocked = () => answer.then(() => delete roost.blocked && [])
+        const emit = roost.emit.bind(roost)
+        roost.emit = (event, what, ...more) => emit(event, event === 'notice' ? { ...what, sender: {} } : what, ...more)
+        roost.watchPerson = (_id, listener) => {
+          answer.then(() => listener({ name: 'Bob' }))
+          return () => delete roost.emit && delete roost.watchPerson
+        }
         globalThis.heard = []
-        roost.on('message', ({ text }) => void heard.push(text))
+        roost.on('notice', ({ text }) => void heard.push(text))
         for (const event of ['edited', 'gone']) roost.on(event, () => void heard.push(event))
       })
       const mention = async text => {
@@ -141,6 +152,29 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
       await chat.send({ text: 'wanted', mentions: [ann.me.id] })
       await shows('wanted')
       assert.ok(await page.run(() => everShown.every(({ body }) => body !== 'unwanted')))
+    })
+
+    test('with only mentions, a group is calm until it mentions the user or has its own level', async () => {
+      const chat = await scene.group('Calm')
+      const counted = () => page.run(() => parseInt(document.title.slice(1)) || 0)
+      await page.click('[data-show=settings]')
+      await page.click('.option', 'Only mentions and direct messages')
+      await page.see('roost-conversation[calm]', 'Calm')
+      await scene.closeDialogs()
+      const before = await counted()
+      await chat.send('chatter')
+      await page.see('roost-conversation:not([unread])', 'chatter')
+      await chat.send({ text: 'for you', mentions: [ann.me.id] })
+      await shows('for you')
+      const row = await page.see('roost-conversation[unread]', 'for you')
+      assert.deepEqual([await everShownIn(chat.id), await counted()], [['for you'], before + 1])
+
+      await page.run(row => row.querySelector('.more').click(), row)
+      await page.click('.menu button', 'Notifications')
+      await page.click('.option:has([value=all])')
+      await page.see('roost-conversation:not([calm])', 'Calm')
+      assert.equal(await counted(), before + 2)
+      await scene.closeDialogs()
     })
   })
 })

@@ -25,6 +25,7 @@ export function summary(message) {
     return `${t('A link to reset your password was made.')} ${t('If you did not ask for it, change your password.')}`
   }
   if (!isText(message)) return t('Something this page cannot show')
+  if (savedIn(message) && message.scheduled) return `🔔 ${plainWords(commentIn(message.text)) || t('Reminder')}`
   if (savedIn(message)) return `🔖 ${plainWords(commentIn(message.text)) || t('Saved message')}`
   const text = isolateMentions(firstWords(message).replace(/\s+/g, ' ').trim(), message)
   const { attachments: files } = message
@@ -103,6 +104,9 @@ export const titleOf = ({ peer, title, type }) => type === 'self'
   : peer?.deleted ? nameOf(peer) : title
 
 export const isGroup = ({ type }) => type === 'group' || type === 'channel'
+
+/** Whether the user can choose which messages of a chat notify them. A client of version 1.3 cannot. */
+export const hasLevel = ({ type, role, notify }) => isGroup({ type }) && role && notify !== undefined
 
 /** Whether the user is the owner or an admin of a group or channel. */
 export const leads = ({ type, role }) => isGroup({ type }) && ['owner', 'admin'].includes(role)
