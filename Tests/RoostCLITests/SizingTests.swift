@@ -69,10 +69,16 @@ import Testing
     @Test func thePageHasTheSameFigures() throws {
         let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/operating/sizing.md").standardized
         let page = try String(contentsOf: path, encoding: .utf8)
-        let rows = UnitCost.allCases.map { "| \($0.rawValue) | \(String(format: "%g", $0.value)) |" }
         let example = try PlanCommand.parse(["--users=100000", "--messages-a-day=2000000"]).report()
-        for text in rows + [example] where !page.contains(text) {
-            Issue.record("docs/operating/sizing.md lacks:\n\(text)")
+        if !page.contains(example) { Issue.record("docs/operating/sizing.md lacks:\n\(example)") }
+    }
+
+    @Test func theUnitCostsAreThoseOfThePlan() throws {
+        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/reference/performance.md")
+        let page = try String(contentsOf: path.standardized, encoding: .utf8)
+        let rows = UnitCost.allCases.map { "| \($0.rawValue) | \(String(format: "%g", $0.value)) |" }
+        for row in rows where !page.contains(row) {
+            Issue.record("docs/reference/performance.md lacks:\n\(row)")
         }
     }
 }

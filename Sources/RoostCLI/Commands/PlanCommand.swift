@@ -5,7 +5,7 @@ struct PlanCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "plan",
         abstract: "Estimate how many machines a load needs, and how large.",
-        discussion: "docs/operating/sizing.md has the measurements behind the estimate, and says what it leaves out.")
+        discussion: "docs/operating/sizing.md explains the estimate, and says what it leaves out.")
 
     private static let usual = Sizing.Load(messagesADay: 0, sessions: 0)
 

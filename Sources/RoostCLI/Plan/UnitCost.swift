@@ -1,5 +1,5 @@
-/// What `roost plan` calculates with. `docs/operating/sizing.md` says how each figure is measured, and a test keeps the
-/// two equal.
+/// What `roost plan` calculates with. `docs/reference/performance.md` says how each figure is measured, and a test
+/// keeps the two equal.
 enum UnitCost: String, CaseIterable {
     case messageMicroseconds = "CPU µs for a message, all nodes together"
     case deliveryMicroseconds = "CPU µs for a delivery"
