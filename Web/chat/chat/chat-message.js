@@ -8,7 +8,7 @@ import { copy } from '../markup.js'
 import { writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { foldedLength } from '../text/fold.js'
-import { savedIn } from '../saved/note.js'
+import { isReminder, savedIn } from '../saved/note.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
 import { bareNameOf, isText, nameOf, summary, textOf, wordsReady } from '../text/summary.js'
@@ -62,6 +62,7 @@ export class ChatMessage extends HTMLElement {
     this.#parts.day.hidden = !newDay
     if (newDay) write(this.#parts.day, day(message.sentAt, roost.now()))
     this.#parts.unread.hidden = !unread
+    this.#parts.reminder.hidden = message.deleted || !isReminder(message, place.chat.conversation)
     this.classList.toggle('mine', message.mine)
     this.#parts.bubble.part.toggle('mine', message.mine)
     this.classList.toggle('mentions-me', message.mentionsMe)

@@ -15,7 +15,7 @@ const MAX_STORED_BYTES = 100e6
  * at once, and the rest in a database, which can hold files. Of an answered message no words are kept.
  */
 const store = indexedDBStore(own('roost-drafts'))
-const NO_EXTRAS = { replyTo: null, files: [], asFiles: false, link: null, alsoInMain: false }
+const NO_EXTRAS = { replyTo: null, files: [], asFiles: false, link: null, alsoInMain: false, scheduling: null }
 const extras = new Map()
 const otherTabs = new BroadcastChannel(KEY)
 
@@ -59,18 +59,22 @@ export function threadsWithDrafts() {
     .filter(key => key.includes('/') && (draftOf(key).text.trim() || draftOf(key).files.length))
 }
 
-/** Changes some of `text`, `replyTo`, `files`, `asFiles`, `alsoInMain` and `link`, which holds a link's preview. */
+/**
+ * Changes some of `text`, `replyTo`, `files`, `asFiles`, `alsoInMain`, `link`, which holds a link's preview, and
+ * `scheduling`, which identifies an unconfirmed attempt to schedule the draft.
+ */
 export function keepDraft(conversationId, { text = /** @type {string | undefined} */ (undefined), ...changed }) {
   if (Object.keys(changed).length) {
     keepExtras(conversationId, { ...NO_EXTRAS, ...extras.get(conversationId), ...changed })
   }
   if (text === undefined) return
+  if (!text && extras.get(conversationId)?.scheduling) keepDraft(conversationId, { scheduling: null })
   if (text) keep(KEY + conversationId, text)
   else onDevice.removeItem(KEY + conversationId)
 }
 
 function keepExtras(id, kept) {
-  const isEmpty = !kept.replyTo && !kept.files.length && !kept.link && !kept.alsoInMain
+  const isEmpty = !kept.replyTo && !kept.files.length && !kept.link && !kept.alsoInMain && !kept.scheduling
   if (!extras.delete(id) && isEmpty) return
   if (!isEmpty) extras.set(id, kept)
   otherTabs.postMessage([id, !isEmpty && kept])

@@ -16,6 +16,10 @@ import { placeholderOf } from './unstarted-chat.js'
 import { WritingAbout } from './writing-about.js'
 
 const typesOnGlass = matchMedia('(pointer: coarse)')
+/** The Up key looks for the user's last message among this many. */
+const MAX_SEARCHED = 1000
+/** A message that is not among this many last ones is probably off the screen. */
+const NEAR_END = 10
 
 /** Where one writes: a new message, an answer, or another version of an old one. */
 export class MessageComposer extends Follower {
@@ -26,12 +30,15 @@ export class MessageComposer extends Follower {
   #chat
   /** The edit that the user has last left unfinished for another chat. */
   #leftEdit
+  /** What "Send anyway" in the hint does: it sends now, or asks for a time. */
+  #resume
 
   connectedCallback() {
     const { input, cancel, emoji, attach, record, tray, also } = this.#parts
     this.querySelector('form').addEventListener('submit', event => {
       event.preventDefault()
-      this.#send()
+      if (this.#parts.hint.contains(event.submitter)) this.#resume()
+      else this.#send()
     })
     input.addEventListener('input', () => this.#typed())
     input.addEventListener('keydown', event => this.#key(event))
@@ -40,8 +47,14 @@ export class MessageComposer extends Follower {
     attach.addEventListener('click', event => tray.offer(placeOf(event),
       ['poll', t('Poll'), () => this.#newPoll()],
       isSecureContext && ['location', t('Location'), () => show('../phone/location', this.#chat.id, this)],
+      this.#maySchedule ? ['sending', t('Send later'), () => this.#sendLater()]
+        : roost.schedule && ['sending', t('Scheduled messages'), () => show('../scheduled/list')],
       typesOnGlass.matches ? ['info', t('Formatting'), () => show('help', false)]
         : ['info', t('Formatting and keys'), () => show('help')]))
+    this.#parts.send.addEventListener('contextmenu', event => {
+      event.preventDefault()
+      this.#sendLater()
+    })
     record.addEventListener('click', () => this.#record())
     tray.addEventListener('change', () => {
       keepDraft(this.#chat.id, { files: tray.files, asFiles: tray.asFiles })
@@ -97,6 +110,9 @@ export class MessageComposer extends Follower {
     write(this.#parts.lifetime, ttl ? lifetime(ttl) : '')
     this.#parts.slow.parentElement.hidden = !slowSeconds || !canSend || leads(this.#chat.conversation)
     write(this.#parts.slow, slowSeconds ? slowMode(slowSeconds) : '')
+    if (this.#chat.conversation.scheduled || this.querySelector('.scheduled')) {
+      withModule('../scheduled/line', ({ draw }) => draw(this, this.#chat?.conversation.scheduled))
+    }
   }
 
   /** Once the answered message is sent, the draft needs its `seq`, since it may no longer be loaded after a reload. */
@@ -190,6 +206,9 @@ export class MessageComposer extends Follower {
     if (event.key === 'Enter' && !event.shiftKey && isSending()) {
       event.preventDefault()
       this.#send()
+    } else if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
+      event.preventDefault()
+      this.#sendLater()
     } else if (event.key === 'Escape' && !this.#parts.about.hidden) {
       // Or a dialog of the page around would close too.
       event.preventDefault()
@@ -208,33 +227,53 @@ export class MessageComposer extends Follower {
       await list.toLatest(false)
       if (chat !== this.#chat || chat.hasNewer || this.#parts.input.value) return
     }
-    const last = chat.messages.findLast(({ mine, text }) => mine && text)
+    const findLast = () => chat.messages.findLast(({ mine, text }) => mine && text)
+    for (let count = chat.messages.length; !findLast() && chat.hasOlder && count < MAX_SEARCHED; count += 100) {
+      const isLoaded = await attempt(chat.loadOlder(100).then(() => true))
+      if (!isLoaded || chat !== this.#chat || this.#parts.input.value) return
+    }
+    const last = findLast()
     if (!last || isFixedPoll(last)) return
-    if (list.place) list.jumpTo(last.seq, last.id)
+    if (list.place || !chat.messages.slice(-NEAR_END).includes(last)) list.jumpTo(last.seq, last.id)
     this.edit(last)
   }
 
-  #send() {
+  get #draft() {
     // A tab at the start is the empty first cell of a pasted table.
     const text = this.#parts.input.value.trimEnd().replace(/^[^\S\t]+/, '')
+    return { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview }
+  }
+
+  /** The page around may have given the element a client of version 1.3. */
+  get #maySchedule() { return roost.schedule && !this.#about.editing && !this.#parts.send.disabled }
+
+  #sendLater() {
+    this.#mentions?.close()
+    if (!this.#maySchedule || this.#hint(this.#sendLater)) return
+    show('../scheduled/send-later', this.#chat, this.#draft, this)
+  }
+
+  #send() {
+    const { text } = this.#draft
     if (!text && !this.#files.length) return
     const { editing } = this.#about
-    if (!editing && this.#hint()) return
+    if (!editing && this.#hint(this.#send)) return
     this.#about.editing = null
     if (editing) this.#sendEdit(this.#chat, current(this.#chat, editing), text)
-    else this.#sendNew(this.#chat, { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview })
+    else this.#sendNew(this.#chat, this.#draft)
     this.#mentions?.close()
     this.restore()
     this.focus()
   }
 
   /** Holds a message back once if a name in it reaches nobody, and returns whether it did. */
-  #hint() {
+  #hint(resume) {
     const { hint, input } = this.#parts
     const { conversation: { type, memberCount }, members } = this.#chat
     if (!hint.hidden || type === 'direct' || type === 'self' || members.length < memberCount) return false
     const [unreached] = unreachedIn(input.value, peopleIn(this.#chat))
     if (!unreached) return false
+    this.#resume = resume
     hint.hidden = false
     hint.replaceChildren(t('{name} reaches nobody.', { name: `@${unreached.word}` }))
     withModule('../mentions/hint', ({ show }) => show(hint, input, this.#chat, peopleIn(this.#chat)))

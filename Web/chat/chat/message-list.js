@@ -10,7 +10,7 @@ import { roost } from '../roost.js'
 import { ALSO_EVERYBODY } from '../text/mentions.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
-import { ReadMark, firstUnread } from './read-mark.js'
+import { ReadMark, canBeUnread, firstUnread } from './read-mark.js'
 import { ScrollAnchor } from './scroll-anchor.js'
 import { passedMentions } from './unread-marks.js'
 
@@ -105,7 +105,7 @@ export class MessageList extends Follower {
     this.#draw()
     if (this.#isLoneRoot) this.#anchor.toStart()
     else if (place) this.#returnTo(place)
-    else this.#revealRoot()
+    else this.revealRoot()
     this.#moved()
     this.#leave = chat.on('change', () => {
       this.#noticeMentions()
@@ -128,7 +128,7 @@ export class MessageList extends Follower {
   }
 
   /** A thread opens at the top of its root, if its first unread reply is in view from there. */
-  #revealRoot() {
+  revealRoot() {
     const [root, unread] = [this.#items.firstElementChild, this.#elementOf(this.#unread)]
     if (!unread || !this.chat.rootSeq || root.message.seq !== this.chat.rootSeq) return
     const distance = unread.getBoundingClientRect().top - root.getBoundingClientRect().top
@@ -202,7 +202,7 @@ export class MessageList extends Follower {
     if (!this.#anchor.atEnd) return
     // A chat that was opened without a connection gets its history late, and what is read of that is not new.
     const known = this.#checkedSeq || (this.chat.readSeq ?? this.chat.conversation.readSeq)
-    const arrived = this.chat.messages.filter(({ seq, mine, deleted }) => seq > known && !mine && !deleted)
+    const arrived = this.chat.messages.filter(each => each.seq > known && canBeUnread(each, this.chat.conversation))
     this.#checkedSeq = Math.max(this.#checkedSeq, newestSeq(this.chat))
     if (!arrived.length) return
     const isLive = this.#readMark.isWatched && arrived[0].sentAt >= this.#liveSince

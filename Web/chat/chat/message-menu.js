@@ -45,6 +45,7 @@ function entries(chat, message, place, { reply, openThread, edit }) {
   const { role, type, silencedUntil } = chat.conversation
   const there = !message.deleted
   const isWhole = there && !message.streaming
+  const maySave = there && !routeOf().isFixed && mayWriteTo(roost.me)
   // Of a large group only some members are known: for the others the server decides.
   const sender = chat.members.find(({ id }) => id === message.sender.id) ?? { ...message.sender, role: 'member' }
   return [
@@ -53,8 +54,8 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     there && chat.conversation.canSend && !chat.rootSeq && roost.hasThreads !== false &&
       ['thread', t('Reply in thread'), openThread],
     isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
-    there && type !== 'self' && !routeOf().isFixed && mayWriteTo(roost.me) &&
-      ['save', t('Save for later'), () => show('../saved/save', message)],
+    maySave && type !== 'self' && ['save', t('Save for later'), () => show('../saved/save', message)],
+    maySave && roost.schedule && ['bell', t('Remind me'), () => show('../scheduled/remind', message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],

@@ -21,10 +21,10 @@ import { UnstartedChat, release } from './unstarted-chat.js'
 /** In a larger conversation only the first members, and those who have written lately, can be mentioned. */
 const MAX_MEMBERS = 5000
 /** A message takes no more, so the others go in further messages. */
-const MAX_FILES = 10
+export const MAX_FILES = 10
 const EMOJI_PATIENCE_MS = 2000
 /** A message waits this long for the list of members, which is enough to get it from a second node. */
-const MEMBERS_PATIENCE_MS = 5000
+export const MEMBERS_PATIENCE_MS = 5000
 
 /** @type {WeakMap<Chat, Promise<unknown>>} */
 const loading = new WeakMap()
@@ -80,14 +80,8 @@ export function send(chat, draft) {
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
 async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, preview, link, alsoInMain }) {
   const text = await withEmoji(typed)
-  const prepared = asFiles ? files : await Promise.all(files.map(forSending))
-  const outgoing = files.map((file, index) => prepared[index] ?? file)
-  if (outgoing.some(refusesSize)) return false
-  const unread = files.filter((_, index) => !prepared[index]).map(({ name }) => name).join(', ')
-  const warning = t('This browser cannot read {file}, so it cannot remove details such as where the photo was taken.', {
-    file: unread,
-  })
-  if (unread && !await ask(warning, [t('Send the original')])) return false
+  const outgoing = await prepareFiles({ files, asFiles })
+  if (!outgoing) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
   await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
   // A caption stands below its files, so it goes with the last of them.
@@ -104,6 +98,22 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
   return true
 }
 
+/**
+ * Returns the files as they are sent, or null if one is too large or the user decides against it.
+ * @param {Pick<Draft, 'files' | 'asFiles'>} draft
+ */
+export async function prepareFiles({ files, asFiles }) {
+  const prepared = asFiles ? files : await Promise.all(files.map(forSending))
+  const outgoing = files.map((file, index) => prepared[index] ?? file)
+  if (outgoing.some(refusesSize)) return null
+  const unread = files.filter((_, index) => !prepared[index]).map(({ name }) => name).join(', ')
+  const warning = t('This browser cannot read {file}, so it cannot remove details such as where the photo was taken.', {
+    file: unread,
+  })
+  if (unread && !await ask(warning, [t('Send the original')])) return null
+  return outgoing
+}
+
 /** @param {string} text */
 export const mayHaveLink = text => /:\/\/|www\./i.test(text)
 
@@ -111,7 +121,7 @@ export const mayHaveLink = text => /:\/\/|www\./i.test(text)
  * Replaces the codes that were pasted, or typed faster than the emoji could load.
  * @param {string} text @returns {Promise<string>}
  */
-const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve(text) : Promise.race([
+export const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve(text) : Promise.race([
   load('../chat/emoji-completion').then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])

@@ -1,11 +1,16 @@
+import { isReminder } from '../saved/note.js'
+
 /** So much of a message must be in view: its first line. */
 export const SEEN_PIXELS = 28
 /** No event tells that the page around has uncovered the chat. */
 const LOOK_EVERY_MS = 500
 
+export const canBeUnread = (message, conversation) =>
+  !message.deleted && (!message.mine || isReminder(message, conversation))
+
 /** The first loaded message that one has not read. */
 export const firstUnread = ({ messages, conversation }) => messages
-  .find(({ seq, mine, deleted, call, silent }) => seq > conversation.readSeq && !mine && !deleted && !(call && silent))
+  .find(each => each.seq > conversation.readSeq && canBeUnread(each, conversation) && !(each.call && each.silent))
 
 /** Whether the unread messages may begin before those that are loaded. */
 export const hasEarlierUnread = chat =>

@@ -15,4 +15,13 @@ export function savedIn({ meta, mine }) {
  * Returns what the user has added to a note, without the link that is there for other clients.
  * @param {string} text
  */
-export const commentIn = text => text.replace(/(🔖 )?https?:\/\/\S{1,300}#[\da-f-]{36}\/\d+\/\d+/i, '').trim()
+export const commentIn = text => text.replace(linkIn(text), '').trim()
+
+/** @param {string} text */
+export const linkIn = text => /(🔖 )?https?:\/\/\S{1,300}#[\da-f-]{36}\/\d+\/\d+/i.exec(text)?.[0] ?? ''
+
+/**
+ * A scheduled note to oneself is a reminder. It is the only message of one's own that can be unread.
+ * @param {{ scheduled?: boolean }} message @param {{ type: string }} conversation
+ */
+export const isReminder = ({ scheduled }, { type }) => Boolean(scheduled) && type === 'self'

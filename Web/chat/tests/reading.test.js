@@ -138,6 +138,20 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await page.see('roost-messages:has(.latest[hidden])', 'my last')
   })
 
+  test('the Up key finds a message before those that are loaded', async () => {
+    const chat = await scene.group('Talkative')
+    await (await ann.open(chat.id)).send('long ago')
+    await sendMany(chat, 'since', 120)
+    await until(ann.conversations(), list => list.get(chat.id)?.unread === 120)
+    ann.conversations().markRead(chat.id)
+    await page.seeInList('since 120.', ':not([unread])')
+    await scene.open('Talkative')
+    await page.type('textarea', Key.ArrowUp)
+    assert.equal(await page.until(() => $('textarea').value), 'long ago')
+    await page.see('roost-message', 'long ago')
+    await page.type('textarea', Key.Escape)
+  })
+
   test('days are named by the time of the cluster', async () => {
     await page.run(async () => {
       const tomorrow = new Date().setHours(36)

@@ -1,0 +1,28 @@
+import { release } from '../chat/unstarted-chat.js'
+import { newId } from '../client/ids.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { noteFor, openNotes } from '../saved/save.js'
+import { askForTime } from './time-dialog.js'
+
+/** @type {{ id: string, messageId: string } | null} The last attempt that no node has confirmed. A retry replaces it. */
+let unconfirmed = null
+
+/**
+ * Asks when to remind the user of a message. A reminder is a saved message that is scheduled.
+ * @param {import('/client.js').Message} message
+ */
+export function show(message) {
+  askForTime(t('Remind me'), async at => {
+    const notes = await openNotes()
+    release(notes)
+    const { text, meta } = noteFor(message)
+    if (unconfirmed?.messageId !== message.id) unconfirmed = { id: newId(), messageId: message.id }
+    await roost.schedule(notes.id, text, { at, id: unconfirmed.id, meta }).catch(error => {
+      if (error.code === 'already_sent') unconfirmed = null
+      throw error
+    })
+    unconfirmed = null
+    return true
+  })
+}

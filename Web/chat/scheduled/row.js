@@ -1,0 +1,85 @@
+import { ask } from '../ask.js'
+import { copyText } from '../clipboard.js'
+import { withModule } from '../dialogs/show.js'
+import { element, write } from '../dom.js'
+import { explain } from '../errors.js'
+import { t } from '../language.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { addressOf } from '../route.js'
+import { savedIn } from '../saved/note.js'
+import { isText, titleOf } from '../text/summary.js'
+import { edit } from './edit.js'
+import { dueTime, whyFailed, whyRefused } from './words.js'
+
+/** @typedef {import('/client.js').ScheduledMessage} ScheduledMessage */
+
+/** @param {string} label @param {() => void} onclick @returns {HTMLButtonElement} */
+const action = (label, onclick, className = '') => element('button', { type: 'button', className, onclick }, label)
+
+/** One scheduled message, and what the user can do with it. */
+export class ScheduledRow extends HTMLElement {
+  #chat = element('a', { className: 'clip', dir: 'auto' })
+  #time = element('small')
+  #text = element('div', { className: 'text', dir: 'auto' })
+  #files = element('small', { className: 'clip', dir: 'auto' })
+  #problem = element('p', { className: 'error' })
+  #edit = action(t('Edit'), () => edit(() => this.#item).addEventListener('close', this.#reload))
+  #send = action(t('Send now'), () => this.#request(() => roost.reschedule(this.#item, { at: roost.now() })))
+  #copy = action(t('Copy text'), () => copyText(this.#item.text))
+  #item
+  #reload
+
+  /** @param {ScheduledMessage} item @param {() => Promise<void>} reload */
+  constructor(item, reload) {
+    super()
+    this.#item = item
+    this.#reload = reload
+    this.role = 'listitem'
+    const remove = action(t('Delete'), () => this.#delete(), 'danger')
+    this.append(element('div', { className: 'about' }, this.#chat, this.#time), this.#text, this.#files, this.#problem,
+      element('div', { className: 'actions' }, this.#edit, this.#send, this.#copy, remove))
+    this.#drawText(item)
+  }
+
+  /** @param {ScheduledMessage} item */
+  show(item) {
+    if (item.text !== this.#item.text) this.#drawText(item)
+    this.#item = item
+    const { conversationId: id, thread, attachments, error, at } = item
+    const chat = roost.conversations().get(id)
+    // A chat that is missing may only be too old to be loaded.
+    const isMember = chat ? Boolean(chat.role) : roost.conversations().hasMore
+    const problem = error ?? (isMember ? null : { code: 'not_member' })
+    write(this.#chat, !chat ? t('A former chat') : chat.type === 'self' ? t('Reminder') : titleOf(chat))
+    if (isMember) this.#chat.href = addressOf(thread ? `${id}/${thread}` : id)
+    else this.#chat.removeAttribute('href')
+    write(this.#time, [thread && t('In a thread'), dueTime(at, roost.now())].filter(Boolean).join(' · '))
+    write(this.#files, attachments.map(({ name }) => `📎 \u2068${name}\u2069`).join(' '))
+    write(this.#problem, [error && t('Not sent'), problem && whyFailed(problem)].filter(Boolean).join(': '))
+    this.#edit.hidden = this.#send.hidden = !isMember
+    this.#copy.hidden = !problem || !item.text
+  }
+
+  /** @param {ScheduledMessage} item */
+  #drawText(item) {
+    write(this.#text, isText(item) ? item.text : t('Something this page cannot show'))
+    if (savedIn(item)) withModule('../saved/card', (/** @type {any} */ card) => card.draw(this.#text, item))
+  }
+
+  async #delete() {
+    if (await ask(t('Delete this message?'), [t('Delete')])) await this.#request(() => roost.unschedule(this.#item))
+  }
+
+  /** @param {() => Promise<unknown>} send */
+  async #request(send) {
+    if (this.ariaBusy) return
+    if (roost.status !== 'online') return note(explain({ code: 'unreachable' }))
+    this.ariaBusy = 'true'
+    await send().catch(error => note(whyRefused(error)))
+    await this.#reload()
+    this.ariaBusy = null
+  }
+}
+
+customElements.define('roost-scheduled-row', ScheduledRow)

@@ -1,0 +1,77 @@
+// The client loads this when it is first needed, by when the node that served the page may have failed.
+import '../client/scheduling.js'
+import { field, openDialog } from '../dialogs/dialog.js'
+import { needStyles } from '../dialogs/show.js'
+import { arrange, element, write } from '../dom.js'
+import { explain } from '../errors.js'
+import { locale, t } from '../language.js'
+import { asTimePasses } from '../new-day.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { MAX_AHEAD_MS, fieldValue, morningAfter, parseTime, presets } from './times.js'
+import { dueTime, whyRefused } from './words.js'
+
+needStyles('scheduled')
+
+/**
+ * Asks for a time, and stays open until `save` has resolved to true. An `editor` takes the place of the presets.
+ * @param {string} title @param {(at: number) => Promise<boolean>} save
+ * @param {{ editor?: HTMLElement, initial?: number }} options @returns {HTMLDialogElement}
+ */
+export function askForTime(title, save, { editor, initial = morningAfter(roost.now(), 1) } = {}) {
+  const choices = element('div', { className: 'presets' })
+  const time = field(t('Date and time'), { type: 'datetime-local', value: fieldValue(initial) })
+  const zone = element('small', {}, t('Time zone: {zone}', { zone: Intl.DateTimeFormat().resolvedOptions().timeZone }))
+  const problem = element('p', { className: 'error', role: 'alert' })
+  const button = element('button', { className: 'primary' }, editor ? t('Save') : t('Schedule'))
+  const form = element('form', { className: 'schedule', noValidate: true, onsubmit: submit },
+    editor ?? choices, element('div', {}, time, zone), problem, button)
+
+  draw()
+  const dialog = openDialog(title, form)
+  dialog.addEventListener('close', asTimePasses(draw))
+  form.querySelector('textarea, button').focus()
+  return dialog
+
+  function draw() {
+    Object.assign(time.control, { min: fieldValue(roost.now()), max: fieldValue(roost.now() + MAX_AHEAD_MS) })
+    drawPresets(choices, choose)
+  }
+
+  /** @param {Event} event */
+  function submit(event) {
+    event.preventDefault()
+    const at = parseTime(time.control.value, roost.now(), initial)
+    if (typeof at === 'number') return void choose(at)
+    write(problem, at === 'skipped' ? t('The clocks skip that time. Choose another.')
+      : t('Choose a time within the next 12 months.'))
+    time.control.focus()
+  }
+
+  /** @param {number} at */
+  async function choose(at) {
+    if (button.ariaBusy) return
+    if (roost.status !== 'online') return write(problem, explain({ code: 'unreachable' }))
+    write(problem, '')
+    button.ariaBusy = choices.ariaBusy = 'true'
+    const isSaved = await save(at)
+      .catch(error => dialog.open ? write(problem, whyRefused(error)) : note(whyRefused(error)))
+    button.ariaBusy = choices.ariaBusy = null
+    if (!isSaved) return
+    dialog.close()
+    note(t('Scheduled: {time}', { time: dueTime(at, roost.now()) }))
+  }
+}
+
+/** @param {HTMLElement} parent @param {(at: number) => void} choose */
+function drawPresets(parent, choose) {
+  const distance = new Intl.RelativeTimeFormat(locale, { numeric: 'auto' })
+  const make = () => element('button', { type: 'button' }, element('span'), element('small'))
+  /** @param {HTMLElement} button @param {ReturnType<typeof presets>[0]} preset */
+  const draw = (button, { id, count, at }) => {
+    write(button.firstChild, distance.format(count, id))
+    write(button.lastChild, dueTime(at, roost.now()))
+    button.onclick = () => choose(at)
+  }
+  arrange(parent, presets(roost.now()), make, draw)
+}

@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict'
+import { Buffer } from 'node:buffer'
+import process from 'node:process'
+import { after, before, describe, test } from 'node:test'
+import { until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { fieldValue, parseTime, presets } from '../scheduled/times.js'
+import { Key } from './support/browser.js'
+import { Scene, skip } from './support/scene.js'
+
+// In this zone the clocks go forward on 28 March 2027, and back on 31 October.
+process.env.TZ = 'Europe/Berlin'
+const SATURDAY = Date.parse('2027-03-27T12:00+01:00')
+const HOUR_MS = 3_600_000
+
+test('the presets follow the calendar when the clocks change', () => {
+  assert.deepEqual(presets(SATURDAY).map(({ at }) => fieldValue(at)),
+    ['2027-03-27T12:20', '2027-03-27T13:00', '2027-03-28T09:00', '2027-03-29T09:00'])
+  assert.equal(presets(SATURDAY + 24 * HOUR_MS).length, 3)
+})
+
+test('a chosen time must exist and lie within a year', () => {
+  const parse = (value, initial = 0) => parseTime(value, SATURDAY, initial)
+  assert.equal(parse('2027-07-01T09:00'), Date.parse('2027-07-01T07:00Z'))
+  assert.equal(parse('2027-03-28T02:30'), 'skipped')
+  for (const value of ['', '2027-03-27T11:59', '2028-04-01T09:00']) assert.equal(parse(value), 'out_of_range')
+  const repeated = Date.parse('2027-10-31T02:30+01:00')
+  assert.equal(parse('2027-10-31T02:30', repeated), repeated)
+})
+
+test('a failure is never told in the words of the API', async () => {
+  globalThis.HTMLElement ??= class {}
+  const { whyFailed } = await import('../scheduled/words.js')
+  assert.equal(whyFailed({ code: 'of_a_later_version', detail: 'x', message: 'x' }), 'That did not work.')
+})
+
+describe('later', { skip, timeout: 600_000 }, () => {
+  let scene, page, ann
+
+  before(async () => ({ page, ann } = scene = await Scene.start(19_560)))
+  after(() => scene?.stop())
+
+  const scheduledIn = async ({ id }) => (await ann.scheduled()).filter(({ conversationId }) => conversationId === id)
+  async function chooseUnderAttach(entry, within = 'roost-view') {
+    await page.click(`${within} [data-part=attach]`)
+    await page.click('.menu button', entry)
+  }
+  async function chooseAnHour() {
+    await page.click('.presets button', '1 hour')
+    await page.seeNote('Scheduled:')
+  }
+
+  test('a message keeps its quote and file through an edit, and can be sent at once', async () => {
+    const chat = await scene.openGroup('Plans')
+    const question = await chat.send('Who brings the map?')
+    await page.press('Who brings', 'Reply')
+    await scene.drop('地図.txt', 'text/plain', Buffer.from('north'))
+    await page.type('textarea', `@${scene.bob.me.username} <b>does</b>`)
+    await chooseUnderAttach('Send later')
+    await chooseAnHour()
+    assert.equal(await scene.field(), '')
+    const [{ at }] = await scheduledIn(chat)
+    await page.click('.scheduled', '1 scheduled')
+    await page.click('roost-scheduled button', 'Edit')
+    await page.type('dialog textarea', ` with @${scene.cem.me.username}`)
+    await page.click('dialog .primary', 'Save')
+    await page.seeNote('Scheduled:')
+    await page.see('roost-scheduled', '<b>does</b> with')
+    assert.equal((await scheduledIn(chat))[0].at, at)
+    await page.click('roost-scheduled button', 'Send now')
+    await until(chat, () => chat.messages.length === 2)
+    const { replyTo, attachments, mentions } = chat.messages[1]
+    assert.deepEqual([replyTo.seq, attachments[0].name], [question.seq, '地図.txt'])
+    assert.deepEqual(new Set(mentions), new Set([scene.bob.me.id, scene.cem.me.id]))
+    await page.until(() => !$('.scheduled, roost-scheduled-row'))
+    await scene.closeDialogs()
+  })
+
+  test('a reply waits in its thread although a name reaches nobody, and the list follows another device', async () => {
+    const chat = await scene.openGroup('Threads')
+    const root = await chat.send('Agenda')
+    await page.press('Agenda', 'Reply in thread')
+    await page.type('roost-thread textarea', '@nobody first')
+    await chooseUnderAttach('Send later', 'roost-thread')
+    await page.click('.hint button', 'Send anyway')
+    await chooseAnHour()
+    const [item] = await scheduledIn(chat)
+    assert.equal(item.thread, root.seq)
+    await page.click('roost-thread header .back')
+    await page.click('.scheduled')
+    await page.see('roost-scheduled', 'first')
+    await ann.reschedule(item, { content: 'second' })
+    await page.see('roost-scheduled', 'second')
+    await ann.unschedule(item)
+    await page.until(() => !$('.scheduled, roost-scheduled-row'))
+    await scene.closeDialogs()
+  })
+
+  test('a draft outlives a lost response, and a retry with a wrong clock makes one message', async context => {
+    const chat = await scene.openGroup('Tunnel')
+    await page.type('textarea', 'only once')
+    await chooseUnderAttach('Send later')
+    await page.run(loseResponses)
+    await page.click('.presets button', '20 minutes')
+    await page.see('dialog .error', 'No connection')
+    await scene.closeDialogs()
+    context.after(await page.beforeEachPage(setClockBack))
+    await page.reload()
+    await page.until(async () => (await import('/roost.js')).roost?.status === 'online')
+    await page.see('.scheduled', '1 scheduled')
+    const earliest = ann.now() + 0.9 * HOUR_MS
+    await chooseUnderAttach('Send later')
+    await chooseAnHour()
+    const items = await scheduledIn(chat)
+    assert.deepEqual(items.map(({ text, at }) => [text, at > earliest]), [['only once', true]])
+    await ann.unschedule(items[0])
+  })
+
+  test('a message for a chat that the user has left can be read and deleted', async () => {
+    const chat = await scene.group('Former')
+    await ann.schedule(chat.id, 'farewell', { at: ann.now() + HOUR_MS })
+    await (await ann.open(chat.id)).leave()
+    await scene.openGroup('Present')
+    await chooseUnderAttach('Scheduled messages')
+    await page.see('roost-scheduled-row', 'not a member')
+    await page.click('roost-scheduled button', 'Delete')
+    await page.click('.ask button', 'Delete')
+    await page.seeNo('farewell')
+    await scene.closeDialogs()
+  })
+
+  test('a reminder is unread until the notes are opened', async () => {
+    await (await scene.openGroup('Chores')).send('water the fern')
+    await page.press('water the fern', 'Remind me')
+    await page.type('dialog input', Key.Enter)
+    await page.seeNote('Scheduled:')
+    const [item] = await scheduledIn(await ann.openDirect(ann.me.id))
+    await ann.reschedule(item, { at: ann.now() })
+    await page.seeInList('Reminder', '[unread]')
+    await scene.open('(you)')
+    await page.see('roost-message:has(.reminder:not([hidden])):has(.unread:not([hidden]))', 'water the fern')
+    await until(ann.conversations(), list => list.get(item.conversationId).readSeq > 0)
+    await page.seeInList('Reminder', ':not([unread])')
+  })
+})
+
+/** In the page: a node gets each scheduled message, but the page is told that it has not. */
+async function loseResponses() {
+  const { roost } = await import('/roost.js')
+  const schedule = roost.schedule.bind(roost)
+  roost.schedule = (...args) => schedule(...args).then(() => Promise.reject({ code: 'unreachable' }))
+}
+
+/** In the page: the device's clock is three days behind. */
+function setClockBack() {
+  const { now } = Date
+  Date.now = () => now() - 3 * 86_400_000
+}
