@@ -142,6 +142,20 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     ann.conversations().markRead(chat.id, { threads: true })
   })
 
+  test('a long root in Markdown is shown from its top once it is parsed', async () => {
+    const chat = await scene.group('Report')
+    const root = await chat.send({ type: 'markdown', text: `# Results\n\n${'- A point of the agenda\n'.repeat(80)}` })
+    await chat.send({ text: 'please read', thread: root.seq, mentions: [ann.me.id] })
+    await Promise.all(Array.from({ length: 15 }, () => chat.send({ text: 'agreed', thread: root.seq })))
+    await page.run(place => { location.hash = place }, `${chat.id}/${root.seq}`)
+    await page.see('roost-thread .markdown', 'Read more')
+    await scene.settle()
+    const top = selector => page.run(selector => $(selector).getBoundingClientRect().top, `roost-thread ${selector}`)
+    assert.ok(await top('.bubble') >= await top('.view'))
+    await page.click('roost-thread header .back')
+    ann.conversations().markRead(chat.id, { threads: true })
+  })
+
   test('on a phone a search hit opens its thread alone, although the root is deleted', async () => {
     const chat = await scene.group('Finding')
     const root = await chat.send('A mistake')

@@ -13,6 +13,7 @@ import { roost } from '../roost.js'
 import { addressOf, routeOf } from '../route.js'
 import { titleOf } from '../text/summary.js'
 import { release } from './locate.js'
+import { keepRootRevealed } from './reveal-root.js'
 import { asChat } from './thread-chat.js'
 
 /**
@@ -55,6 +56,7 @@ export class ThreadPanel extends Follower {
   #thread
   /** Tells a root that has gone from one that could not be loaded. */
   #hasSeenRoot = false
+  #stopRevealing = () => {}
 
   /** @param {import('../route.js').Route} route @param {HTMLElement | null} opener */
   constructor(route, opener) {
@@ -146,6 +148,8 @@ export class ThreadPanel extends Follower {
     this.#composer.show(shown, !isJumping && this.#focused === this)
     this.untilRemoved(thread.subscribe(state => this.#draw(state)), () => this.#leave(thread))
     this.#list.show(shown, isJumping)
+    this.#stopRevealing = keepRootRevealed(this, this.#list)
+    this.untilRemoved(this.#stopRevealing)
     this.#jump()
   }
 
@@ -153,6 +157,7 @@ export class ThreadPanel extends Follower {
     const { reply } = this.#route
     if (!reply || !this.#thread) return
     this.#route.reply = 0
+    this.#stopRevealing()
     attempt(this.#list.jumpTo(reply))
   }
 
