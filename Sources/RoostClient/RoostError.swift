@@ -23,6 +23,8 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
         /// The team requires a second factor, and the account has none.
         public static let totpRequired: Code = Code(rawValue: "totp_required")
         public static let idReused = Code(rawValue: "id_reused")
+        /// A scheduled message was sent before it could be changed or deleted.
+        public static let alreadySent: Code = Code(rawValue: "already_sent")
         public static let tooLarge = Code(rawValue: "too_large")
         public static let rateLimited = Code(rawValue: "rate_limited")
         public static let unavailable = Code(rawValue: "unavailable")

@@ -92,6 +92,8 @@ public struct ChatMessage: Identifiable, Equatable, Sendable {
     public let buttons: Buttons?
     /// The name of the agent that has sent it for its sender.
     public let agent: String?
+    /// Its sender has scheduled it. In the conversation with oneself, it is a reminder.
+    public let isScheduled: Bool
     /// It is set if the message has buttons, because a press names it.
     let revision: UInt64?
 
@@ -133,6 +135,12 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     public let threadMentions: Int
     /// The unread messages of the main line and of the followed threads, each counted once.
     public let totalUnread: Int
+    /// The part of `totalUnread` that counts under its notification level, even if it is muted.
+    public let badge: Int
+    /// Nil if it follows the account's level.
+    public let notify: NotifyLevel?
+    /// Nil unless the user has scheduled messages here.
+    public let scheduled: ScheduledSummary?
     /// The revision of the last copy that a node has given. It is 0 until all nodes have version 1.3.
     public let revision: UInt64
     public let typing: [ChatUser]

@@ -19,7 +19,10 @@ public final class LiveChat: Identifiable {
 
     /// The first message that was unread when the chat was opened, for a line above it.
     public var firstUnread: ChatMessage? {
-        messages.first { !$0.isMine && !$0.isDeleted && $0.seq ?? 0 > unread.after && $0.seq ?? 0 <= unread.upTo }
+        let isSelfChat = conversation.type == .`self`
+        return messages.first {
+            $0.canBeUnread(inSelfChat: isSelfChat) && $0.seq ?? 0 > unread.after && $0.seq ?? 0 <= unread.upTo
+        }
     }
 
     private let unread: (after: UInt64, upTo: UInt64)

@@ -58,6 +58,7 @@ extension Messenger {
         change { $0.forget(marks) }
         link.hasListed = true
         try await loadBlocked()
+        try await loadNotifyLevel()
         let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft && (!isLean || $0.name == nil) }
             .flatMap { $0.members ?? [] }
         link.doubtedPeople = Set(state.people.keys).subtracting(members.map(\.id))

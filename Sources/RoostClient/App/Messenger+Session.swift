@@ -28,6 +28,9 @@ struct Link {
     /// These count the calls for the list of blocked users, so that an older answer does not replace a newer one.
     var blocksAsked: Int = 0
     var blocksAnswered: Int = 0
+    /// These do the same for the account's notification level.
+    var levelsAsked: Int = 0
+    var levelsAnswered: Int = 0
 }
 
 extension Messenger {
@@ -247,8 +250,9 @@ extension Messenger {
             // After a lost connection, others have lost theirs too.
             let delay: Duration? = link.hasListed ? .milliseconds(.random(in: 0...2_000)) : nil
             start(.refresh, after: delay, replacing: true) { try await $0.refresh() }
-        // The user's own profile also comes when they block or unblock somebody.
+        // The user's own profile also comes when they block or unblock somebody, or change their level.
         case .signal(.user(let frame)) where frame.user == state.me:
+            start(.notify, replacing: true) { try await $0.loadNotifyLevel() }
             start(.blocks, replacing: true) { try await $0.loadBlocked() }
         // Nodes before version 1.2 send only the direct conversation again.
         case .conversation(let told) where told.type == "direct" && state.offersState != true:

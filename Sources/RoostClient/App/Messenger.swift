@@ -21,6 +21,8 @@ public final class Messenger {
     /// It is online, but at a node that reaches no majority of its cluster, so messages may wait.
     public internal(set) var isLimited: Bool = false
     public internal(set) var me: ChatUser?
+    /// The account's notification level, which applies to conversations without their own.
+    public internal(set) var notify: NotifyLevel = .all
     /// Pinned ones first, then by their latest activity.
     public internal(set) var conversations: [ChatSummary] = []
     public internal(set) var hasMoreConversations = true
@@ -33,8 +35,8 @@ public final class Messenger {
 
     /// The unread messages of the main lines, without muted and archived conversations.
     public var unread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.unread) } }
-    /// For a badge: the same, with the unread replies in followed threads.
-    public var totalUnread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.totalUnread) } }
+    /// For a badge: the sum of each `badge`, without muted and archived conversations.
+    public var totalUnread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.badge) } }
     /// The cluster's time. The device's clock may be wrong.
     public var now: Date { Date(timeIntervalSince1970: time) }
     public var device: DeviceID { DeviceID(validated: account.device) }
@@ -87,6 +89,8 @@ public final class Messenger {
         if let list = account.list { (link.cursor, hasMoreConversations) = (list.cursor, list.cursor != nil) }
         // The list's changes would not correct what an earlier version has worked out by itself.
         if contents.conversations.contains(where: { $0.revision == nil }) { account.list = nil }
+        // Nor would they bring the fields that version 1.3 has not stored.
+        if account.notify == nil { account.list = nil }
         if account.token != nil || getToken != nil { status = .suspended }
         // With this write, the store erases what has expired.
         state.effects.writes.append(.account(account))
@@ -122,6 +126,7 @@ public final class Messenger {
 
     private func show(_ changed: Set<ConversationID>) {
         me = account.user.map(state.person)
+        if notify != state.notify { notify = state.notify }
         pending = state.pending.count { $0.refusal == nil }
         guard !changed.isEmpty else { return }
         for id in changed {
@@ -170,7 +175,7 @@ public final class Messenger {
     // MARK: Work in the background
 
     enum Job: Hashable {
-        case save, session, send, withdraw, upload, progress, refresh, people, blocks, expiry, watch, threads
+        case save, session, send, withdraw, upload, progress, refresh, people, blocks, notify, expiry, watch, threads
         case fetch(ConversationID), load(ConversationID, root: UInt64?), typing(ConversationID), refill(ConversationID)
 
         /// The others end with the session.

@@ -90,6 +90,10 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var threadUnread: Int
     /// How many of the unread replies in followed threads mention the user or everybody.
     @OrEmpty public var threadMentions: Int
+    /// In a group or channel, the part of `totalUnread` that counts under the level `mentions`.
+    @OrEmpty public var priorityUnread: Int
+    /// Nil unless the user has scheduled messages here.
+    public let scheduled: ScheduledSummary?
     /// Of two copies, the one with the higher revision is newer. It is 0 until all nodes have version 1.3.
     @OrEmpty public var revision: UInt64
     public let lastMessage: StoredMessage?
@@ -106,6 +110,10 @@ public struct Conversation: Sendable, Equatable, Decodable {
     private let slowSeconds: UInt32?
     private let membersAdd: Bool?
     private let total: Int?
+    @OrEmpty private var level: String
+
+    /// Nil if it follows the account's level.
+    public var notify: NotifyLevel? { NotifyLevel(name: level) }
 
     /// The unread messages of the main line and of the followed threads, each counted once. Nodes before version 1.3
     /// do not tell it, so a reply that is in both is then counted twice.
@@ -123,6 +131,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case threadMentions = "thread_mentions", total = "total_unread", revision
+        case priorityUnread = "priority_unread", level = "notify", scheduled
         case visibility, history, slowSeconds = "slow_seconds", membersAdd = "members_add", silencedUntil =
             "silenced_until"
     }
@@ -139,10 +148,14 @@ public struct ConversationSettings: Sendable, Equatable, Decodable {
     @OrEmpty public var isArchived: Bool
     @OrEmpty public var isPinned: Bool
     @OrEmpty public var clearedTo: UInt64
+    @OrEmpty private var level: String
+
+    /// Nil if it follows the account's level.
+    public var notify: NotifyLevel? { NotifyLevel(name: level) }
 
     private enum CodingKeys: String, CodingKey {
         case id, hasLeft = "left", mutedUntil = "muted_until", isArchived = "archived", isPinned = "pinned"
-        case clearedTo = "cleared_to", isDeleted = "deleted"
+        case clearedTo = "cleared_to", isDeleted = "deleted", level = "notify"
     }
 }
 
@@ -215,6 +228,8 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let buttons: Buttons?
     /// The name of the agent that has sent it for its sender.
     public let agent: String?
+    /// Its sender has scheduled it.
+    @OrEmpty public var isScheduled: Bool
     /// Of two copies, the one with the higher revision is newer. Nodes before version 1.3 give 0.
     @OrEmpty public var revision: UInt64
     private let repliesRecord: RepliesRecord?
@@ -236,7 +251,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt, streaming, done, interrupted
         case thread, isAlsoInMain = "also_in_main", repliesRecord = "replies", pollRecord = "poll"
-        case myVotes = "my_votes", preview, call, revision, buttons, agent
+        case myVotes = "my_votes", preview, call, revision, buttons, agent, isScheduled = "scheduled"
     }
 }
 

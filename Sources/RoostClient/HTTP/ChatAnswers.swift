@@ -10,6 +10,8 @@ public struct Profile: Sendable, Equatable, Decodable {
     /// The end of a pause, in UNIX seconds.
     public let quietUntil: Double?
     public let quietHours: QuietHours?
+    /// It applies to conversations without a level of their own.
+    public let notify: NotifyLevel
     /// It is nil without a second factor.
     public let recoveryCodesLeft: Int?
 
@@ -17,7 +19,7 @@ public struct Profile: Sendable, Equatable, Decodable {
 
     private enum Keys: String, CodingKey {
         case meta, role, hidesReceipts = "hide_receipts", quiet, quietUntil = "quiet_until", quietHours = "quiet_hours"
-        case recoveryCodesLeft = "recovery_codes_left"
+        case recoveryCodesLeft = "recovery_codes_left", notify
     }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
@@ -28,6 +30,7 @@ public struct Profile: Sendable, Equatable, Decodable {
         isQuiet = try values.decodeIfPresent(Bool.self, forKey: .quiet) ?? false
         quietUntil = try values.decodeIfPresent(Double.self, forKey: .quietUntil)
         quietHours = try values.decodeIfPresent(QuietHours.self, forKey: .quietHours)
+        notify = try NotifyLevel(name: values.decodeIfPresent(String.self, forKey: .notify) ?? "") ?? .all
         recoveryCodesLeft = try values.decodeIfPresent(Int.self, forKey: .recoveryCodesLeft)
     }
 }

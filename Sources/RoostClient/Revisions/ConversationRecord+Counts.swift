@@ -31,7 +31,8 @@ extension ConversationRecord {
         (lastMessage, activeAt) = (message, max(activeAt ?? 0, message.sentAt))
         let inThreads: Int = unreadOnlyInThreads
         if message.sender == me {
-            (readSeq, unread, mentions) = (message.seq, 0, 0)
+            (readSeq, unread) = (message.seq, 0)
+            lowerMentions(to: 0)
             forgetMarkIfReached()
         } else {
             unread = (unread ?? 0) &+ 1
@@ -77,8 +78,9 @@ extension ChatState {
         guard let loaded = timelines[known.id], !loaded.hasNewer, loaded.messages.first?.seq ?? .max <= seq else {
             return min(known.shownUnread, Int(clamping: known.lastSeq - min(known.lastSeq, seq)))
         }
+        let isSelfChat = known.type == "self"
         return messages(in: known.id).count {
-            !$0.isMine && !$0.isDeleted && $0.isInMain && $0.call?.isMissed != false && $0.seq ?? 0 > seq
+            $0.canBeUnread(inSelfChat: isSelfChat) && $0.isInMain && $0.call?.isMissed != false && $0.seq ?? 0 > seq
         }
     }
 }

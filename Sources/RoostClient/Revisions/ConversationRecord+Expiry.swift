@@ -30,7 +30,7 @@ extension ConversationRecord {
         let count: Int = min(gone.count, unread ?? 0)
         guard count > 0 else { return }
         (unread, totalUnread) = (unread.map { $0 - count }, totalUnread.map { max(0, $0 &- count) })
-        mentions = mentions.map { max(0, $0 &- gone.count(where: \.mentionsMe)) }
+        if let mentions { lowerMentions(to: max(0, mentions &- gone.count(where: \.mentionsMe))) }
         guard let mark = ownMark else { return }
         ownMark?.unseen = max(0, mark.unseen &- gone.count { $0.seq > mark.seq })
     }

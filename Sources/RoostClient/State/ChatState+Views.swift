@@ -65,6 +65,7 @@ extension ChatState {
             unread: record.shownUnread, mentions: min(record.mentions ?? 0, record.shownUnread),
             threadUnread: record.hasLeft ? 0 : record.threadUnread ?? 0,
             threadMentions: record.hasLeft ? 0 : record.threadMentions ?? 0, totalUnread: record.shownTotalUnread,
+            badge: record.badge(accountLevel: notify), notify: record.notifyLevel, scheduled: record.scheduled,
             revision: record.revision ?? 0,
             typing: (typing[id] ?? []).filter { $0 != me }.map(person), mutedUntil: mutedUntil,
             isArchived: record.archived == true, isPinned: record.pinned == true, ttl: record.ttl,
@@ -162,6 +163,7 @@ extension ChatState {
             isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions,
             thread: record.thread, isAlsoInMain: record.isAlsoInMain, replies: view(record.replies),
             poll: record.poll?.shown(mine: record.myVotes ?? []), preview: record.preview, call: record.call,
-            buttons: record.buttons, agent: record.agent, revision: record.buttons == nil ? nil : record.revision)
+            buttons: record.buttons, agent: record.agent, isScheduled: record.scheduled == true,
+            revision: record.buttons == nil ? nil : record.revision)
     }
 }

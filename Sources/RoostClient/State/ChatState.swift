@@ -27,6 +27,8 @@ struct ChatState: Sendable {
     /// The cluster's time, in UNIX seconds.
     var now = 0.0
     var effects = Effects()
+    /// The account's notification level.
+    var notify: NotifyLevel
     private(set) var conversations: [ConversationID: ConversationRecord] = [:]
     /// Of the chats that are open.
     var timelines: [ConversationID: Timeline] = [:]
@@ -57,6 +59,7 @@ struct ChatState: Sendable {
 
     init(me: UserID, stored: ChatStore.Contents = .init(), hasEvents: Bool = false, hasThreads: Bool = false) {
         (self.me, self.hasEvents, self.hasThreads) = (me, hasEvents, hasThreads)
+        notify = NotifyLevel(name: stored.account.notify ?? "") ?? .all
         for conversation in stored.conversations { conversations[conversation.id] = conversation }
         for person in stored.people { people[person.id] = person }
         pending = stored.pending.sorted { $0.place < $1.place }

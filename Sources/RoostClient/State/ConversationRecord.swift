@@ -67,6 +67,10 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var threadUnread: Int?
     var threadMentions: Int?
     var totalUnread: Int?
+    /// The part of `totalUnread` that counts under the level `mentions`.
+    var priorityUnread: Int?
+    var notify: String?
+    var scheduled: ScheduledSummary?
     /// Nil in the copies of nodes before version 1.3, and in what an earlier version of this library has stored.
     var revision: UInt64?
     /// The revision of the last copy that had `members`.
@@ -90,6 +94,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         case threadUnread = "thread_unread", threadMentions = "thread_mentions", totalUnread = "total_unread"
         case revision, membersRevision = "members_revision", ownMark = "own_mark", seenTo = "seen_to"
         case threadMarks = "thread_marks", expiring, readByAll = "read_by_all", deliveredToAll = "delivered_to_all"
+        case priorityUnread = "priority_unread", notify, scheduled
     }
 
     /// It has only the user's own membership.
@@ -120,6 +125,9 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         guard told.revision ?? .max >= revision ?? 0 else { return }
         revision = told.revision ?? revision ?? 0
         (mutedUntil, archived, pinned, left) = (told.mutedUntil, told.archived, told.pinned, told.left)
+        notify = told.notify
+        // A copy without counts may lack this too.
+        if told.scheduled != nil || told.unread != nil || told.hasLeft { scheduled = told.scheduled }
         guard told.type != nil else { return }
         (type, name, avatar, description, ttl) = (told.type, told.name, told.avatar, told.description, told.ttl)
         (visibility, history) = (told.visibility, told.history)
@@ -128,7 +136,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         guard told.unread != nil else { return }
         (lastSeq, lastMessage, activeAt, readSeq) = (told.lastSeq, told.lastMessage, told.activeAt, told.readSeq)
         (unread, mentions, totalUnread) = (told.unread, told.mentions, told.totalUnread)
-        (threadUnread, threadMentions) = (told.threadUnread, told.threadMentions)
+        (threadUnread, threadMentions, priorityUnread) = (told.threadUnread, told.threadMentions, told.priorityUnread)
         forgetMarkIfReached()
     }
 

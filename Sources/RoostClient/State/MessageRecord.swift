@@ -35,6 +35,7 @@ struct MessageRecord: Codable, Equatable, Sendable {
     var preview: LinkPreview?
     var call: CallSummary?
     var buttons: Buttons?, agent: String?
+    var scheduled: Bool?
     /// Nodes before version 1.3 give none. It is 0 in the user's own message until a node has sent that.
     var revision: UInt64?
     /// Set if it is no message, but stands among them for an event of the conversation.
@@ -47,7 +48,7 @@ struct MessageRecord: Codable, Equatable, Sendable {
         case conversation = "conversation_id", sender = "sender_id", sentAt = "sent_at", replyTo = "reply_to"
         case expiresAt = "expires_at", editedAt = "edited_at", myReactions = "my_reactions"
         case streaming, done, interrupted, hidden, erased, event, thread, replies, poll, preview
-        case alsoInMain = "also_in_main", myVotes = "my_votes", call, revision, buttons, agent
+        case alsoInMain = "also_in_main", myVotes = "my_votes", call, revision, buttons, agent, scheduled
         case acceptedSeq = "accepted_seq"
     }
 
@@ -56,7 +57,7 @@ struct MessageRecord: Codable, Equatable, Sendable {
     /// Whether it is shown, if only as a placeholder. A deleted message that has `expiresAt` has expired.
     var isShown: Bool { hidden != true && !(isDeleted && expiresAt != nil) }
     /// Whether a device counts it by itself.
-    var isPlain: Bool { thread == nil && call == nil && agent == nil && !isDeleted }
+    var isPlain: Bool { thread == nil && call == nil && agent == nil && scheduled != true && !isDeleted }
 
     func hasExpired(at now: Double) -> Bool { now >= expiresAt ?? .infinity }
 

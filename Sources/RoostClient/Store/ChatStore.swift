@@ -17,6 +17,8 @@ struct AccountRecord: Codable, Equatable, Sendable {
     /// What to add to the device's clock to get the cluster's, in seconds.
     var clockOffset = 0.0
     var list: ListPosition?
+    /// The name of the notification level. It is nil until a node was asked for it.
+    var notify: String?
 }
 
 /// How far the stored list of conversations is right.

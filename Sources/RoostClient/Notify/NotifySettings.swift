@@ -1,0 +1,66 @@
+public import RoostModel
+
+/// With the level `mentions`, only direct messages, mentions, replies in followed threads and reminders are pushed and
+/// count in the badge. Nodes before version 1.4 make these requests fail with `unsupported`.
+extension RoostClient {
+    @discardableResult
+    public func changeProfile(notify: NotifyLevel, token: String) async throws(RoostError) -> Profile {
+        try await setLevel(notify, at: "/api/me", token).decoded()
+    }
+
+    /// - Parameter notify: nil makes the conversation follow the account's level.
+    @discardableResult
+    public func changeSettings(of id: ConversationID, notify: NotifyLevel?, token: String) async throws(RoostError)
+        -> Conversation
+    {
+        try await setLevel(notify, at: "/api/conversations/\(id)/me", token).decoded()
+    }
+
+    fileprivate func setLevel(_ level: NotifyLevel?, at path: String, _ token: String) async throws(RoostError)
+        -> APIResponse
+    {
+        let name = level.map { JSONValue.string($0.name) } ?? JSONValue.null
+        let response = try await submit("PUT", path, ["notify": name], token)
+        // An older node ignores the field.
+        guard try (response.decoded() as JSONValue)["notify"] != nil else {
+            throw RoostError(.unsupported, "notify needs nodes of version 1.4: upgrade the cluster")
+        }
+        return response
+    }
+}
+
+extension Messenger {
+    /// Sets the account's notification level. It needs a connection.
+    public func changeSettings(notify: NotifyLevel) async throws(RoostError) {
+        _ = try await call { client, token throws(RoostError) in
+            try await client.changeProfile(notify: notify, token: token)
+        }
+        try await loadNotifyLevel()
+    }
+
+    func loadNotifyLevel() async throws(RoostError) {
+        link.levelsAsked += 1
+        let number = link.levelsAsked
+        let profile: JSONValue = try await get("me")
+        guard number > link.levelsAnswered else { return }
+        link.levelsAnswered = number
+        let level = NotifyLevel(name: profile["notify"]?.stringValue ?? "") ?? .all
+        guard level.name != account.notify else { return }
+        account.notify = level.name
+        save([.account(account)])
+        change {
+            $0.notify = level
+            $0.effects.changed.formUnion($0.conversations.keys)
+        }
+    }
+}
+
+extension LiveChat {
+    /// Sets this conversation's notification level. Nil makes it follow the account's. It needs a connection.
+    public func changeSettings(notify: NotifyLevel?) async throws(RoostError) {
+        let record: ConversationRecord = try await messenger.call { client, token throws(RoostError) in
+            try await client.setLevel(notify, at: "/api/conversations/\(id)/me", token).decoded()
+        }
+        messenger.change { $0.receive(record) }
+    }
+}

@@ -1,0 +1,70 @@
+public import Foundation
+internal import NIOCore
+public import RoostModel
+internal import RoostProtocol
+
+/// Nodes before version 1.4 make these requests fail with `unsupported`.
+extension RoostClient {
+    /// Has the cluster send a message later, whether or not the user is connected then.
+    /// - Parameters:
+    ///   - time: by the cluster's clock, from a minute ago to 366 days ahead.
+    ///   - id: makes a retry safe, because it replaces the scheduled message with this id.
+    @discardableResult
+    public func schedule(
+        content: JSONValue, type: String = "text", details: MessageDetails? = nil, in conversation: ConversationID,
+        at time: Date, id: MessageID? = nil, token: String
+    ) async throws(RoostError) -> ScheduledMessage {
+        let bytes = ByteBuffer(bytes: try APICoding.encode(content))
+        let send = ClientSend(id: nil, conversation: nil, type: type, content: bytes, details: details)
+        guard var fields = try? APICoding.value([String: JSONValue].self, of: send.text) else {
+            throw RoostError(.invalidJSON, "meta must be a JSON object")
+        }
+        fields["op"] = nil
+        let message = ScheduledMessage(
+            id: id ?? ClientIDs.message(), conversation: conversation, at: time, error: nil, fields: fields)
+        do { return try await put(message, token) } catch {
+            // With a new id, this means that the request was repeated after its first attempt had succeeded.
+            guard id == nil, error.code == .alreadySent else { throw error }
+            return message
+        }
+    }
+
+    public func scheduledMessages(token: String) async throws(RoostError) -> ScheduledList {
+        do { return try await get("/api/scheduled", [], token) } catch { throw Self.explained(error) }
+    }
+
+    /// Changes what is given and keeps the rest. A failed message waits again, and needs a new time for that.
+    /// - Throws: `alreadySent` if it is too late.
+    @discardableResult
+    public func reschedule(
+        _ message: ScheduledMessage, at time: Date? = nil, content: JSONValue? = nil, mentions: [UserID]? = nil,
+        token: String
+    ) async throws(RoostError) -> ScheduledMessage {
+        try await put(message.changed(at: time, content: content, mentions: mentions), token)
+    }
+
+    /// - Throws: `alreadySent` if it is too late.
+    public func unschedule(_ message: ScheduledMessage, token: String) async throws(RoostError) {
+        _ = try await request("DELETE", message, [:], token)
+    }
+
+    private func put(_ message: ScheduledMessage, _ token: String) async throws(RoostError) -> ScheduledMessage {
+        let body: [String: JSONValue?] = [
+            "at": .number(message.at.timeIntervalSince1970), "message": .object(message.fields),
+        ]
+        return try await request("PUT", message, body, token).decoded()
+    }
+
+    private func request(_ method: String, _ message: ScheduledMessage, _ body: [String: JSONValue?], _ token: String)
+        async throws(RoostError) -> APIResponse
+    {
+        let path = "/api/conversations/\(message.conversation)/scheduled/\(message.id)"
+        do { return try await submit(method, path, body, token) } catch { throw Self.explained(error) }
+    }
+
+    /// A node that has these routes says which thing is unknown.
+    private static func explained(_ error: RoostError) -> RoostError {
+        guard error.status == 404, !error.code.rawValue.hasPrefix("unknown_") else { return error }
+        return RoostError(.unsupported, "scheduled messages need nodes of version 1.4: upgrade the cluster")
+    }
+}
