@@ -28,7 +28,8 @@ ROUTES = {
         GET ~, GET ~/me, PUT ~/me, GET ~/members, POST ~/members, GET ~/guests, GET ~/messages, DELETE ~/messages/*,
         GET ~/messages/*/receipts, GET ~/messages/*/reactions, GET ~/messages/*/votes, GET ~/threads/*,
         PUT ~/threads/*/me, GET /api/threads, POST /api/threads/read, GET /api/sync, GET /api/search, POST /api/reports,
-        POST /api/files, GET /api/files/*, POST /api/previews, POST /api/qr-code, GET /api/calls/ice""",
+        POST /api/files, GET /api/files/*, POST /api/previews, POST /api/qr-code, GET /api/calls/ice,
+        GET /api/scheduled, PUT ~/scheduled/*, DELETE ~/scheduled/*""",
     "member": """
         POST /api/conversations, PUT ~, DELETE ~, POST ~/join, GET ~/invites, POST ~/invites, DELETE ~/invites/*,
         GET ~/restrictions, GET ~/incoming-hooks, POST ~/incoming-hooks, DELETE ~/incoming-hooks/*, GET /api/directory,
