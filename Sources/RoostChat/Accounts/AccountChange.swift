@@ -149,7 +149,9 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         state.cleanups[user] = record.cleanup
         let person: Person = Person(record).spoken(in: revision).current(at: stamp)
         if looksDifferent || record.quiet != former.quiet { output.profiles.append(person) }
-        if record.blocked != former.blocked, !record.isDeleted { output.blockers.append(person) }
+        if record.blocked != former.blocked || record.quiet.level != former.quiet.level, !record.isDeleted {
+            output.blockers.append(person)
+        }
         output.changes.append(.account(record))
         return .done
     }

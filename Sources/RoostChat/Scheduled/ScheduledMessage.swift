@@ -58,6 +58,8 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.send, $0.dueAt, $0.cluster, $0.send.yieldsToTimer, $0.failure, $0.changedAt) }) {
             var message = Self($0, dueAt: $1, in: $2)
+            // It keeps every field that was read, so that it is written alike, but with the copied content.
+            (message.send, message.send.content) = ($0, message.send.content)
             (message.send.yieldsToTimer, message.failure, message.changedAt) = ($3, $4, $5)
             return message
         }

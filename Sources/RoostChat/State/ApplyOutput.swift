@@ -22,7 +22,7 @@ package struct ApplyOutput: Sendable {
     var outdated: [(conversation: ConversationID, user: UserID, what: Outdated)] = []
     /// Users whose name or avatar changed.
     package var profiles: [Person] = []
-    /// Users who have blocked or unblocked somebody. Only their own sessions are told.
+    /// Users who have changed their blocks or their `NotifyLevel`. Only their own sessions are told.
     var blockers: [Person] = []
     /// Users whose sessions and tokens end.
     package var revoked: [UserID] = []

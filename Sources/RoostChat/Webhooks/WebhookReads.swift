@@ -114,6 +114,7 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 98 }
+    static var isExport: Bool { true }
     var neededVersion: UInt16 { send.details?.extensions.isEmpty == false ? 3 : 1 }
     var home: HomePartition { .of(send.conversation) }
     var needs: StateNeeds { .conversations([send.conversation], for: send.sender) }

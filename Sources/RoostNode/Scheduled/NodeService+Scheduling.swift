@@ -29,14 +29,17 @@ extension NodeService {
     package func unschedule(_ key: ScheduledMessage.Key) async throws(Rejection) {
         guard case .rejected(let rejection) = await propose(Command(UnscheduleCommand(key))) else { return }
         guard rejection == .unknownMessage else { throw rejection }
-        if try await isSent(key) { throw .idReused }
+        if let refusal = try await refusal(ofID: key), [.idReused, .notMember, .unknownConversation].contains(refusal) {
+            throw refusal
+        }
     }
 
-    package func isSent(_ key: ScheduledMessage.Key) async throws(Rejection) -> Bool {
-        let probe = SendCommand(
-            conversation: key.conversation, peer: nil, sender: key.sender, device: .server, id: key.id, type: "text",
-            content: ByteBuffer(), order: .none)
-        return try await refusal(of: probe) == .idReused
+    /// Why no new message could have this id now.
+    package func refusal(ofID key: ScheduledMessage.Key) async throws(Rejection) -> Rejection? {
+        try await refusal(
+            of: SendCommand(
+                conversation: key.conversation, peer: nil, sender: key.sender, device: .server, id: key.id,
+                type: "text", content: ByteBuffer(), order: .none))
     }
 
     /// They are sorted by their times.

@@ -35,7 +35,7 @@ struct ScheduledRoutes: FeaturePart {
         let send = try send(in: body, key)
         guard Self.delays.contains(at - Double(now)), let time = Timestamps.microseconds(at) else {
             // A late retry must not be told that its message was refused.
-            if (try? await node.isSent(key)) == true { throw await problem(.idReused) }
+            if (try? await node.refusal(ofID: key)) == .idReused { throw await problem(.idReused) }
             throw Problem.invalid("at must be UNIX seconds within the next 366 days; the server's time is \(now)")
         }
         do throws(Rejection) {

@@ -62,12 +62,16 @@ extension DataClient {
 }
 
 extension ConversationImport {
-    /// Call it once the members are there. A message that the cluster has scheduled already stays as it is.
+    /// Call it once the members are there. A message that the cluster has scheduled or sent already stays as it is.
     func addScheduledMessages(in job: Import) async throws {
         for entry in plan.members {
             guard let line = entry.extended else { continue }
             for given in try ScheduledLines.messages(in: line, of: entry.member.user, to: plan.head.id) {
                 let (message, files) = (translated(given), given.send.details?.attachments ?? [])
+                switch try await job.client.ask(SendPreviewRead(message.send)).result {
+                case .sent, .rejected(.idReused): continue
+                default: break
+                }
                 let use = FileUse(conversation: plan.head.id, sender: entry.member.user, message: given.send.id)
                 for file in files where job.file.bytes(of: file) == nil {
                     let name = ImportReport.quoted(file.name)
