@@ -915,6 +915,8 @@ export interface Draft {
   mentions?: string[]
   /** Nobody's phone rings. */
   silent?: boolean
+  /** With false, sending leaves the conversation's unread messages unread. */
+  markRead?: boolean
   /** W3C Trace Context. If it is sampled, the nodes log what they do with the message. */
   traceparent?: string
   /** Seconds after which it disappears, where that is not what the conversation has. */

@@ -28,7 +28,8 @@ export function fieldsOf(core, id, draft) {
   const target = replyTo && core.operations.target(id, replyTo)
   const reply = { reply_to: target?.seq, target_id: target?.target_id }
   const extras = { ...threadOf(core, id, draft), ...extrasOf(draft), buttons: draft.buttons }
-  return { type, content, ...reply, ...extras, mentions, silent, ...lifetime, meta, traceparent }
+  const read = draft.markRead === false && { read_seq: 0 }
+  return { type, content, ...reply, ...extras, mentions, silent, ...lifetime, ...read, meta, traceparent }
 }
 
 /**

@@ -41,7 +41,7 @@ export class Operations {
   perform(op, conversation, fields) {
     const read = op === 'send' && { read_seq: this.#core.state.conversations.get(conversation)?.last_seq ?? 0 }
     const chosen = CHOICES.includes(op) && { chosen_at: this.#core.now() }
-    const operation = { op, id: newId(), conversation_id: conversation, ...fields, ...read, ...chosen }
+    const operation = { op, id: newId(), conversation_id: conversation, ...read, ...fields, ...chosen }
     return this.submit(/** @type {Operation} */ (operation))
   }
 

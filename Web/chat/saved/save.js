@@ -1,4 +1,3 @@
-import { markUnread } from '../chat/unread-marks.js'
 import { release } from '../chat/unstarted-chat.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -14,9 +13,8 @@ import { savedIn } from './note.js'
 export async function show(message) {
   const notes = await attempt(openNotes())
   if (!notes) return
-  // Writing moves the read mark, which would hide a reminder that the user has not seen.
-  if (notes.conversation.unread) markUnread(notes.id, true)
-  const sent = notes.send(noteFor(message))
+  // Moving the read mark would hide a reminder that the user has not seen.
+  const sent = notes.send({ ...noteFor(message), markRead: false })
   release(notes)
   if (roost.status !== 'online') note(t('Waiting to be sent'))
   if (await attempt(sent)) note(t('Saved in your notes to yourself'))

@@ -136,10 +136,12 @@ describe('later', { skip, timeout: 600_000 }, () => {
     const [item] = await scheduledIn(await ann.openDirect(ann.me.id))
     await ann.reschedule(item, { at: ann.now() })
     await page.seeInList('Reminder', '[unread]')
+    await page.press('water the fern', 'Save for later')
+    await page.seeInList('Saved message', '[unread]')
     await scene.open('(you)')
     await page.see('roost-message:has(.reminder:not([hidden])):has(.unread:not([hidden]))', 'water the fern')
     await until(ann.conversations(), list => list.get(item.conversationId).readSeq > 0)
-    await page.seeInList('Reminder', ':not([unread])')
+    await page.seeInList('Saved message', ':not([unread])')
   })
 })
 
