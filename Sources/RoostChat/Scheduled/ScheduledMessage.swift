@@ -53,7 +53,8 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
         return 512 + send.content.readableBytes + (details ?? 0)
     }
 
-    package func isDue(before other: Self) -> Bool { (dueAt, changedAt) < (other.dueAt, other.changedAt) }
+    /// Ids of version 7 rise with time, so messages with one time go in the order in which they were first written.
+    package func isDue(before other: Self) -> Bool { (dueAt, send.id) < (other.dueAt, other.send.id) }
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.send, $0.dueAt, $0.cluster, $0.send.yieldsToTimer, $0.failure, $0.changedAt) }) {

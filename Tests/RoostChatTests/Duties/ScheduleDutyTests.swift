@@ -43,6 +43,13 @@ import Testing
         #expect(schedule(1, replaces: true) == .rejected(.conflict))
     }
 
+    @Test mutating func aCorrectedMessageKeepsItsPlace() {
+        schedule(1, "0")
+        schedule(2, "2")
+        schedule(1, "1", replaces: true)
+        #expect(tick() == ["1", "2"])
+    }
+
     @Test mutating func aChangeOvertakesASendThatIsUnderWay() throws {
         schedule(1, "1")
         let sending = driver.answer(driver.receive(.tick), of: AccountRead.self, with: account(2))

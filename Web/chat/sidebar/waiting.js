@@ -18,7 +18,7 @@ export function drawWaiting(welcome, chats, mentioned) {
   const section = welcome.parentElement?.querySelector('.waiting') ?? addSection(welcome)
   const [, list, more] = section.children
   const isMentioned = (/** @type {Conversation} */ chat) => hasMention(chat) || mentioned.has(chat.id)
-  const rank = (/** @type {Conversation} */ chat) => isMentioned(chat) ? 0 : chat.peer ? 1 : 2
+  const rank = (/** @type {Conversation} */ chat) => chat.type === 'self' || isMentioned(chat) ? 0 : chat.peer ? 1 : 2
   const shown = [...chats].sort((one, other) => rank(one) - rank(other)).slice(0, SHOWN)
   section.toggleAttribute('hidden', !chats.length)
   more.toggleAttribute('hidden', chats.length <= SHOWN)
