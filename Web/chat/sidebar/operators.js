@@ -46,8 +46,15 @@ function days(typed, bound) {
   })
 }
 
-/** @param {string} name */
-export const loadedChats = name => bestMatches(roost.conversations().items, name)
+/**
+ * The notes have the user's own name as their title, and are also found by what the chat calls them.
+ * @param {string} name
+ */
+export function loadedChats(name) {
+  const { items } = roost.conversations()
+  const meansNotes = bestMatches([{ title: t('Notes to yourself') }, { title: t('Saved message') }], name).length > 0
+  return [...new Set([...bestMatches(items, name), ...items.filter(({ type }) => meansNotes && type === 'self')])]
+}
 
 /**
  * The user's chats with this in their name, also those that are not loaded yet.
