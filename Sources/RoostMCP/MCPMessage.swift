@@ -1,3 +1,4 @@
+internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostProtocol
@@ -46,22 +47,33 @@ struct MCPMessage {
         (id, self.method, parameters) = (json["id"], method, json["params"] ?? JSONBody())
     }
 
-    /// A proxy may have decided by the headers, so they must say what the body does.
+    /// A proxy may have decided by the headers, so they must say what the body does. Requests of the newest revision
+    /// must have them.
     func check(_ headers: HTTPHeaders) throws(Failure) {
+        let asked = method == "initialize" ? nil : version ?? headers.first(name: "mcp-protocol-version")
         let stated: [(String, String?)] = [
             ("mcp-protocol-version", version), ("mcp-method", method), ("mcp-name", parameters["name"]),
         ]
-        for case (let name, let value?) in stated where headers[name].contains(where: { $0 != value }) {
-            throw Failure(code: .headerMismatch, message: "the header \(name) differs from the body")
+        for case (let name, let value?) in stated {
+            if asked == Self.newest, id != nil, !headers.contains(name: name) {
+                throw Failure(
+                    code: .headerMismatch,
+                    message: "the header \(name) is missing: in \(Self.newest), it must repeat the value in the body")
+            }
+            let spellings = name == "mcp-name" ? [value, Self.base64Header(value)] : [value]
+            guard headers[name].allSatisfy(spellings.contains) else {
+                throw Failure(code: .headerMismatch, message: "the header \(name) differs from the body")
+            }
         }
         let supported: [String] = [Self.newest] + Self.withHandshake
-        guard method != "initialize", let asked = version ?? headers.first(name: "mcp-protocol-version"),
-            !supported.contains(asked)
-        else { return }
+        guard let asked, !supported.contains(asked) else { return }
         let data: JSONText = .object {
             $0.field("supported", supported)
             $0.field("requested", asked)
         }
         throw Failure(code: .unsupportedVersion, message: "this protocol version is not supported", data: data)
     }
+
+    /// Returns the form that clients use for a name that is not plain ASCII, and may use for any other.
+    private static func base64Header(_ name: String) -> String { "=?base64?\(Data(name.utf8).base64EncodedString())?=" }
 }

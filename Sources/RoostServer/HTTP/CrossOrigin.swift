@@ -35,7 +35,8 @@ struct CrossOrigin: Sendable {
             status: .noContent,
             headers: [
                 "access-control-allow-methods": "GET, POST, PUT, DELETE",
-                "access-control-allow-headers": "authorization, content-type, range, roost-as, traceparent, tracestate",
+                "access-control-allow-headers": "authorization, content-type, range, roost-as, traceparent, "
+                    + "tracestate, mcp-protocol-version, mcp-method, mcp-name",
                 "access-control-max-age": "86400",
             ])
     }
