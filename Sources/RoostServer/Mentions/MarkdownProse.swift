@@ -1,0 +1,81 @@
+/// Picks out what the author of a Markdown text says in their own words, in linear time.
+enum MarkdownProse {
+    typealias Text = ArraySlice<Unicode.Scalar>
+
+    /// Returns the text without quotations, code, links and backslash escapes. A line break stands for each gap.
+    static func of(_ markdown: String) -> [Unicode.Scalar] {
+        let text: [Unicode.Scalar] = markdown.unicodeScalars.filter { $0 != "\r" }
+        var (prose, fence): ([Unicode.Scalar], Text) = ([], [])
+        var (isInParagraph, isInList) = (false, false)
+        for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
+            let content = line.drop(while: isBlank)
+            let followsText = exchange(&isInParagraph, with: false)
+            if let sign = fence.first {
+                if content.starts(with: fence), content.drop(while: { $0 == sign }).allSatisfy(isBlank) { fence = [] }
+                continue
+            }
+            let isIndented = line.first == "\t" || line.count - content.count >= 4
+            if content.isEmpty || isIndented && !followsText && !isInList { continue }
+            let body = withoutListMarkers(content)
+            isInList = body.count < content.count || isInList && (followsText || content.count < line.count)
+            fence = Self.fence(opening: body)
+            guard fence.isEmpty, body.first != ">" else { continue }
+            isInParagraph = true
+            prose += words(of: body)
+            prose.append("\n")
+        }
+        return prose
+    }
+
+    private static func isBlank(_ scalar: Unicode.Scalar) -> Bool { scalar == " " || scalar == "\t" }
+
+    private static func withoutListMarkers(_ line: Text) -> Text {
+        var body = line
+        while true {
+            let rest = body.drop { $0 >= "0" && $0 <= "9" }
+            let markers = rest.count == body.count ? "-*+" : ".)"
+            guard let marker = rest.first, markers.unicodeScalars.contains(marker), rest.dropFirst().first == " " else {
+                return body
+            }
+            body = rest.dropFirst().drop(while: isBlank)
+        }
+    }
+
+    private static func fence(opening body: Text) -> Text {
+        guard let sign = body.first, sign == "`" || sign == "~" else { return [] }
+        let signs = body.prefix { $0 == sign }
+        return signs.count >= 3 && !body.dropFirst(signs.count).contains("`") ? signs : []
+    }
+
+    private static func words(of line: Text) -> [Unicode.Scalar] {
+        let codeEnds = codeEnds(in: line)
+        var (words, rest, labelStart): ([Unicode.Scalar], Text, Int?) = ([], line, nil)
+        while let scalar = rest.popFirst() {
+            if scalar == "\\", let next = rest.first, next.isASCII, !next.properties.isAlphabetic {
+                words.append(rest.removeFirst())
+            } else if scalar == "`", let end = codeEnds[rest.startIndex - 1] {
+                rest = line[end...]
+                words.append("\n")
+            } else if scalar == "]", let start = exchange(&labelStart, with: nil), rest.first == "(" {
+                rest = rest.drop { $0 != ")" && $0 != " " }
+                words.replaceSubrange(start..., with: ["\n"])
+            } else if scalar == ":", rest.starts(with: "//".unicodeScalars) {
+                rest = rest.drop { !$0.properties.isWhitespace && !"<>]`|、。，".unicodeScalars.contains($0) }
+                words.append("\n")
+            } else {
+                if scalar == "[" { labelStart = words.count }
+                words.append(scalar)
+            }
+        }
+        return words
+    }
+
+    /// Maps the start of each run of backticks to the end of the next run of the same length.
+    private static func codeEnds(in line: Text) -> [Int: Int] {
+        var (ends, startsByLength): ([Int: Int], [Int: Int]) = ([:], [:])
+        for run in line.split(whereSeparator: { $0 != "`" }) {
+            if let start = startsByLength.updateValue(run.startIndex, forKey: run.count) { ends[start] = run.endIndex }
+        }
+        return ends
+    }
+}

@@ -1,0 +1,108 @@
+internal import Foundation
+
+/// Finds the names behind the @ signs of a Markdown text. The web chat has the same rule in `text/names.js` and
+/// `text/mentions.js`.
+struct MentionScanner: Sendable {
+    private typealias Text = ArraySlice<Unicode.Scalar>
+
+    /// Later @ signs are ignored, which bounds the work that one text causes.
+    private static let maxSigns: Int = 500
+    /// The most Unicode scalars that are read behind an @.
+    private static let maxNameLength: Int = 260
+
+    /// The folded text behind each @ that may begin a mention, and how many @ signs of any kind come before it.
+    private var candidates: [(text: Text, ordinal: Int)] = []
+
+    init(_ markdown: String) {
+        guard markdown.unicodeScalars.contains(where: \.isAtSign) else { return }
+        let prose = MarkdownProse.of(markdown)
+        for (ordinal, index) in prose.indices.filter({ prose[$0].isAtSign }).enumerated()
+        where candidates.count < Self.maxSigns && Self.mayBegin(after: prose[..<index]) {
+            let rest = prose[(index + 1)...].prefix(Self.maxNameLength).prefix { $0 != "\n" }
+            candidates.append((Self.folded(String(String.UnicodeScalarView(rest))), ordinal))
+        }
+    }
+
+    /// Whether the text mentions nobody, whatever the members are called.
+    var isEmpty: Bool { candidates.isEmpty }
+
+    /// The first word behind each @, which may be a username.
+    var words: [String] {
+        candidates.map { candidate in
+            let end = candidate.text.indices.dropFirst().first {
+                !candidate.text[$0].isLetterOrDigit && Self.mayEnd(candidate.text, at: $0)
+            }
+            return String(String.UnicodeScalarView(candidate.text.prefix(end ?? Self.maxNameLength)))
+        }
+    }
+
+    /// Returns who is mentioned, each once and in the text's order. Of several names that fit, the longest counts.
+    /// Anybody can choose any display name, so a username goes first, and a display name that two have means neither.
+    /// - Parameter usernames: of two that are equal, the later counts.
+    func mentioned<ID: Hashable>(usernames: [(String, ID)], displayNames: [(String, ID)]) -> [ID] {
+        var owners: [Text: [ID]] = [:]
+        for (name, id) in displayNames { owners[Self.folded(name), default: []].append(id) }
+        for (name, id) in usernames { owners[Self.folded(name)] = [id] }
+        let lengths = Set(owners.keys.map(\.count)).subtracting([0]).sorted(by: >)
+        var (found, nextOrdinal): ([ID], Int) = ([], 0)
+        for (text, ordinal) in candidates where ordinal >= nextOrdinal {
+            let length = lengths.first { $0 <= text.count && Self.mayEnd(text, at: $0) && owners[text[..<$0]] != nil }
+            guard let length, let ids = owners[text[..<length]] else { continue }
+            // An @ inside a name begins no further mention.
+            nextOrdinal = ordinal + 1 + text[..<length].count(where: \.isAtSign)
+            if ids.count == 1, !found.contains(ids[0]) { found += ids }
+        }
+        return found
+    }
+
+    /// Neither case, width nor the shape of an apostrophe makes a difference between names.
+    private static func folded(_ name: String) -> Text {
+        if name.utf8.allSatisfy({ $0 < 0x80 }) { return Text(name.lowercased().unicodeScalars) }
+        let lowercased = name.precomposedStringWithCompatibilityMapping.uppercased().lowercased()
+        return Text(
+            lowercased.precomposedStringWithCompatibilityMapping.unicodeScalars.map { scalar -> Unicode.Scalar in
+                scalar == "’" || scalar == "ʼ" ? "'" : scalar
+            })
+    }
+
+    /// An @ within a word or a path is part of that, as in an e-mail address.
+    private static func mayBegin(after text: Text) -> Bool {
+        guard let last = text.last else { return true }
+        let earlier = text.dropLast().reversed()
+        switch last {
+        case "_", "+", "-": return earlier.first?.isASCIILetterOrDigit != true
+        case "/": return earlier.first { !$0.isASCIILetterOrDigit } != "."
+        default: return last.isUnspaced || !(last.isLetterOrDigit || last.isCombining || last.isAtSign)
+        }
+    }
+
+    /// `@ann` is meant in `@ann.` and `@annさん`, but not in `@anna`, `@ann.lee`, `@ann/app` or `@ann@example.org`.
+    private static func mayEnd(_ text: Text, at end: Int) -> Bool {
+        guard let next = text[end...].first else { return true }
+        if next.isCombining { return false }
+        if text[end - 1].isUnspaced, next.properties.isAlphabetic { return true }
+        guard let letter = "._@/-".unicodeScalars.contains(next) ? text[(end + 1)...].first : next else { return true }
+        return !letter.isLetterOrDigit || letter.isUnspaced
+    }
+}
+
+extension Unicode.Scalar {
+    fileprivate var isAtSign: Bool { self == "@" || self == "＠" }
+    fileprivate var isLetterOrDigit: Bool { properties.isAlphabetic || properties.numericType != nil }
+    fileprivate var isASCIILetterOrDigit: Bool { isASCII && isLetterOrDigit }
+
+    fileprivate var isCombining: Bool {
+        switch properties.generalCategory {
+        case .nonspacingMark, .spacingMark, .enclosingMark: true
+        default: false
+        }
+    }
+
+    /// Thai, Lao, Tibetan, Burmese, Khmer, Korean, Japanese and Chinese need no space beside a name.
+    fileprivate var isUnspaced: Bool {
+        switch value {
+        case 0xe00...0x109f, 0x1100...0x11ff, 0x1780...0x17ff, 0x3005...0x31ff, 0xac00...0xd7ff, 0xff66...0xffdc: true
+        default: properties.isIdeographic
+        }
+    }
+}

@@ -1,0 +1,42 @@
+import Testing
+
+@testable import RoostServer
+
+@Suite struct MentionScannerTests {
+    private let members: [(username: String, name: String)] = [
+        ("ann", "Annie"), ("lee", "Ann Lee"), ("sso:10A7", "Zoë O’Neil"), ("tanaka", "田中"), ("olga", "Ольга"),
+        ("odysseas", "Οδυσσέας"), ("ali", "علي"), ("twin1", "Ann Twin"), ("twin2", "Ann Twin"), ("forger", "ann"),
+        ("helper", "Helps @ann"), ("a_b", "Strauß"),
+    ]
+
+    private func mentioned(in text: String) -> String {
+        MentionScanner(text).mentioned(
+            usernames: members.map { ($0.username, $0.username) }, displayNames: members.map { ($0.name, $0.username) }
+        ).joined(separator: " ")
+    }
+
+    @Test(arguments: [
+        "@ann", "**@ann**", "_@ann_", "(@ann)", "@ann's", "@ANN.", "@ann @Annie", "@Ann Leek", "＠ａｎｎさん", "请@ann看",
+        "> a\n@ann", "```\na\n```\r\n@ann", "a ` @ann", "`a` @ann `b`", "- a\n\n    - @ann",
+        "[a](https://a.example) @ann",
+    ])
+    func signsAroundANameDoNotHideIt(text: String) { #expect(mentioned(in: text) == "ann") }
+
+    @Test(arguments: [
+        ("Tell @Ann Lee", "lee"), ("@zoe\u{308} o'neil,", "sso:10A7"), ("@sso:10A7", "sso:10A7"), ("@田中さん", "tanaka"),
+        ("@ОЛЬГА/@ann", "olga ann"), ("@ΟΔΥΣΣΈΑΣ", "odysseas"), ("يا @علي،", "ali"), ("@Helps @ann", "helper"),
+        (#"@a\_b"#, "a_b"), ("@STRAUSS", "a_b"),
+    ])
+    func theLongestNameCounts(text: String, expected: String) { #expect(mentioned(in: text) == expected) }
+
+    @Test(arguments: [
+        "@", "@anna", "@ann.lee", "@ann/app", "bob@ann", "ольга@ann", "@ann@example.org", "@Ann Twin", "`@ann`",
+        "``a ` @ann``", "```js\n@ann", "~~~\n@ann\n~~~", "a\n\n    @ann", "> @ann", "- > @ann", "example.org/@ann",
+        "https://a.example/?by=@ann", "[@ann](https://a.example)",
+    ])
+    func codeQuotationsAndAddressesMentionNobody(text: String) { #expect(mentioned(in: text) == "") }
+
+    @Test func aWordEndsWhereAUsernameCould() {
+        #expect(MentionScanner("@Ann.Lee's (@bo)").words == ["ann.lee", "bo"])
+    }
+}
