@@ -66,6 +66,23 @@ def test_a_sender_forges_nothing(ann, bob, group, hook):
     assert [conversation[field] for field in ("member_count", "unread", "mentions")] == [2, 2, 1]
 
 
+def test_names_mention_members_as_in_the_chat(team, ann, bob, group, hook):
+    stranger = team.user("Eve")
+    shared = [{"is_share": True, "text": f"<!channel> <@{bob.username}>"}]
+    cases = [
+        ({"text": "@here down", "link_names": "1"}, ["all"]),
+        ({"text": "@channel down", "parse": "full"}, ["all"]),
+        ({"text": "@here @Bob <@all>", "link_names": 0}, []),
+        ({"attachments": [{"text": "*@анна*, `@Bob` @Eve\n&gt; @here"}], "link_names": True}, [ann.id]),
+        ({"text": "(@Bob)", "blocks": [{"type": "markdown", "text": "down"}], "link_names": 1}, [bob.id]),
+        ({"text": f"<@{bob.username}> <@Анна> <@{stranger.username}>"}, sorted([ann.id, bob.id])),
+        ({"text": "see", "attachments": shared, "link_names": 1}, []),
+    ]
+    for body, _ in cases:
+        assert request("POST", hook["url"], body) == OK
+    assert [sorted(each.get("mentions", [])) for each in bob.messages(group)] == [ids for _, ids in cases]
+
+
 def test_bad_bodies_get_plain_words_and_a_long_one_is_shortened(bob, group, hook):
     assert request("POST", hook["url"], b"{") == (400, b"invalid_payload")
     assert request("POST", hook["url"], {"text": " ", "blocks": []}) == (400, b"no_text")
@@ -78,7 +95,13 @@ def test_bad_bodies_get_plain_words_and_a_long_one_is_shortened(bob, group, hook
 def test_a_repeated_delivery_is_one_message_at_any_node(team, bob, group, hook):
     for url in team.urls:
         assert request("POST", hook["url"].replace(team.urls[0], url), {"text": "a"}, X_Gitea_Delivery="7") == OK
+    assert request("POST", hook["url"], {"text": "b"}, X_Gitea_Delivery="7") == (409, b"id_reused")
     assert len(bob.messages(group)) == 1
+
+
+def test_a_silenced_hook_is_refused(ann, group, hook):
+    ann.call("POST", f"/conversations/{group}/members", {"action": "silence", "user_ids": [hook["user_id"]]})
+    assert request("POST", hook["url"], {"text": "a"}) == (403, b"not_allowed")
 
 
 def test_it_outlasts_its_maker_until_it_is_ended(team, ann, bob, group, hook):
@@ -89,6 +112,7 @@ def test_it_outlasts_its_maker_until_it_is_ended(team, ann, bob, group, hook):
     until(lambda: bob.attempt("GET", path)[0] == 200)
     assert request("POST", hook["url"], {"text": "a"}) == OK
     url = hook.pop("url")
+    hook["creator_name"] = None
     assert bob.call("GET", path)["hooks"] == [hook] and hook in succeed("GET", team.admin + "/incoming-hooks")["hooks"]
     succeed("DELETE", f"{team.admin}{path}/{hook['id']}")
     assert request("POST", url, {"text": "a"}) == GONE

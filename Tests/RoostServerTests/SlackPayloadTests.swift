@@ -12,7 +12,7 @@ import Testing
         ("`*a* &amp; b`", "`*a* & b`"), ("log:```a *b*```end", "log:\n````\na *b*\n````\nend"),
         ("*see https://a.example/?m=__uid__&q=*&i=a-*&b*", "**see https://a.example/?m=__uid__&q=*&i=a-*&b**"),
         ("a raw\r\nline break", "a raw\nline break"), ("root:x:0 fe80::a:b:1", "root:x:0 fe80::a:b:1"),
-        ("[Build]: https://a.example", #"\[Build]: https://a.example"#), (#" - a\nSource"#, " - a\n\nSource"),
+        ("[Build]: https://a.example", #"\[Build]: https://a.example"#), (#" - a\nSource"#, "\u{a0}\\- a\nSource"),
         (#"&gt; quoted\nnot quoted"#, "> quoted\n\nnot quoted"),
     ])
     func mrkdwnBecomesMarkdown(text: String, expected: String) {
@@ -37,6 +37,37 @@ import Testing
         "", "hello", "[]", #"{"text":"a"} b"#, "payload=%", String(repeating: #"{"blocks":"#, count: 5_000),
     ])
     func anythingElseIsRefused(body: String) { #expect(payload(body) == nil) }
+
+    @Test(arguments: [
+        ("+ create db\n- destroy cache", "\\+ create db\n\\- destroy cache"), ("3. a\n7) b", "3\\. a\n7\\) b"),
+        ("a\n-", "a\n\\-"), ("a\n===", "a\n\\==="), ("# Errors", "\\# Errors"), ("* a", "\\* a"),
+        ("~~~", #"\~\~\~"#), ("***", #"\*\*\*"#), ("-5 is 3.5", "-5 is 3.5"),
+        ("    https://a.example", "\u{a0}\u{a0}\u{a0}\u{a0}https://a.example"),
+        ("*/5 * * * *", #"\*/5 \* \* \* \*"#), ("*/5,*/7\t*", "\\*/5,\\*/7\t\\*"),
+    ])
+    func thereAreNoListsHeadingsOrIndentedCode(text: String, expected: String) {
+        #expect(payload(#"{"text":"\#(text)"}"#)?.text == expected)
+        #expect(payload(#"{"text":"\#(text)","mrkdwn":false}"#)?.text == expected)
+    }
+
+    @Test(arguments: [
+        (#"{"text":"a,}","blocks":[{},], }"#, "a,}"), (#"{'text':'it\'s "a"','mrkdwn':True}"#, #"it's "a""#),
+        (#"{text:"it's",n:1e3}"#, "it's"), (#"{"text":"C:\users"}"#, #"C:\\users"#),
+        (#"{"text":"a\ud83d"}"#, "a\u{fffd}"), ("payload=%7B'text':'Gr%FC%DFe+5%80+9%'}", "Grüße 5€ 9%"),
+        ("payload=%7B'text':'caf%E9'}", "café"), ("payload=%7B'text':'%D0%B6%D0'}", "ж\u{fffd}"),
+        ("payload=%7B'text':'a%F0%9F'}", "a\u{fffd}"),
+        ("--b\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"ж\"}\r\n--b--\r\n", "ж"),
+    ])
+    func aSlipLosesNoAlert(body: String, expected: String) { #expect(payload(body)?.text == expected) }
+
+    @Test(arguments: [
+        ("good danger warning", "#a30200"), ("good warning", "#daa038"), ("#00f good", "#00f"),
+        ("#ffa500 #E01E5A #f00", "#e01e5a"),
+    ])
+    func theMostAlarmingColourCounts(colors: String, expected: String) {
+        let cards = colors.split(separator: " ").map { #"{"color":"\#($0)"}"# }.joined(separator: ",")
+        #expect(payload(#"{"attachments":[\#(cards)]}"#)?.color == expected)
+    }
 
     @Test func anAttachmentKeepsAllItsParts() {
         let card = payload(

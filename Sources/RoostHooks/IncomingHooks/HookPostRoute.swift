@@ -56,9 +56,7 @@ struct HookPostRoute: FeaturePart {
             throw Problem(.badRequest, "invalid_payload", "")
         }
         guard !payload.text.isEmpty else { throw Problem(.badRequest, "no_text", "") }
-        let named: [UserID] = payload.mentioned.prefix(ClientSend.maxMentions).compactMap(UsernameRules.userID(of:))
-        var details = MessageDetails(
-            mentions: payload.mentionsAll ? [.everybody] : try await node.people(named).keys.sorted())
+        var details = MessageDetails(mentions: try await mentions(in: payload, of: hook.conversation))
         let username: String? = payload.username.flatMap { DisplayName.cleaned($0.cut(to: Self.maxUsername)) }
         if payload.color != nil || username != nil {
             details.meta =
@@ -74,6 +72,13 @@ struct HookPostRoute: FeaturePart {
             id: nil, conversation: hook.conversation, type: MarkdownWords.type, content: content(payload.text),
             details: details.isEmpty ? nil : details)
         _ = try await node.send(message, MessageID(id), from: hook.user)
+    }
+
+    private func mentions(in payload: SlackPayload, of conversation: ConversationID) async throws -> [UserID] {
+        if payload.mentionsAll { return [.everybody] }
+        let text: String = payload.mentioned.map { "@\($0)\n\n" }.joined() + (payload.textWithNames ?? "")
+        let found = try await node.mentions(in: text, of: conversation, by: nil)
+        return found.everybody && payload.textWithNames != nil ? [.everybody] : found.people.map(\.user).sorted()
     }
 
     /// A text that is too long for a message is shortened.

@@ -57,7 +57,8 @@ struct SlackBlocks {
         case "rich_text_preformatted": return "```\n\(inner.joined())\n```"
         case "rich_text_list":
             let isNumbered = block["style"].text == "ordered"
-            return inner.enumerated().map { (isNumbered ? "\($0 + 1). " : "- ") + $1 }.joined(separator: "\n")
+            let bullet = keepsLayout ? "• " : "- "
+            return inner.enumerated().map { (isNumbered ? "\($0 + 1). " : bullet) + $1 }.joined(separator: "\n")
         case "divider": return ""
         case "plain_text": return literal(block["text"].text ?? "")
         case "header" where keepsLayout: return bold(layout(of: block))

@@ -1,10 +1,11 @@
-/// Turns Slack's mrkdwn into Markdown, in linear time. What is Markdown already, as from senders that expect Mattermost,
-/// stays as it is.
+/// Turns Slack's mrkdwn into Markdown, in linear time. Markdown's own emphasis, links and tables, as from senders that
+/// expect Mattermost, stay as they are.
 struct SlackMarkdown {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
     private static let entities: [(name: String, sign: Unicode.Scalar)] = [
         ("&amp;", "&"), ("&lt;", "<"), ("&gt;", ">"), ("&#42;", "*"), ("&#95;", "_"), ("&#126;", "~"), ("&#96;", "`"),
+        ("&#62;", ">"),
     ]
 
     private(set) var mentionsAll: Bool = false
@@ -12,8 +13,11 @@ struct SlackMarkdown {
 
     /// Spells a text in mrkdwn so that none of its signs counts.
     static func literal(_ text: String) -> String {
-        SlackEmoji.replaced(in: text, beforeLetters: false).unicodeScalars.map { scalar in
-            entities.dropFirst().first { $0.sign == scalar }?.name ?? String(scalar)
+        let scalars = Array(SlackEmoji.replaced(in: text, beforeLetters: false).unicodeScalars)
+        return zip(["\n"] + scalars, scalars).map { (before: Unicode.Scalar, scalar: Unicode.Scalar) -> String in
+            // At the start of a line, `&gt;` begins a quotation.
+            if before == "\n", scalar == ">" { return "&#62;" }
+            return entities.dropFirst().first { $0.sign == scalar }?.name ?? String(scalar)
         }.joined()
     }
 
@@ -29,24 +33,13 @@ struct SlackMarkdown {
                 continue
             }
             for written in body.split(separator: "\n", omittingEmptySubsequences: body.isEmpty) {
-                let line: String = spans(of: written)
-                // In Markdown, a line would continue the quote or the item above it.
-                if lines.last.map(Self.beginsBlock) == true, !Self.beginsBlock(line), line.first?.isWhitespace == false
-                {
-                    lines.append("")
-                }
-                // `[Build]: https://…` would vanish as a reference, and `# of errors` would be a heading.
-                let isReference: Bool = line.first == "[" && line.drop { $0 != "]" }.hasPrefix("]:")
-                let isCount: Bool = line.hasPrefix("# ") && line.dropFirst(2).first?.isLowercase == true
-                lines.append(isReference || isCount ? "\\" + line : line)
+                let line: String = SlackLine.escaped(spans(of: written))
+                // In Markdown, a line would continue the quotation above it.
+                if lines.last?.first == ">", line.first != ">", !line.isEmpty { lines.append("") }
+                lines.append(line)
             }
         }
         return lines.joined(separator: "\n")
-    }
-
-    private static func beginsBlock(_ line: String) -> Bool {
-        let marks: Substring = line.drop { $0 == " " || $0.isNumber }
-        return line.first == ">" || ["- ", "* ", ". "].contains(where: marks.hasPrefix)
     }
 
     private static func isAddress(_ text: Text) -> Bool {
@@ -70,11 +63,15 @@ struct SlackMarkdown {
             } else if sign == "*" || sign == "~" {
                 length = rest.prefix { $0 == sign }.count
                 let (before, after) = (line[..<rest.startIndex].last ?? " ", rest.dropFirst(length).first ?? " ")
-                let isBullet: Bool = pieces.isEmpty && after == " "
-                pieces.append(length == 1 && sign == "*" && !isBullet ? "\\*" : Self.string(rest.prefix(length)))
-                if length == 1, before != " ", !after.isInWord, let opener = openers.removeValue(forKey: sign) {
+                // A step in a cron schedule, such as `*/5`, neither opens nor closes a span.
+                let isStep: Bool = after == "/" && rest.dropFirst(2).first?.properties.numericType != nil
+                let isMarker: Bool = length == 1 && !isStep
+                pieces.append(length == 1 && sign == "*" ? "\\*" : Self.string(rest.prefix(length)))
+                if isMarker, !before.properties.isWhitespace, !after.isInWord,
+                    let opener = openers.removeValue(forKey: sign)
+                {
                     for place in [opener, pieces.count - 1] { pieces[place] = "\(sign)\(sign)" }
-                } else if length == 1, after != " ", !before.isInWord {
+                } else if isMarker, !after.properties.isWhitespace, !before.isInWord {
                     openers[sign] = pieces.count - 1
                 }
             } else if Self.isAddress(rest) {

@@ -1,21 +1,21 @@
-internal import RoostModel
-
 /// The body of a request to one of Slack's incoming webhooks, as one text in Markdown.
 package struct SlackPayload: Sendable, Equatable {
     private static let namedColors: [String: String] = ["good": "2eb886", "warning": "daa038", "danger": "a30200"]
 
     /// It is empty if the body has nothing to show.
     package let text: String
-    /// The first attachment's that has one, such as `#2eb886`.
+    /// The most alarming of the attachments' colours, such as `#2eb886`.
     package let color: String?
     package let username: String?
     package let mentionsAll: Bool
     /// The names in `<@…>`.
     package let mentioned: [String]
+    /// The part of the text in which a plain `@name` is a mention. It is nil unless the sender asks for that.
+    package let textWithNames: String?
 
     /// Returns nil unless the body is a JSON object, or a form with one as its `payload`. Senders label both wrongly.
     package init?(_ body: [UInt8]) {
-        guard let json = Self.object(in: body) ?? Self.payload(ofForm: body).flatMap(Self.object) else { return nil }
+        guard let json = LenientJSON.object(in: body) ?? SlackForm.payload(in: body) else { return nil }
         let reader = SlackBlocks(unreadable: { _ in }, keepsLayout: true)
         let cards: [JSON] = json["attachments"].items
         var markdown = SlackMarkdown()
@@ -25,49 +25,32 @@ package struct SlackPayload: Sendable, Equatable {
         let (given, blocksMentionAll): (String, Bool) = (json["text"].text ?? "", markdown.mentionsAll)
         let summary: String = markdown.converted(
             json["mrkdwn"] == .literal("false") ? SlackMarkdown.literal(given) : given)
+        let linksNames: Bool =
+            ["1", "true"].contains(json["link_names"].text?.lowercased() ?? "") || json["parse"].text == "full"
         // Beside blocks, `text` is only what Slack's notification shows, but its mentions count.
-        let isShown: Bool = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll
-        let parts: [String] =
-            (isShown ? [summary] : []) + blocks + cards.map { markdown.converted(reader.text(ofCard: $0)) }
+        let mayAddNames: Bool = linksNames && summary.contains("@") && !blocks.contains(summary)
+        let isShown: Bool = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll || mayAddNames
+        var parts: [String] = (isShown ? [summary] : []) + blocks
+        // A shared message has a converter of its own, so that its mentions reach nobody.
+        var (ownParts, shared) = (parts, SlackMarkdown())
+        for card in cards {
+            let (source, isShared) = (reader.text(ofCard: card), card["is_share"].isTrue)
+            parts.append(isShared ? shared.converted(source) : markdown.converted(source))
+            if !isShared { ownParts += parts.suffix(1) }
+        }
         text = parts.filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n\n")
-        color = cards.lazy.compactMap { $0["color"].text.flatMap(Self.color) }.first
+        textWithNames = linksNames ? ownParts.joined(separator: "\n\n") : nil
+        color = cards.compactMap { $0["color"].text.flatMap(Self.color) }.max { Self.severity($0) < Self.severity($1) }
         (username, mentionsAll, mentioned) = (json["username"].text, markdown.mentionsAll, markdown.mentioned)
     }
 
-    private static func object(in bytes: [UInt8]) -> JSON? {
-        var rest: [UInt8] = withEscapedLineBreaks(bytes)
-        guard let reader = try? JSONReader(ByteSource("payload") { exchange(&rest, with: []) }),
-            (try? reader.peek()) == "{", let json = try? reader.value(), (try? reader.end()) != nil
-        else { return nil }
-        return json
-    }
-
-    /// Shell scripts paste a command's output into a string, and Slack takes that.
-    private static func withEscapedLineBreaks(_ bytes: [UInt8]) -> [UInt8] {
-        var (result, isInString, isEscaped): ([UInt8], Bool, Bool) = ([], false, false)
-        for byte in bytes {
-            if byte == UInt8(ascii: "\""), !isEscaped { isInString.toggle() }
-            isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
-            if isInString, byte == 0x0a || byte == 0x0d {
-                result += (byte == 0x0a ? "\\n" : "\\r").utf8
-            } else {
-                result.append(byte)
-            }
-        }
-        return result
-    }
-
-    private static func payload(ofForm body: [UInt8]) -> [UInt8]? {
-        let name = Array("payload=".utf8)
-        // `curl -d` encodes nothing.
-        if body.starts(with: name + "{".utf8), object(in: Array(body.dropFirst(name.count))) != nil {
-            return Array(body.dropFirst(name.count))
-        }
-        guard let field = body.split(separator: UInt8(ascii: "&")).first(where: { $0.starts(with: name) }) else {
-            return nil
-        }
-        let value: [UInt8] = field.dropFirst(name.count).map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }
-        return PercentEncoding.decode(String(decoding: value, as: UTF8.self)).map { Array($0.utf8) }
+    /// Returns 2 for shades of red, 1 for orange and yellow, and 0 for all other colours.
+    private static func severity(_ color: String) -> Int {
+        let digits: [Int] = color.compactMap(\.hexDigitValue)
+        let width: Int = digits.count / 3
+        let (red, green, blue): (Int, Int, Int) = (digits[0], digits[width], digits[2 * width])
+        guard red >= green, 2 * red > 3 * blue else { return 0 }
+        return red >= 2 * green ? 2 : 1
     }
 
     private static func color(_ given: String) -> String? {

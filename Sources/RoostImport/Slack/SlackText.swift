@@ -20,6 +20,7 @@ extension SlackExport {
             }
             lines = (isRepeated && !words.isEmpty ? [] : lines) + texts
         }
+        var ownLines = lines
         for card in entry["attachments"].items {
             guard card["from_url"] == .null || card["is_share"].isTrue else {
                 history.note("previews of links, left out", at: place)
@@ -27,8 +28,16 @@ extension SlackExport {
             }
             let text = reader.text(ofCard: card)
             if text.isEmpty { reader.unreadable("attachment") } else { lines.append(Markup.quoted(text)) }
+            if !card["is_share"].isTrue { ownLines.append(text) }
         }
-        return converted(lines.filter { !$0.isEmpty }.joined(separator: "\n"), in: &draft)
+        let whole = lines.filter { !$0.isEmpty }.joined(separator: "\n")
+        guard entry["attachments"].items.contains(where: { $0["is_share"].isTrue }) else {
+            return converted(whole, in: &draft)
+        }
+        // A shared message shows its mentions, but they reach nobody here.
+        var unused = draft
+        _ = converted(ownLines.joined(separator: "\n"), in: &draft)
+        return converted(whole, in: &unused)
     }
 
     /// A text without the spaces and signs that `text` and blocks spell differently.

@@ -6,16 +6,39 @@ import RoostProtocol
 @testable import RoostMCP
 @testable import RoostServer
 
-/// The body that an incoming hook or an agent sends.
+/// The body that an incoming hook or an agent sends. The values of an agent's headers may follow, each after a zero byte.
 enum FuzzedProgram {
+    private static let headerNames: [String] = ["mcp-method", "mcp-name", "mcp-protocol-version"]
+
     static func flaw(in body: [UInt8]) -> String? {
-        if let message = try? MCPMessage(ByteBuffer(bytes: body)) { try? message.check(["mcp-method": "tools/call"]) }
+        flaw(inAgentRequest: body) ?? flaw(inHookBody: body) ?? flaw(inMentions: String(decoding: body, as: UTF8.self))
+    }
+
+    private static func flaw(inAgentRequest input: [UInt8]) -> String? {
+        let parts = input.split(separator: 0, omittingEmptySubsequences: false)
+        let values: [String] = parts.dropFirst().map { String(decoding: $0, as: UTF8.self) }
+        guard let message = try? MCPMessage(ByteBuffer(bytes: parts[0])),
+            (try? message.check(HTTPHeaders(Array(zip(headerNames, values))))) != nil
+        else { return nil }
+        return values.isEmpty || values[0] == message.method ? nil : "a header that names another method is accepted"
+    }
+
+    private static func flaw(inMentions text: String) -> String? {
+        let scanner = MentionScanner(text)
+        let found: [Int] = scanner.mentioned(
+            usernames: [("ann", 1)], displayNames: [("Ann Lee", 2), ("田中", 3), ("ß @ann", 4), ("Bo", 5), ("bo", 6)])
+        if found.count > scanner.words.count { return "there are more mentions than @ signs" }
+        return found.contains { $0 >= 5 } ? "a name that two have mentions one of them" : nil
+    }
+
+    private static func flaw(inHookBody body: [UInt8]) -> String? {
         guard let payload = SlackPayload(body) else { return nil }
         if payload.text.utf8.count > 16 * body.count { return "the text is much longer than the body" }
         return payload.color?.dropFirst().allSatisfy(\.isHexDigit) == false ? "the colour is none" : nil
     }
 
     static func flaw(inText text: String) -> String? {
-        flaw(in: Array(JSONText.object { $0.field("text", text) }.bytes.readableBytesView))
+        let body = Array(JSONText.object { $0.field("text", text) }.bytes.readableBytesView)
+        return flaw(inHookBody: body) ?? flaw(in: Array(text.utf8))
     }
 }

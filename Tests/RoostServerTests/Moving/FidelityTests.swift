@@ -86,6 +86,13 @@ struct FidelityTests {
         #expect(found.texts == ["🎧 Huddle", "a\n> Бо\n> b"])
     }
 
+    @Test func aSharedMessageMentionsNobody() throws {
+        let shared = #""attachments":[{"is_share":true,"text":"<!channel> <@U1>"}]"#
+        let found = try slack(#""text":"a",\#(shared)"#, #""text":"<!here>",\#(shared)"#)
+        #expect(found.messages[0]["mentions"].items.isEmpty)
+        #expect(found.messages[1]["mentions"] == .array([.string("all")]))
+    }
+
     @Test func whatAWorkspaceLosesIsReported() throws {
         let found = try slack(
             #""text":"a""#,

@@ -1,0 +1,1 @@
+../../../Sources/RoostImport/Slack/LenientJSON.swift

@@ -1,0 +1,1 @@
+../../../Sources/RoostServer/Mentions/MentionScanner.swift
