@@ -157,7 +157,8 @@ let package = Package(
         .target(
             name: "RoostMCP",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostServer", nioCore, nioHTTP1,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostServer", "RoostFiles",
+                nioCore, nioHTTP1,
             ], swiftSettings: cold),
         .target(
             name: "RoostVoiceCalls",

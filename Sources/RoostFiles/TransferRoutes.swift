@@ -26,6 +26,7 @@ struct TransferRoutes: FeaturePart {
     func start(at node: Node) async {
         store.start()
         services.uploader.keepFiles(in: store)
+        services.fileReader.readFiles(in: store)
         await node.keepFiles(in: store)
     }
 
@@ -138,7 +139,7 @@ struct TransferRoutes: FeaturePart {
 }
 
 extension FileStore {
-    func explainingFailures(_ body: () async throws -> Response) async throws -> Response {
+    func explainingFailures<Value>(_ body: () async throws -> Value) async throws -> Value {
         do {
             return try await body()
         } catch Disk.Failure.full {

@@ -12,6 +12,7 @@ from mcp.client.streamable_http import streamable_http_client
 from team import PASSWORD, REPOSITORY, Team, request, succeed, until
 
 PING = {"jsonrpc": "2.0", "id": 1, "method": "ping"}
+MESSAGE_TOOLS = "read_message", "read_file", "list_responses"
 
 
 class Agent:
@@ -20,6 +21,9 @@ class Agent:
         self.id, self.token, self.urls = made["id"], made["token"], user.team.urls
 
     def use(self, name, **arguments):
+        return self.call(name, arguments)
+
+    def call(self, name, arguments):
         """Returns the result of a tool, or the words of its error."""
         call = PING | {"method": "tools/call", "params": {"name": name, "arguments": arguments}}
         result = succeed("POST", self.urls[-1] + "/mcp", call, self.token)["result"]
@@ -27,6 +31,16 @@ class Agent:
 
     def statuses(self):
         return {request("POST", url + "/mcp", PING, self.token)[0] for url in self.urls}
+
+
+def attach(user, conversation, files):
+    """Sends a message with these files, given as bytes by name, and returns its seq."""
+    attachments = []
+    for name, data in files.items():
+        made = user.call("POST", "/files", {"name": name, "type": "application/octet-stream", "size": len(data)})
+        succeed("PUT", made["upload"]["url"], data)
+        attachments.append({"file_id": made["file_id"]})
+    return user.send(conversation, "attached", attachments=attachments)
 
 
 @pytest.mark.parametrize("mode", ["auto", "legacy"])
@@ -45,7 +59,7 @@ def test_it_finds_a_message_and_replies_in_its_thread_at_another_node(team, ann,
             Client(streamable_http_client(team.urls[0] + "/mcp", http_client=http), mode=mode) as client,
         ):
             assert client.protocol_version == {"auto": "2026-07-28", "legacy": "2025-11-25"}[mode]
-            assert len((await client.list_tools()).tools) == 6
+            assert len((await client.list_tools()).tools) == 10
             [found] = (await client.call_tool("search_messages", {"query": "релиз"})).structured_content["messages"]
             assert (found["sender"], found["conversation_name"]) == ("Bob", "運用")
             reply = {"conversation": group, "thread": found["seq"], "text": "https://example.org", "id": "once"}
@@ -72,6 +86,10 @@ def test_it_only_reads_by_default(ann, bob, group):
     agent, seq = Agent(ann), bob.send(group, "one")
     assert "may only read" in agent.use("send_message", conversation=group, text="a")
     assert "may only read" in agent.use("react", conversation=group, seq=seq, emoji="👍")
+    seq = attach(bob, group, {"a.txt": b"a"})
+    for tool in MESSAGE_TOOLS:
+        assert isinstance(agent.use(tool, conversation=group, seq=seq), dict)
+    assert agent.use("catch_up")["waiting"][0]["unread"] == ann.call("GET", f"/conversations/{group}")["unread"] == 2
 
 
 def test_no_tool_reaches_another_conversation(ann, bob, group):
@@ -83,6 +101,8 @@ def test_no_tool_reaches_another_conversation(ann, bob, group):
     assert [each["text"] for each in agent.use("search_messages", query="budget")["messages"]] == ["budget public"]
     assert [each["id"] for each in agent.use("list_conversations")["conversations"]] == [group]
     for refusal in (
+        *(agent.use(tool, conversation=closed, seq=seq) for tool in MESSAGE_TOOLS),
+        agent.use("search_messages", conversation=closed, query="budget"),
         agent.use("read_messages", conversation=closed),
         agent.use("read_messages", conversation=closed, thread=seq),
         agent.use("react", conversation=closed, seq=seq, emoji="👍"),
@@ -95,6 +115,9 @@ def test_no_tool_reaches_another_conversation(ann, bob, group):
     assert "reply_to" in agent.use("send_message", conversation=group, text="a", reply_to=seq)
     assert "secret" not in str(agent.use("read_messages", conversation=group, thread=seq))
     assert len(ann.messages(closed)) == 2
+    bob.send(closed, "secret", thread=seq, mentions=[ann.id])
+    assert [each.use("catch_up")["total"] for each in (everything, agent)] == [3, 1]
+    assert closed not in str([agent.use("catch_up"), agent.use("search_messages", query=f"from:{bob.id}")])
 
 
 def test_it_reaches_no_more_than_its_user(ann, bob):
@@ -104,6 +127,16 @@ def test_it_reaches_no_more_than_its_user(ann, bob):
     assert "member" in agent.use("read_messages", conversation=private)
     assert agent.use("search_messages", query="secret") == {"messages": []}
     assert agent.use("list_conversations")["conversations"] == []
+    seq = attach(bob, private, {"a.txt": b"secret"})
+    for each in agent, Agent(ann):
+        assert_shut_out(each, private, seq)
+
+
+def assert_shut_out(agent, conversation, seq):
+    for tool in MESSAGE_TOOLS:
+        assert "member" in agent.use(tool, conversation=conversation, seq=seq)
+    assert "member" in agent.use("search_messages", conversation=conversation, has="file")
+    assert conversation not in [each["conversation"] for each in agent.use("catch_up")["waiting"]]
 
 
 def test_it_opens_no_other_route_and_nothing_else_opens_its_own(team, ann):

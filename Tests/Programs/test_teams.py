@@ -8,7 +8,7 @@ import uuid
 import pytest
 from company import Company, code_of, exchange, frame, groups_of, outcome, session_of, until_op
 from team import PASSWORD, ROOST, User, request, succeed, until
-from test_mcp import Agent
+from test_mcp import Agent, assert_shut_out, attach
 
 
 @pytest.fixture(scope="module")
@@ -155,6 +155,13 @@ def test_a_guest_finds_only_the_people_of_their_groups(acme):
         assert [len(guest.call("GET", f"/users?{key}={person.username}")) for key in ("q", "ids")] == [count, count]
         assert guest.attempt("GET", f"/users?username={person.username}")[0] == (200 if count else 404)
         assert len(Agent(guest).use("find_people", query=person.username)["people"]) == count
+        agent = Agent(guest, scope="write")
+        for name in person.username, person.id:
+            assert ("matches nobody" in agent.use("search_messages", query=f"from:{name}")) == (count == 0)
+        assert len(agent.use("send_message", conversation=group, text=f"@{person.username}")["mentioned"]) == count
+    lobby = bob.call("POST", "/conversations", {"type": "group", "name": "lobby", "visibility": "open"})["id"]
+    assert_shut_out(agent, lobby, attach(bob, lobby, {"a.txt": b"secret"}))
+    assert "mentioned" not in agent.use("send_message", to_user=bob.id, text=f"@{bob.username}")
     assert outcome(guest.attempt("PUT", f"/blocks/{bob.id}")) == "unknown_user"
     promotion = {"action": "promote", "user_ids": [guest.id]}
     assert outcome(acme.boss.attempt("POST", f"/conversations/{group}/members", promotion)) == "not_allowed"

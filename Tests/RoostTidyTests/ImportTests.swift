@@ -49,7 +49,7 @@ import Testing
         ),
         ("RoostPreviews", server.union(["RoostFiles"]), http.union(["CZip"])),
         ("RoostHooks", server.union(["RoostImport"]), http),
-        ("RoostMCP", server, http),
+        ("RoostMCP", server.union(["RoostFiles"]), http),
         ("RoostVoiceCalls", server.union(["RoostTLS", "RoostHTTP"]), http.union(["Crypto", "NIOPosix"])),
         ("RoostRoutes", server.union(["RoostHTTP", "RoostImport"]), http.union(["CQRCodeGen"])),
         (

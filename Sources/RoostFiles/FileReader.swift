@@ -1,0 +1,33 @@
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+internal import RoostChat
+package import RoostCore
+package import RoostModel
+internal import RoostNode
+internal import RoostServer
+
+/// Reads parts of files for another feature, with a user's rights and at that user's download rate.
+package final class FileReader: Sendable {
+    private let store: NIOLockedValueBox<FileStore?> = NIOLockedValueBox(nil)
+
+    /// `TransferRoutes` owns the store, and names it here once it has started.
+    func readFiles(in store: FileStore) { self.store.set(store) }
+
+    /// The whole range is held in memory, so the caller keeps it small.
+    package func read(_ range: Range<Int>, of file: FileID, for user: UserID) async throws -> [UInt8] {
+        guard let store = store.value else { throw Problem(Rejection.unavailable) }
+        let size = try await store.node.ask(FileRead(file, for: user)).size
+        let range = range.clamped(to: 0..<Int(clamping: size))
+        return try await store.explainingFailures {
+            var bytes: [UInt8] = []
+            while bytes.count < range.count {
+                bytes += try await store.read(range.dropFirst(bytes.count), of: file, for: user).readableBytesView
+            }
+            return bytes
+        }
+    }
+}
+
+extension Services {
+    package var fileReader: FileReader { shared { FileReader() } }
+}

@@ -1,0 +1,76 @@
+internal import NIOCore
+internal import RoostProtocol
+
+/// Keeps a result within the 25,000 tokens that clients accept from a tool. It is sent twice, as text and as
+/// `structuredContent`, so each copy gets less than half.
+///
+/// The client's tokenizer is unknown, so the estimate is high: each byte counts as a token, except that a lowercase
+/// ASCII letter after another counts as half.
+enum TokenBudget {
+    /// The tokens for a result's rows or text. The remainder is for the fields around them.
+    static let page: Int = 10_500
+    /// A thread's root and one reply always fit on a page.
+    static let message: Int = page / 2
+    static let name: Int = 300
+
+    static func cost(of json: JSONText) -> Int {
+        measure(json.bytes.readableBytesView, isEscaped: true, upTo: .max).tokens
+    }
+
+    /// The first rows that fit. There is always one, so that paging makes progress.
+    static func fitting(_ rows: [JSONText], in budget: Int = page) -> [JSONText] {
+        var left = budget
+        let count = rows.prefix { row in
+            left -= cost(of: row) + 1
+            return left >= 0
+        }.count
+        return Array(rows.prefix(max(count, 1)))
+    }
+
+    /// The beginning of some UTF-8 that fits as a JSON string. It does not end inside a Unicode scalar.
+    static func prefix(of bytes: ArraySlice<UInt8>, in budget: Int) -> ArraySlice<UInt8> {
+        var end = bytes.startIndex + measure(bytes, isEscaped: false, upTo: budget).bytes
+        let earliest = max(bytes.startIndex, end - 3)
+        while end > earliest, end < bytes.endIndex, UTF8.isContinuation(bytes[end]) { end -= 1 }
+        return bytes[..<end]
+    }
+
+    /// Ends with an ellipsis if the text does not fit.
+    static func shortened(_ text: String, to budget: Int) -> String {
+        let kept = prefix(of: ArraySlice(text.utf8), in: budget)
+        return kept.count == text.utf8.count ? text : String(decoding: kept, as: UTF8.self) + "…"
+    }
+
+    private static func measure(_ bytes: some Sequence<UInt8>, isEscaped: Bool, upTo budget: Int) -> (
+        bytes: Int, tokens: Int
+    ) {
+        var (count, halves, isInWord) = (0, 0, false)
+        for byte in bytes {
+            let isLetter = byte >= UInt8(ascii: "a") && byte <= UInt8(ascii: "z")
+            halves += isLetter && isInWord ? 1 : isEscaped ? 2 : 2 * escapedLength(of: byte)
+            if halves / 2 > budget { break }
+            (count, isInWord) = (count + 1, isLetter)
+        }
+        return (count, halves / 2)
+    }
+
+    private static func escapedLength(of byte: UInt8) -> Int {
+        switch byte {
+        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "\n"), UInt8(ascii: "\r"), UInt8(ascii: "\t"): 2
+        default: byte < 0x20 ? 6 : 1
+        }
+    }
+}
+
+extension JSONText {
+    /// Tells the model what is missing and how to get it. Writes nothing if all notes are nil.
+    mutating func leftOut(_ notes: String?...) {
+        let given = notes.compactMap { $0 }
+        if !given.isEmpty { field("left_out", given.joined(separator: " ")) }
+    }
+}
+
+/// The note for a page that is not the last.
+func continuation(_ name: String, _ value: (some CustomStringConvertible)?) -> String? {
+    value.map { "There may be more: repeat this call with \(name)=\($0)" }
+}

@@ -1,0 +1,73 @@
+internal import NIOCore
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import RoostServer
+
+/// The tools that need a token with the scope `write`.
+struct WriteTools {
+    /// The names of all who can be mentioned at once must fit one result.
+    private static let nameBudget: Int = 140
+
+    let agent: Agent
+
+    private var node: any NodeService { agent.node }
+
+    func send(_ arguments: JSONBody) async throws -> JSONText {
+        let (text, limit): (String, Int) = (try arguments.required("text"), node.configuration.limits.maxContent)
+        let content: ByteBuffer = JSONText { $0.value(text) }.bytes
+        guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
+            throw Problem.invalid("text must not be blank, and may have \(limit) bytes")
+        }
+        let (conversation, recipient): (ConversationID?, String?) = try (
+            arguments.optional("conversation"), arguments.optional("to_user")
+        )
+        let peer = recipient.flatMap(UsernameRules.userID(named:))
+        guard let target = peer.map({ ConversationID(direct: agent.user, $0) }) ?? conversation else {
+            throw Problem.invalid("give conversation, or a user's id or username as to_user: see find_people")
+        }
+        guard agent.token.opens(target) else { throw Agent.closed }
+        let mentioned =
+            if let peer {
+                try await node.mentions(in: text, peer: peer, by: agent.user)
+            } else {
+                try await node.mentions(in: text, of: target, by: agent.user)
+            }
+        var details = MessageDetails(
+            mentions: (mentioned.everybody ? [UserID.everybody] : []) + mentioned.people.map(\.user).sorted())
+        (details.thread, details.agent) = (try arguments.seq("thread").map { ThreadReply(root: $0) }, agent.token.name)
+        var send = ClientSend(
+            id: nil, conversation: conversation, type: MarkdownWords.type, content: content, details: details)
+        send.toUser = recipient
+        let key: String? = try arguments.optional("id")
+        let id: UUID128 =
+            if let key { UUID128(key) ?? .version5(namespace: agent.token.id.uuid, name: key.utf8) } else {
+                await node.makeUUID()
+            }
+        let accepted: AcceptedSend = try await node.send(send, MessageID(id), from: agent.user)
+        return .object {
+            $0.field("conversation", accepted.conversation)
+            $0.field("seq", accepted.seq)
+            $0.objects("mentioned", mentioned.people) {
+                $0.field("user_id", $1.user)
+                $0.field("name", TokenBudget.shortened($1.shownName, to: Self.nameBudget))
+            }
+            if mentioned.everybody { $0.field("mentioned_everybody", true) }
+        }
+    }
+
+    func react(_ arguments: JSONBody) async throws -> JSONText {
+        let found = try await agent.message(in: arguments)
+        let emoji: String = try arguments.required("emoji")
+        let all: [String] = Emoji.distinct((found.state?.ownReactions ?? []) + [emoji])
+        guard UserReactions.allows(all) else {
+            throw Problem.invalid(
+                "emoji must be one Unicode emoji, and a user may give a message \(UserReactions.limit)")
+        }
+        let change = ClientChange(id: nil, conversation: found.conversation, target: found.seq, kind: .react(all))
+        try await node.apply(.send(change.command(id: MessageID(await node.makeUUID()), from: agent.user, on: .server)))
+        return .object { $0.field("my_reactions", all) }
+    }
+}
