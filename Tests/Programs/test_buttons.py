@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import dataclasses
 import os
 import subprocess
 import sys
@@ -12,7 +13,7 @@ from team import PASSWORD, REPOSITORY, Team, User, until
 SDK = REPOSITORY / "Clients/Python"
 sys.path.insert(0, str(SDK))
 
-from roost_client import Button, Buttons, Message, RoostError, connect  # noqa: E402
+from roost_client import Button, Buttons, Message, Preview, RoostError, connect  # noqa: E402
 
 
 def signed_in(user, node=0):
@@ -64,6 +65,31 @@ def test_nobody_approves_what_is_not_theirs_or_what_they_have_not_seen(ann, bob,
             renewed = await asker.set_buttons(edited, Buttons([Button("Undo", "undo")], once=True))
             assert renewed.buttons.pressed is None
             assert (await asker.set_buttons(renewed, None)).buttons is None
+
+    asyncio.run(test())
+
+
+@pytest.mark.parametrize("earlier", ["nothing", "text", "buttons", "stream"])
+def test_a_preview_outdates_no_press_and_hides_no_earlier_edit(ann, bob, group, earlier):
+    async def pieces():
+        yield "https://example.org"
+
+    async def test():
+        async with signed_in(ann) as asker, signed_in(bob, 1) as approver:
+            first = seen = await asker.send(group, "https://example.org?", buttons=Buttons([Button("Yes", "yes")]))
+            if earlier == "text":
+                seen = await asker.edit(first, "https://example.org!")
+            if earlier == "buttons":
+                seen = await asker.set_buttons(first, Buttons([Button("Delete all", "yes")]))
+            if earlier == "stream":
+                seen = await asker.stream(group, pieces(), buttons=first.buttons)
+                first = dataclasses.replace(seen, revision=seen.seq)
+            for title in "one", "two":
+                assert (await asker.set_preview(seen, Preview(url="https://example.org", title=title))).preview
+                await approver.press(seen, "yes")
+                if seen is not first:
+                    with pytest.raises(RoostError, match=r"not_allowed.*edited"):
+                        await approver.press(first, "yes")
 
     asyncio.run(test())
 

@@ -6,11 +6,26 @@ extension MessageReader {
     /// Adds to a message's buttons what its changes have made of them.
     func showButtons(of message: inout Message, after changes: Changes) throws {
         guard var buttons = message.details?.buttons else { return }
-        buttons.lastEdit = changes[.edit]?.seq ?? 0
+        buttons.lastEdit = try changes[.edit].map { try oldestValidRevision(of: message, lastEdit: $0.seq) } ?? 0
         if buttons.isOnce, let seq = changes[.extended]?.seq, seq > buttons.replacedAfter {
             let press: SendCommand = try command(seq).0
             buttons.pressed = press.change?.pressedButton.map { Buttons.Pressed($0, by: press.sender) }
         }
         message.details?.buttons = buttons
+    }
+
+    /// Returns the lowest revision that has the present text and buttons. An edit that changed neither, such as one
+    /// that added a preview, does not outdate a press.
+    private func oldestValidRevision(of message: Message, lastEdit: UInt64) throws -> UInt64 {
+        guard let unchanged = try command(lastEdit).0.details?.extensions[UnchangedText.self] else { return lastEdit }
+        var oldest: UInt64 = 0
+        if let time = unchanged.editedAt {
+            oldest = try SeqSearch(db, partition, key).last { $0.sentAt <= time }
+        } else if try command(message.seq).0.details?.stream == .open {
+            // The end of a streamed message sets its text, but leaves no time of an edit.
+            oldest = message.seq + 1
+        }
+        if let replaced = message.details?.buttons?.replacedAfter, replaced > 0 { oldest = max(oldest, replaced &+ 1) }
+        return min(oldest, lastEdit)
     }
 }
