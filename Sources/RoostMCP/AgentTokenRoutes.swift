@@ -40,7 +40,7 @@ struct AgentSecret {
     }
 }
 
-/// `/me/tokens`: a user makes, lists and ends the tokens of their agents.
+/// `/me/tokens`: a user makes, lists and ends the tokens of their agents. An operator can list and end them.
 struct AgentTokenRoutes: FeaturePart {
     private static let lifetimes: ClosedRange<UInt32> = 1...31_622_400
     private static let defaultLifetime: UInt32 = 90 * 86_400
@@ -52,16 +52,32 @@ struct AgentTokenRoutes: FeaturePart {
         table.post("/api/me/tokens", .userOrGuest) { try await create($0.json(), by: $0.caller()) }
         table.get("/api/me/tokens", .userOrGuest) { request in
             guard node.configuration.features.offersMCP else { throw Problem.mcpOff }
-            let tokens: [AgentToken] = try await services.gate.confirm(request.caller()).agentTokens(
-                validAt: node.wall())
-            return .object { $0.objects("tokens", tokens) { $0.fields(of: $1) } }
+            return try await list(of: services.gate.confirm(request.caller()))
         }
-        table.delete("/api/me/tokens/:id", .userOrGuest) { request in
-            try await node.apply(
-                ChangeAccountCommand(request.caller().user, .removeAgent(request.id("id"))),
-                explaining: [.unknownKey: Problem(.notFound, "unknown_token", "you have no token with this id")])
-            return .object { $0.field("status", "deleted") }
+        table.delete("/api/me/tokens/:id", .userOrGuest) { try await end($0.id("id"), of: $0.caller().user) }
+        // These also work while MCP is off, because the tokens work again when it is turned on.
+        table.get("/admin/users/:id/tokens", .admin) { try await list(of: account(namedIn: $0)) }
+        table.delete("/admin/users/:id/tokens/:token", .admin) {
+            try await end($0.id("token"), of: account(namedIn: $0).user)
         }
+    }
+
+    /// A provider's user stands for the account that they are linked to, because their tokens are there.
+    private func account(namedIn request: Request) async throws -> AccountRecord {
+        guard let account = try await node.account(behind: request.user("id")) else { throw Problem(.unknownUser) }
+        return account
+    }
+
+    private func list(of account: AccountRecord) -> Response {
+        let tokens = account.agentTokens(validAt: node.wall())
+        return .object { $0.objects("tokens", tokens) { $0.fields(of: $1) } }
+    }
+
+    private func end(_ token: InviteID, of user: UserID) async throws -> Response {
+        try await node.apply(
+            ChangeAccountCommand(user, .removeAgent(token)),
+            explaining: [.unknownKey: Problem(.notFound, "unknown_token", "the account has no token with this id")])
+        return .object { $0.field("status", "deleted") }
     }
 
     private func create(_ body: JSONBody, by caller: Caller) async throws -> Response {

@@ -2524,6 +2524,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/agent-tokens.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/agent-tokens.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/parts/command.js"
         };
         return (struct web_file){"Web/dashboard/parts/command.js", bytes, sizeof bytes};

@@ -27,7 +27,8 @@ export const mayAddTo = conversation =>
  * @param {HTMLElement & { drawing?: string }} node @param {string} name @param {Partial<Person> | null} [person]
  */
 export function writeName(node, name, person) {
-  const mark = person?.disabled ? t('Disabled') : person?.guest ? t('Guest') : person?.bot ? t('Bot') : ''
+  const state = person?.disabled ? t('Disabled') : person?.guest && t('Guest')
+  const mark = [person?.bot && t('Bot'), state].filter(Boolean).join(' · ')
   const status = statusOf(person ?? {})
   const drawing = JSON.stringify([name, mark, status])
   if (drawing === node.drawing) return

@@ -6,7 +6,8 @@
 export function hooksOf({ http }, conversation) {
   const path = `/conversations/${conversation}/incoming-hooks`
   /** @param {any} told */
-  const hookOf = ({ id, name, url, created_at }) => ({ id, name, url, createdAt: Math.round(created_at * 1_000) })
+  const hookOf = ({ id, name, url, creator_id: creatorId, creator_name: creatorName = null, created_at }) =>
+    ({ id, name, url, creatorId, creatorName, createdAt: Math.round(created_at * 1_000) })
   return {
     create: name => http.post(path, { name }, { isRepeatable: false }).then(hookOf),
     list: async () => (await http.get(path)).hooks.map(hookOf),

@@ -11,6 +11,7 @@ struct UsersCommand: AsyncParsableCommand {
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
             EnableUser.self, MarkBot.self, ResetPassword.self, MakeResetLink.self, ResetSecondFactor.self,
             DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
+            ListAgentTokens.self, RevokeAgentToken.self,
         ])
 }
 
@@ -62,7 +63,7 @@ private func accountRow(_ user: JSONValue) -> [String] {
     let roles: [String] = [user["role"]?.stringValue ?? "-"] + ["bot", "guest"].filter { user[$0] == .bool(true) }
     return [
         user["username"]?.stringValue ?? "?", roles.joined(separator: ", "),
-        user["deleted"] == .bool(true) ? "deleted" : user["disabled"] == .bool(true) ? "disabled" : "active",
+        ["deleted", "revoked", "disabled"].first { user[$0] == .bool(true) } ?? "active",
         user["user_id"]?.stringValue ?? "?",
     ]
 }

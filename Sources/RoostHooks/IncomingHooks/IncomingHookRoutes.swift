@@ -38,6 +38,7 @@ struct IncomingHookRoutes: FeaturePart {
             throw Problem.limitExceeded("a group may have \(IncomingHook.maxOfConversation) hooks: end one first")
         }
         try services.limits.admitRegistration(from: request.address)
+        let creator = try await node.people([user])[user]
         let code = InviteCode(to: conversation)
         let username: String = "hook:\(code.id)"
         guard let bot = UsernameRules.userID(of: username) else { throw Problem(Rejection.invalid) }
@@ -48,7 +49,7 @@ struct IncomingHookRoutes: FeaturePart {
                 profile: UserProfile(name: name, isBot: true), createdAt: hook.createdAt))
         try await node.apply(hook)
         return .object {
-            $0.fields(of: hook, named: name)
+            $0.fields(of: hook, named: name, by: creator)
             $0.field("url", "\(base(of: request))/hooks/\(code.text)")
         }
     }
@@ -65,29 +66,33 @@ struct IncomingHookRoutes: FeaturePart {
     }
 
     private func list(_ hooks: [IncomingHook]) async throws -> Response {
-        let people: [UserID: Person] = try await node.people(hooks.map(\.user))
+        let people: [UserID: Person] = try await node.people(hooks.map(\.user) + Set(hooks.map(\.creator)))
         return .object {
             $0.objects("hooks", hooks.sorted { $0.createdAt < $1.createdAt }) {
-                $0.fields(of: $1, named: people[$1.user]?.name)
+                $0.fields(of: $1, named: people[$1.user]?.name, by: people[$1.creator])
             }
         }
     }
 
     private func end(_ request: Request, by user: UserID) async throws -> Response {
+        let id: InviteID = try request.id("hook")
         try await node.apply(
-            EndHookCommand(request.id("hook"), in: request.id("id"), by: user),
+            EndHookCommand(id, in: request.id("id"), by: user),
             explaining: [.unknownKey: Problem(.notFound, "unknown_hook", "this conversation has no such hook")])
+        // Errors are ignored, because the hook has ended and this changes only how its account is shown.
+        if let bot = UsernameRules.userID(of: "hook:\(id)") { try? await node.changeAccount(of: bot, .disabled(true)) }
         return .object { $0.field("status", "deleted") }
     }
 }
 
 extension JSONText {
-    fileprivate mutating func fields(of hook: IncomingHook, named name: String?) {
+    fileprivate mutating func fields(of hook: IncomingHook, named name: String?, by creator: Person?) {
         field("id", hook.id)
         field("name", name)
         field("user_id", hook.user)
         field("conversation_id", hook.conversation)
         field("creator_id", hook.creator)
+        field("creator_name", creator.flatMap { $0.isDeleted ? nil : $0.name ?? $0.username })
         field("created_at", microseconds: hook.createdAt)
     }
 }

@@ -40,7 +40,7 @@ struct AdminUserRoutes: FeaturePart {
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
         let after = try request.query("after", as: UserID.self)
         let page = try await node.accounts(after: after, limit: limit)
-        var response = Response.json { $0.objects(page) { $0.fields(of: $1) } }
+        var response = await listing(page)
         if page.count == Int(limit), let last = page.last {
             let next = "</admin/users?after=\(last.user)&limit=\(limit)>; rel=\"next\""
             response.headers.add(name: "link", value: next)
@@ -68,7 +68,17 @@ struct AdminUserRoutes: FeaturePart {
                 !named.contains($0.user)
             }
         }
-        return .json { $0.objects(found.prefix(Int(read.limit))) { $0.fields(of: $1) } }
+        return await listing(Array(found.prefix(Int(read.limit))))
+    }
+
+    private func listing(_ accounts: [AccountRecord]) async -> Response {
+        let revoked = await node.revokedHooks(among: accounts)
+        return .json {
+            $0.objects(accounts) { json, account in
+                json.fields(of: account)
+                if revoked.contains(account.user) { json.field("revoked", true) }
+            }
+        }
     }
 
     private func create(_ request: Request) async throws -> Response {
@@ -138,6 +148,7 @@ struct AdminUserRoutes: FeaturePart {
 
     private func show(_ user: UserID) async throws -> Response {
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
+        let isRevoked = await node.revokedHooks(among: [account]).contains(user)
         let devices = try await node.ask(DevicesRead(of: user)) ?? []
         // Null while a partition has no leader: a part of the sum would mislead.
         let footprint = await node.footprint(of: user)
@@ -152,6 +163,7 @@ struct AdminUserRoutes: FeaturePart {
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
         return .object {
             $0.fields(of: account)
+            if isRevoked { $0.field("revoked", true) }
             $0.field("partition", Int(partition.value))
             $0.field("leader", leader?.name)
             $0.objects("devices", devices) { json, record in

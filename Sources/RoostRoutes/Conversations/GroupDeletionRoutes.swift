@@ -27,10 +27,12 @@ struct GroupDeletionRoutes: FeaturePart {
         let why =
             id.isDerived
             ? "a direct conversation cannot be deleted: clear it instead" : "only the owner can delete a group"
+        let hooks = try? await node.ask(IncomingHooksRead(of: id, for: actor))
         try await node.changing(avatar: id.isDerived ? .none : .some(nil), of: .conversation(id), by: actor) {
             try await node.apply(
                 DeleteGroupCommand(id, by: actor), explaining: [.notAllowed: Problem(.forbidden, "not_allowed", why)])
         }
+        await node.disableAccounts(ofRevoked: hooks ?? [])
         return .object { $0.field("status", "deleted") }
     }
 }

@@ -22,7 +22,7 @@ struct TeamPeopleRoutes: FeaturePart {
     private func list(_ request: Request) async throws -> Response {
         let limit = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
         let page = try await node.accounts(after: request.query("cursor", as: UserID.self), limit: limit)
-        let people = page.filter { !$0.isDeleted && !($0.profile.isBot && $0.username.hasPrefix("hook:")) }
+        let people = page.filter { !$0.isDeleted && !$0.isHook }
         return .object {
             $0.objects("users", people) { $0.teamFields(of: $1, at: node.wall()) }
             $0.field("next_cursor", page.count == Int(limit) ? page.last?.user : nil)

@@ -10,7 +10,10 @@ import { credentials } from './credentials.js'
  */
 export const show = ({ hooks }) => credentials(hooks, {
   purpose: t('Any tool that can post to Slack can post here, such as your monitoring or your CI.'),
-  describe: ({ createdAt }) => t('Created: {time}', { time: when(createdAt, roost.now()) }),
+  describe({ createdAt, creatorName: name }) {
+    const time = when(createdAt, roost.now())
+    return name ? t('Created by {name}: {time}', { name, time }) : t('Created: {time}', { time })
+  },
   async create(name) {
     const hook = await hooks.create(name)
     // Behind a proxy, the page knows its address better than a node does.

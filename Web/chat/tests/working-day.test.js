@@ -126,6 +126,7 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     }
     await unfold('header [data-part=about]', 'Incoming webhooks')
     await fetch(await create(), { method: 'POST', body: '{"username":"CI","text":"*built*"}' })
+    await page.see('details[open] li small', 'Created by')
     await scene.closeDialogs()
     await page.see('roost-markdown b', 'built')
     await unfold('[data-show=settings]', 'Agents')

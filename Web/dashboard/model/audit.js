@@ -37,6 +37,7 @@ const deeds = {
   'POST /admin/users/*/password': (user) => [[user], 'given a new password'],
   'POST /admin/users/*/reset-link': (user) => [[user], 'given a reset link'],
   'DELETE /admin/users/*/totp': (user) => [[user], 'allowed to log in without their second factor'],
+  'DELETE /admin/users/*/tokens/*': (user) => [[user], 'disconnected from an agent'],
   'POST /admin/team': () => ['The team', 'set up'],
   'PUT /api/team': () => ['A setting of the team', 'changed'],
   'POST /api/team/invites': () => ['An invite', 'created'],

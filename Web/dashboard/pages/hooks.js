@@ -8,7 +8,10 @@ import { time } from '../parts/time.js'
 const { section, h1, h2, p, button, bdi } = html
 
 /** @typedef {{ name: string, events: string[], state: string, reason: string | null, lag_entries: number }} Hook */
-/** @typedef {Record<'id' | 'name' | 'conversation_id' | 'creator_id', string> & { created_at: number }} Incoming */
+/**
+ * @typedef {Record<'id' | 'name' | 'conversation_id' | 'creator_id', string> &
+ *   { creator_name: string | null, created_at: number }} Incoming
+ */
 /** @typedef {import('./visit.js').Context['change']} Change */
 
 /**
@@ -57,7 +60,7 @@ const incomingTable = (list, groups, change) =>
   tableOf('Incoming webhooks', list, (hook) => hook.id, {
     Name: (hook) => bdi(hook.name),
     Group: ({ conversation_id: id }) => toConversation(id, bdi(groups.get(id))),
-    Created: (hook) => [time(hook.created_at), ', ', toUser(hook.creator_id, 'see by whom')],
+    Created: (hook) => [time(hook.created_at), ', ', toUser(hook.creator_id, hook.creator_name ?? 'see by whom')],
     '': (hook) =>
       button({ type: 'button', class: 'grave', onclick: () => change(revokeIncomingHook(hook)) }, 'Revoke…'),
   })

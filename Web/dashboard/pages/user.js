@@ -4,6 +4,7 @@ import { link, readmit, unlink } from '../model/sign-on.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
 import { accountButtons } from '../parts/account.js'
+import { agentTokens } from '../parts/agent-tokens.js'
 import { missing, toConversation, toNode } from '../parts/links.js'
 import { pushesOf } from '../parts/pushes.js'
 import { tableOf } from '../parts/table.js'
@@ -28,20 +29,21 @@ export const user = {
   title: () => 'User',
   every: 3,
   async load({ admin }, id) {
-    const [account, list, pushes] = await Promise.all([
+    const [account, list, pushes, agents] = await Promise.all([
       admin.get(`/admin/users/${id}`),
       admin.getIfThere(`/admin/users/${id}/conversations`),
       admin.getIfThere(`/admin/users/${id}/push`),
+      admin.getIfThere(`/admin/users/${id}/tokens`),
     ])
-    return { account, list: list?.conversations ?? [], pushes: pushes?.devices }
+    return { account, list: list?.conversations ?? [], pushes: pushes?.devices, tokens: agents?.tokens ?? [] }
   },
   draw(context, loaded, id) {
     if (!loaded) return null
     const { change } = context
-    const { account, list, pushes } = loaded
+    const { account, list, pushes, tokens } = loaded
     const { username, name, about, bot, role, disabled, deleted, devices, linked_to: identity } = account
     const linking = (identity ? unlink : link)(id, username)
-    const state = deleted ? 'deleted' : disabled ? 'disabled' : presence(devices)
+    const state = deleted ? 'deleted' : account.revoked ? 'revoked' : disabled ? 'disabled' : presence(devices)
     return [
       h1({ class: 'title' }, bdi(username), span({ class: 'word' }, state)),
       p(
@@ -59,6 +61,7 @@ export const user = {
         p(button({ type: 'button', onclick: () => change(readmit(username)) }, 'Let back in…')),
       Boolean(about) && p('About: ', bdi(about)),
       section(h2('Devices'), devices.length ? devicesTable(devices, pushes) : p('They have never connected a device.')),
+      tokens.length > 0 && agentTokens(id, tokens, change),
       list.length > 0 && section(h2('Conversations'), conversationsTable(list, username)),
       !deleted &&
         section(

@@ -25,6 +25,7 @@ test('every call of the admin port that is audited has its words', () => {
 
 for (const [call, fields, expected] of [
   [`POST /admin/users/${daniel}/disable`, {}, 'daniel was disabled'],
+  [`DELETE /admin/users/${daniel}/tokens/1`, {}, 'daniel was disconnected from an agent'],
   [`PUT /admin/users/${daniel}/role`, { what: 'role=admin', by: 'eve' }, 'daniel was made an admin by eve'],
   ['POST /admin/users/%D8%B9%D9%84%D9%8A/password', {}, 'علي was given a new password'],
   ['POST /admin/users/%zz/password', { status: '404' }, '%zz could not be given a new password (status 404)'],

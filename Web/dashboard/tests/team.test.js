@@ -95,3 +95,16 @@ test('a group is deleted once its name is typed', options, async () => {
   await browser.see('main h1', 'Groups')
   assert.equal((await request('GET', `/api/conversations/${id}/me`, undefined, token)).deleted, true)
 })
+
+test('a user’s page lists their agents’ tokens, and revokes one', options, async () => {
+  await request('POST', '/admin/users', { username: 'ida', password })
+  const token = await logIn('ida')
+  await request('POST', '/api/me/tokens', { name: '<b>助手</b>' }, token)
+  await browser.click('nav a', 'People')
+  await browser.click('main a', 'ida')
+  await browser.see('tbody bdi', '<b>助手</b>')
+  await browser.click('td button', 'Revoke')
+  await browser.click('dialog button', 'Revoke')
+  await browser.seeNo('Agent tokens')
+  assert.deepEqual(await request('GET', '/api/me/tokens', undefined, token), { tokens: [] })
+})
