@@ -74,7 +74,7 @@ def test_names_mention_members_as_in_the_chat(team, ann, bob, group, hook):
         ({"text": "@channel down", "parse": "full"}, ["all"]),
         ({"text": "@here @Bob <@all>", "link_names": 0}, []),
         ({"attachments": [{"text": "*@анна*, `@Bob` @Eve\n&gt; @here"}], "link_names": True}, [ann.id]),
-        ({"text": "(@Bob)", "blocks": [{"type": "markdown", "text": "down"}], "link_names": 1}, [bob.id]),
+        ({"text": "(@Bob)", "blocks": [{"type": "markdown", "text": "down"}], "link_names": 1.0}, [bob.id]),
         ({"text": f"<@{bob.username}> <@Анна> <@{stranger.username}>"}, sorted([ann.id, bob.id])),
         ({"text": "see", "attachments": shared, "link_names": 1}, []),
     ]

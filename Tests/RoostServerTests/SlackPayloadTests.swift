@@ -62,7 +62,7 @@ import Testing
 
     @Test(arguments: [
         ("good danger warning", "#a30200"), ("good warning", "#daa038"), ("#00f good", "#00f"),
-        ("#ffa500 #E01E5A #f00", "#e01e5a"),
+        ("#ffa500 #E01E5A #f00", "#e01e5a"), ("good DANGER", "#a30200"),
     ])
     func theMostAlarmingColourCounts(colors: String, expected: String) {
         let cards = colors.split(separator: " ").map { #"{"color":"\#($0)"}"# }.joined(separator: ",")

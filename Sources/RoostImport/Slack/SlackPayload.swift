@@ -26,7 +26,7 @@ package struct SlackPayload: Sendable, Equatable {
         let summary: String = markdown.converted(
             json["mrkdwn"] == .literal("false") ? SlackMarkdown.literal(given) : given)
         let linksNames: Bool =
-            ["1", "true"].contains(json["link_names"].text?.lowercased() ?? "") || json["parse"].text == "full"
+            ["1", "1.0", "true"].contains(json["link_names"].text?.lowercased() ?? "") || json["parse"].text == "full"
         // Beside blocks, `text` is only what Slack's notification shows, but its mentions count.
         let mayAddNames: Bool = linksNames && summary.contains("@") && !blocks.contains(summary)
         let isShown: Bool = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll || mayAddNames
@@ -54,7 +54,8 @@ package struct SlackPayload: Sendable, Equatable {
     }
 
     private static func color(_ given: String) -> String? {
-        let digits: String = namedColors[given] ?? given.trimmingPrefix("#").lowercased()
+        let name: String = given.lowercased().filter { !$0.isWhitespace }
+        let digits: String = namedColors[name] ?? String(name.trimmingPrefix("#"))
         return [3, 6].contains(digits.utf8.count) && digits.allSatisfy { $0.isASCII && $0.isHexDigit }
             ? "#" + digits : nil
     }
