@@ -66,7 +66,7 @@ export interface RoostOptions {
 }
 
 /**
- * - `idle`: `connect` was not called yet, or `close` was
+ * - `idle`: `connect` was not called yet, or `close` or `suspend` was
  * - `connecting`: on the way to a node
  * - `online`
  * - `offline`: no node can be reached; the next attempt is at `retryAt`
@@ -178,6 +178,17 @@ export class Roost implements Live<RoostState> {
   connect(): Promise<void>
   /** Ends the connection. What is stored stays, what waits is sent after the next `connect`. */
   close(): Promise<void>
+  /**
+   * For an app that goes to the background. Closes the connection, so that the user counts as offline, and resolves
+   * when what they did is stored. Open chats stay usable, and messages wait in the store for `resume` or `connect`.
+   * The tabs of a browser share one connection, so it suspends them all.
+   */
+  suspend(): Promise<void>
+  /**
+   * Begins to connect at once, if somebody is signed in. Call it when the app comes to the foreground, and when the
+   * network changes there.
+   */
+  resume(): Promise<void>
   /** Tries again now instead of at `retryAt`. */
   retryNow(): void
 
@@ -593,6 +604,9 @@ export interface Hooks {
 export interface Hook {
   readonly id: string
   readonly name: string
+  readonly creatorId?: string
+  /** It is null if the creator's account is deleted, or if an import made the hook. */
+  readonly creatorName?: string | null
   readonly createdAt: number
 }
 
@@ -785,7 +799,7 @@ declare class Chat extends MessageList<ChatState> {
   /** At most 500 characters. Null or a blank text removes it. */
   setDescription(description: string | null): Promise<void>
   /** A `Blob` is a photo, as in `updateProfile`. */
-  setAvatar(avatar: Blob | string | null): Promise<void>
+  setAvatar(avatar: Blob | FileURI | string | null): Promise<void>
   /** Messages sent from now on disappear after so many seconds; null: they stay. */
   setTtl(seconds: number | null): Promise<void>
   /** Ids or usernames. */
@@ -900,7 +914,7 @@ export interface Draft {
    * Up to 10 files, such as the `files` of an `<input>`. They are kept on this device until they are uploaded, and then
    * the message is sent. Messages without files do not wait for it.
    */
-  files?: ArrayLike<Blob | FileDraft>
+  files?: ArrayLike<Blob | FileDraft | FileURI>
   replyTo?: Message
   /** The `seq` of the root of the thread to reply in. A `Thread` sets it by itself. */
   thread?: number | null
@@ -928,7 +942,7 @@ export interface ScheduleChange extends Omit<Draft, 'files' | 'replyTo'> {
   /** By `roost.now()`, at most 366 days ahead. Up to a minute in the past means now. */
   at?: Date | number
   /** Replaces all files. To keep some, include them from the item's `attachments`. */
-  files?: ArrayLike<Blob | FileDraft | Attachment>
+  files?: ArrayLike<Blob | FileDraft | FileURI | Attachment>
   /** A message that has been accepted. Null removes the quote. */
   replyTo?: Message | null
 }
@@ -964,6 +978,18 @@ export interface StreamOptions extends Omit<Draft, 'text' | 'content' | 'files' 
 /** A file with what only its sender can find out: the length of a voice note, the size and poster of a video. */
 export interface FileDraft extends Pick<Attachment, 'width' | 'height' | 'preview' | 'duration' | 'waveform'> {
   blob: Blob
+}
+
+/**
+ * A file in React Native, which must stay in place until it is sent. Meanwhile, its attachment's `blob` has no
+ * bytes: show it with `fileURL`.
+ */
+export interface FileURI extends Omit<FileDraft, 'blob'> {
+  /** Such as `file:///…` or `content://…`. */
+  uri: string
+  name?: string
+  /** The media type, such as `image/jpeg`. Default: what the platform reports. */
+  type?: string
 }
 
 /**
@@ -1177,7 +1203,7 @@ export interface UserStatus {
 /** What is left out stays, and null removes. */
 export interface ProfileChange {
   name?: string | null
-  avatar?: Blob | string | null
+  avatar?: Blob | FileURI | string | null
   /** At most 256 characters. */
   about?: string | null
   status?: Partial<UserStatus> | null

@@ -219,8 +219,9 @@ function subject(token) {
 function claims(token) {
   const payload = token.split('.')[1] ?? ''
   try {
-    const bytes = Uint8Array.from(atob(payload.replace(/-/g, '+').replace(/_/g, '/')), letter => letter.charCodeAt(0))
-    return JSON.parse(new TextDecoder().decode(bytes))
+    // This decodes UTF-8 without `TextDecoder`, which React Native lacks. Its `atob` may insist on the padding.
+    const padded = payload.padEnd(Math.ceil(payload.length / 4) * 4, '=')
+    return JSON.parse(decodeURIComponent(escape(atob(padded.replace(/-/g, '+').replace(/_/g, '/')))))
   } catch {
     return { sub: token }
   }

@@ -51,6 +51,7 @@ export class Core {
   #leadersStorageError = null
   /** Nobody has closed it meanwhile. */
   isWanted = false
+  isSuspended = false
   maxFrame = Infinity
   /** The session is at a node that reaches no majority of its cluster. */
   isLimited = false
@@ -110,6 +111,7 @@ export class Core {
   /** Shows what is stored on this device, then connects. */
   async open() {
     this.isWanted = true
+    if (this.isSuspended) this.suspend(false)
     // The node that served the page may be the one that is down.
     this.nodes.learn((await this.buffer.get('account', 'nodes')) ?? [])
     // Without a connection there may be no token now: what is stored is shown all the same.
@@ -140,6 +142,12 @@ export class Core {
   #leave() {
     this.#ignoreReturns()
     this.tabs.leave()
+  }
+
+  /** @param {boolean} isSuspended */
+  suspend(isSuspended) {
+    this.isSuspended = isSuspended
+    this.tabs.ask('suspend', isSuspended)
   }
 
   async close() {
@@ -241,6 +249,8 @@ export class Core {
         this.http.isOffline = frame.status === 'offline'
         this.isLimited = Boolean(frame.limited)
         if (frame.status === 'online') this.people.retry()
+        // Another tab may have resumed the connection.
+        if (frame.status === 'online') this.isSuspended = false
         this.owner.statusChanged(frame.status, frame.retryAt)
     }
   }

@@ -9,6 +9,13 @@ export const onDemand = {
   threadList: () => import('./thread-list.js'),
 }
 
+export const isReactNative = globalThis.navigator?.product === 'ReactNative'
+
+/** @param {string} name @returns {never} */
+function missing(name) {
+  throw new TypeError(`Roost needs ${name}: add a polyfill`)
+}
+
 /** Weeks ahead it calls early: the platform takes longer delays for none. */
 const setTimer = (/** @type {() => void} */ work, /** @type {number} */ delay) =>
   setTimeout(work, Math.min(delay, 2 ** 31 - 1))
@@ -29,6 +36,8 @@ export function inBackground(timer) {
  */
 export function environment() {
   const { document } = globalThis
+  // Older versions of its engine lack these.
+  if (isReactNative) for (const name of ['TextEncoder', 'atob']) if (!(name in globalThis)) missing(name)
   return {
     /** Milliseconds of a clock that nobody sets. */
     now: () => performance.now(),
@@ -43,11 +52,12 @@ export function environment() {
     fetch: globalThis.fetch.bind(globalThis),
     upload: globalThis.XMLHttpRequest ? uploadWithProgress : globalThis.fetch.bind(globalThis),
     /** @returns {Promise<typeof WebSocket>} */
-    webSocket: async () => globalThis.WebSocket ?? (await import('./node-websocket.js')).NodeWebSocket,
+    webSocket: async () =>
+      globalThis.WebSocket ?? (await import('./node-websocket.js')).NodeWebSocket ?? missing('WebSocket'),
     /** For tabs that share a connection. Missing in Node. */
     locks: locks(),
     BroadcastChannel: globalThis.BroadcastChannel,
-    isVisible: () => document?.visibilityState === 'visible',
+    isVisible: () => isReactNative || document?.visibilityState === 'visible',
     /** Calls when it is likely that the connection has changed, or that somebody looks at the page again. */
     onReturn(/** @type {() => void} */ listener) {
       const looked = () => { if (document.visibilityState === 'visible') listener() }

@@ -1,7 +1,9 @@
 import { inBackground } from './environment.js'
 import { RoostError } from './errors.js'
+import { contentOf } from './uploads.js'
 
 /** @typedef {import('./wire').AttachmentRecord} AttachmentRecord */
+/** @typedef {import('../client').FileURI} FileURI */
 
 const PREVIEW_PIXELS = 16
 const MAX_PREVIEW = 2_048
@@ -28,7 +30,7 @@ export class Files {
 
   /**
    * Resolves in the order of the calls, however long a picture takes to decode.
-   * @param {(Blob | import('../client').FileDraft)[]} files
+   * @param {(Blob | import('../client').FileDraft | FileURI)[]} files
    */
   describe(files) {
     const described = Promise.all(files.map(describe))
@@ -37,19 +39,19 @@ export class Files {
 
   /**
    * Uploads a photo, and returns the avatar that names it. Any other avatar stays as it is.
-   * @param {Blob | string | null | undefined} avatar
+   * @param {Blob | FileURI | string | null | undefined} avatar
    */
   async avatar(avatar) {
     if (!avatar || typeof avatar !== 'object') return avatar
     return UPLOAD + (await this.upload(avatar)).file_id
   }
 
-  /** @param {Blob | import('../client').FileDraft} draft @returns {Promise<AttachmentRecord>} */
+  /** @param {Blob | import('../client').FileDraft | FileURI} draft @returns {Promise<AttachmentRecord>} */
   async upload(draft) {
     const { http } = this.#core
     const { blob, ...file } = await describe(draft)
     const { file_id, upload } = await http.post('/files', file)
-    await http.upload(upload, { body: blob, signal: new AbortController().signal, onProgress() {} })
+    await http.upload(upload, { body: await contentOf(blob), signal: new AbortController().signal, onProgress() {} })
     return { ...file, file_id }
   }
 
@@ -58,10 +60,11 @@ export class Files {
     return avatar?.startsWith(UPLOAD) && avatar !== UPLOAD ? this.url({ id: avatar.slice(UPLOAD.length) }, fresh) : null
   }
 
-  /** @param {{ id?: string, fileId?: string | null, blob?: Blob }} attachment @param {boolean} fresh */
+  /** @param {{ id?: string, fileId?: string | null, blob?: any }} attachment @param {boolean} fresh */
   async url({ fileId, id = fileId ?? undefined, blob }, fresh) {
     if (!id) {
       if (!blob) throw new RoostError('unknown_file', 'it has no file')
+      if (blob.uri) return blob.uri
       const url = URL.createObjectURL(blob)
       inBackground(this.#core.environment.setTimer(() => URL.revokeObjectURL(url), REUSE_FOR))
       return url
@@ -82,8 +85,17 @@ export class Files {
   }
 }
 
-/** @param {Blob | import('../client').FileDraft} file */
+/**
+ * @param {Blob | import('../client').FileDraft | FileURI} file
+ * @returns {Promise<AttachmentRecord & { blob: Blob }>}
+ */
 async function describe(file) {
+  if (!('blob' in file || 'slice' in file)) {
+    // The URI is kept instead of the bytes, so that any store can hold the message.
+    const { uri, name, type, ...said } = file
+    const blob = await contentOf(file)
+    return describe(/** @type {any} */ ({ ...said, blob: { uri, name, type: type || blob.type, size: blob.size } }))
+  }
   const { blob, ...said } = 'blob' in file ? file : { blob: file }
   return {
     name: /** @type {File} */ (blob).name || 'file',

@@ -29,7 +29,7 @@ export class Growing {
     if (known === null) return
     const [before, piece] = [known?.text ?? '', frame.text].map(text => new TextEncoder().encode(text))
     if (offset > before.length || offset + piece.length <= before.length) return
-    const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(before.subarray(0, offset)) + frame.text
+    const text = (known?.text ?? '').slice(0, decodedLength(before.subarray(0, offset))) + frame.text
     this.#keep(key, { ...frame, offset: 0, text })
   }
 
@@ -41,3 +41,7 @@ export class Growing {
     if (this.#texts.size > MAX_TEXTS) this.#texts.delete(oldest)
   }
 }
+
+/** The length of the string that these bytes of UTF-8 stand for. React Native has no `TextDecoder`. */
+const decodedLength = (/** @type {Uint8Array} */ bytes) =>
+  bytes.reduce((sum, byte) => sum + (byte >= 0xf0 ? 2 : Number(byte >> 6 !== 2)), 0)

@@ -18,7 +18,7 @@ const DISK_FULL = 507
  */
 export function queryOf(fields) {
   const given = Object.entries(fields).filter(([, value]) => value != null).map(([key, value]) => [key, String(value)])
-  return given.length ? `?${new URLSearchParams(given)}` : ''
+  return given.length ? `?${new URLSearchParams(Object.fromEntries(given))}` : ''
 }
 
 /** Calls of the HTTP API. Any node answers any call: where one does not, the next is asked if that is safe. */
@@ -69,16 +69,17 @@ export class Http {
       const nodes = this.nodes.forRequests
       for (const [place, node] of nodes.entries()) {
         const spare = isRepeatable ? nodes[place + 1] ?? nodes[0] : null
-        const ask = () => this.#ask(node, spare, method, path, body, token, signal).catch(error => error)
+        const ask = () => this.#ask(node, spare, method, path, body, token, signal)
+          .then(value => ({ isReply: true, value }), error => error)
         error = await ask()
         if (error?.status === 401 && given === undefined && token) {
           token = await this.account.token({ refused: token })
           if (token) error = await ask()
         }
-        if (signal?.aborted) throw signal.reason
+        if (signal?.aborted) throw signal.reason ?? new RoostError('aborted', 'the request was aborted')
         if (given === undefined && user !== this.account.era) throw new RoostError('closed', 'the user has signed out')
-        if (!(error instanceof RoostError)) return error
-        if (!error.retryable || !isRepeatable) throw error
+        if (error?.isReply) return error.value
+        if (!error?.retryable || !isRepeatable) throw error
       }
       // No node could do it: perhaps a leader is being elected.
       if (round === 1) await this.environment.pause(Math.min(2_000, error.retryAfter || 500))

@@ -9,7 +9,9 @@ export function newId(now = Date.now()) {
   count = now > last ? 0 : count + 1
   last = Math.max(now, last) + (count >> 12)
   count &= 0xfff
-  const bytes = crypto.getRandomValues(new Uint8Array(16))
+  // React Native has no `crypto`. Ids must be unique, but are no secrets.
+  const bytes = globalThis.crypto?.getRandomValues?.(new Uint8Array(16)) ??
+    new Uint8Array(16).map(() => Math.random() * 256)
   const view = new DataView(bytes.buffer)
   view.setUint32(0, last / 0x10000)
   view.setUint16(4, last % 0x10000)

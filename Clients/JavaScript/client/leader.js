@@ -76,6 +76,7 @@ export class Leader {
         this.#statusChanged(status, retryIn === null ? null : Date.now() + retryIn, limited),
     })
     this.#dispatcher = new Dispatcher(core, this.#connection)
+    if (core.isSuspended) this.suspend(true)
   }
 
   // ------------------------------------------------------------------------------------- what the tabs ask for
@@ -110,6 +111,12 @@ export class Leader {
 
   /** The network has changed, or somebody looks at the page again. */
   hurry() { this.#connection.feed({ type: 'hurry' }) }
+
+  /** @param {boolean} isSuspended */
+  suspend(isSuspended) {
+    this.#core.isSuspended = isSuspended
+    this.#connection.feed({ type: 'suspend', isSuspended })
+  }
 
   /** Somebody is looking at one of the tabs. */
   look() { this.#connection.feed({ type: 'look' }) }

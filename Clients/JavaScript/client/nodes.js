@@ -1,9 +1,22 @@
+import { isReactNative } from './environment.js'
+
+/**
+ * Depending on its version, React Native's `URL` throws when asked for these parts, or appends a slash to them.
+ * @param {string} url @returns {{ origin: string, pathname: string, search: string }}
+ */
+function parse(url) {
+  if (!isReactNative) return new URL(url, url?.startsWith('/') ? globalThis.location?.href : undefined)
+  const [, origin, pathname, search] = /^(https?:\/\/[^/?#]+)([^?#]*)([^#]*)/i.exec(url) ?? []
+  if (!origin) throw new TypeError('nodes must be http(s) URLs')
+  return { origin: origin.toLowerCase(), pathname, search }
+}
+
 /**
  * A node's address, to which paths are appended. It has a path of its own where a proxy serves the node under one.
  * @param {string} url
  */
 export function addressOf(url) {
-  const { origin, pathname } = new URL(url, url?.startsWith('/') ? globalThis.location?.href : undefined)
+  const { origin, pathname } = parse(url)
   return origin + pathname.replace(/\/+$/, '')
 }
 
@@ -21,7 +34,7 @@ export function storeName(nodes) {
  * @param {string} url
  */
 export function filePath(url) {
-  const { pathname, search } = new URL(url)
+  const { pathname, search } = parse(url)
   return pathname.slice(pathname.lastIndexOf('/files/')) + search
 }
 
@@ -78,7 +91,7 @@ export class Nodes {
    */
   complete(url) {
     const path = filePath(url)
-    const node = this.#urls.find(node => new URL(node).origin + path === url)
+    const node = this.#urls.find(node => parse(node).origin + path === url)
     return node ? node + path : url
   }
 

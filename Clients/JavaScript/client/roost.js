@@ -152,6 +152,20 @@ export class Roost extends Live {
     this.emit('closed')
   }
 
+  async suspend() {
+    this.#core.suspend(true)
+    // A message with files reaches the store only after they are described.
+    await this.#core.files.describe([])
+    if (!this.#core.buffer.error) await this.#core.buffer.flush()
+  }
+
+  async resume() {
+    this.#core.suspend(false)
+    this.#core.expiry.plan()
+    if (['connecting', 'online'].includes(this.#status)) return
+    await this.#core.open().catch(error => { if (error.code !== 'unauthorized') throw error })
+  }
+
   retryNow() {
     this.#core.tabs.ask('hurry')
   }

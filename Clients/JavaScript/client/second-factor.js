@@ -14,7 +14,7 @@ export function secondFactorOf(core) {
   return {
     async begin(password, { code } = {}) {
       const { uri } = await request('POST', { password, code })
-      return { uri, secret: new URLSearchParams(uri.split('?')[1]).get('secret') ?? '' }
+      return { uri, secret: /[?&]secret=(\w+)/.exec(uri)?.[1] ?? '' }
     },
     async confirm(code) {
       const { enrolling } = account

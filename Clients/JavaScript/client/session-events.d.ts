@@ -6,6 +6,8 @@ import type { Frame, Operation } from './wire'
 export type SessionEvent =
   | { type: 'start' }
   | { type: 'stop' }
+  /** The app has gone to the background, or has come back. */
+  | { type: 'suspend'; isSuspended: boolean }
   /** `wakeAt` is reached. */
   | { type: 'wake' }
   /** The network has changed, or somebody looks at the page again. */

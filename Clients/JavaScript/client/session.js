@@ -35,6 +35,7 @@ export class Session {
   #toldToWait = 0
   #standing = new Standing()
   #renewal
+  #isSuspended = false
   /** @type {Action[]} */
   #actions = []
 
@@ -86,6 +87,7 @@ export class Session {
       case 'tell': return this.#tell(event.frame)
       case 'state': return this.#standing.set(event.key, event.frame)
       case 'hurry': return this.#hurry(now)
+      case 'suspend': return this.#suspend(event.isSuspended, now)
       case 'look': return this.#phase === 'online' && this.#look(now)
       case 'redial': return this.#phase === 'online' && this.#hangUp(now)
       case 'wake': return this.#wake(now)
@@ -97,6 +99,7 @@ export class Session {
 
   /** @param {boolean} fresh the last token was refused */
   #authorize(fresh) {
+    if (this.#isSuspended) return this.#waitForResume()
     this.#phase = 'authorizing'
     this.#until = Infinity
     this.#actions.push({ do: 'status', status: 'connecting' }, { do: 'authorize', fresh })
@@ -152,6 +155,25 @@ export class Session {
     this.#phase = 'waiting'
     this.#until = now + delay
     this.#actions.push({ do: 'status', status: 'offline', retryAt: this.#until })
+  }
+
+  /**
+   * As after a lost connection, what is unanswered is written again in the next session.
+   * @param {boolean} isSuspended @param {number} now
+   */
+  #suspend(isSuspended, now) {
+    this.#isSuspended = isSuspended
+    if (!isSuspended) return this.#hurry(now)
+    if (this.#phase === 'idle') return
+    if (this.#phase === 'online') this.#acknowledge(Infinity)
+    if (this.#phase === 'online' || this.#phase === 'dialing') this.#actions.push({ do: 'hangUp' })
+    this.#disconnected(now)
+    this.#waitForResume()
+  }
+
+  #waitForResume() {
+    this.#end('idle')
+    this.#phase = 'waiting'
   }
 
   /** @param {'idle' | 'signedOut' | 'replaced'} status */

@@ -18,6 +18,8 @@ export function openSocket(Socket, url, protocols, { onFrame, onClosed }) {
     queueMicrotask(() => closed(1006))
     return { write() {}, close() { isClosed = true } }
   }
+  // In React Native, a socket that was closed while it was connecting may open all the same.
+  socket.onopen = () => { if (isClosed) socket.close(1000) }
   socket.onmessage = ({ data }) => { if (!isClosed) onFrame(JSON.parse(data)) }
   socket.onclose = ({ code }) => closed(code)
   return {

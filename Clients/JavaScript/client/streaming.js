@@ -13,6 +13,9 @@ const TOO_LONG = 'the answer is longer than a message may be, and was cut off: a
 
 const bytesOf = (/** @type {string} */ text) => new TextEncoder().encode(text)
 const sizeOf = (/** @type {string} */ text) => bytesOf(JSON.stringify(text)).length - 2
+/** The length of the string that these bytes of UTF-8 stand for. React Native has no `TextDecoder`. */
+const decodedLength = (/** @type {Uint8Array} */ bytes) =>
+  bytes.reduce((sum, byte) => sum + (byte >= 0xf0 ? 2 : Number(byte >> 6 !== 2)), 0)
 
 /**
  * Decides which pieces to write and when, without a socket or a clock. Call a method for each thing that happens, then
@@ -87,7 +90,7 @@ export class Writer {
     if (now < this.dueAt) return null
     const offset = this.#sent
     ;[this.#sent, this.#writtenAt, this.#notBefore, this.#isAsked] = [this.#size, now, now + GATHER, false]
-    const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytesOf(this.text).subarray(offset))
+    const text = this.text.slice(decodedLength(bytesOf(this.text).subarray(0, offset)))
     return { op: 'append', ...this.place, offset, text }
   }
 }

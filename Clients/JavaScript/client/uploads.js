@@ -58,7 +58,7 @@ export class Uploads {
     const uploaded = []
     let done = 0
     for (const { blob, ...file } of attachments) {
-      const file_id = await this.#upload(file, /** @type {Blob} */ (blob), signal, sent =>
+      const file_id = await this.#upload(file, await contentOf(blob), signal, sent =>
         this.#core.tell([{ op: 'uploading', id, progress: (done + sent) / total }]))
       uploaded.push({ ...file, file_id })
       done += file.size
@@ -88,14 +88,32 @@ export class Uploads {
   }
 }
 
+const unreadable = () => new RoostError('unreadable', 'The file can no longer be read.')
+
+/**
+ * React Native reads a file's URI with a request that may have no status, which its `fetch` cannot always represent.
+ * @param {any} file a `Blob`, or `{ uri }` @returns {Blob | Promise<Blob>}
+ */
+export function contentOf(file) {
+  if (!file?.uri || file.slice) return file
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest()
+    request.open('GET', file.uri)
+    request.responseType = 'blob'
+    request.onload = () => request.status < 400 && resolve(request.response)
+    request.onloadend = () => reject(unreadable())
+    request.send()
+  })
+}
+
 /**
  * Browsers report a file that was deleted from the disk as a network error, which would be retried for ever.
  * @param {Blob} blob
  */
 async function checkReadable(blob) {
   try {
-    await blob.slice(0, 1).arrayBuffer()
+    await blob.slice(0, 1).arrayBuffer?.()
   } catch {
-    throw new RoostError('unreadable', 'The file can no longer be read.')
+    throw unreadable()
   }
 }
