@@ -8,8 +8,10 @@ internal import RoostServer
 
 /// `catch_up` returns the conversations and followed threads that have unread messages, with the latest of those.
 struct CatchUpTool {
-    /// It looks at this many of the most recently active conversations.
-    private static let maxConversations: Int = 2_000
+    /// In each partition, it looks at this many of the most recently active conversations.
+    private static let maxConversations: Int = 500
+    /// In each partition, it reads this many pages of unread threads.
+    private static let maxThreadPages: Int = 5
     /// The entries of a page share this many messages.
     private static let maxMessages: Int = 30
     private static let textBudget: Int = 600
@@ -17,19 +19,16 @@ struct CatchUpTool {
     let agent: Agent
 
     func run(_ arguments: JSONBody) async throws -> JSONText {
-        let (after, limit) = try (arguments.cursor(UnreadEntry.Position.init(cursor:)), arguments.limit(atMost: 20))
+        let (after, limit) = try (
+            arguments.cursor(UnreadEntry.Position.init(cursor:)), arguments.limit(atMost: 20, usually: 10)
+        )
         let (all, isComplete) = try await entries()
         let rest = all.filter { entry in after.map { $0 < entry.position } ?? true }.sorted {
             $0.position < $1.position
         }
         let page = rest.prefix(limit)
-        var (rows, left): ([JSONText], Int) = ([], TokenBudget.page)
-        for entry in page {
-            let row = try await row(of: entry, limit: max(3, Self.maxMessages / page.count))
-            left -= TokenBudget.cost(of: row)
-            if left < 0, !rows.isEmpty { break }
-            rows.append(row)
-        }
+        let rows = try await TokenBudget.fitting(
+            concurrently(page, width: 4) { try await row(of: $0, limit: max(3, Self.maxMessages / page.count)) })
         let next = rows.count < rest.count ? rest[rows.count - 1].position.cursor : nil
         return .object {
             $0.field("user", Person(agent.account).identity)
@@ -40,35 +39,75 @@ struct CatchUpTool {
             $0.field("next_cursor", ifPresent: next)
             $0.leftOut(
                 isComplete
-                    ? nil : "The least recently active chats or threads were not checked: see list_conversations.",
+                    ? nil : "Some chats or threads were not checked: see list_conversations.",
                 continuation("cursor", next))
         }
     }
 
     private func entries() async throws -> (entries: [UnreadEntry], isComplete: Bool) {
-        var (conversations, next): ([ConversationID: ConversationSnapshot], ConversationPlace?) = ([:], nil)
-        for _ in 0..<Self.maxConversations / ReadLimits.conversations {
-            let found = try await agent.conversations(after: next, limit: ReadLimits.conversations)
-            for each in found.page where each.isListed { conversations[each.id] = each }
-            next = found.next
-            if next == nil { break }
-        }
+        let (all, isComplete) = try await conversations()
+        let (listed, now) = (all.filter(\.isListed), agent.node.wall())
         let read = ThreadsRead(
             user: agent.user, after: nil, limit: ThreadsRead.maxThreads, onlyUnread: true, withRoots: false,
             blocked: agent.account.blocked)
-        let pages = try await agent.node.gather(from: agent.node.footprint(of: agent.user)) { _ in read }.whole().map(
-            \.answer)
-        let now = agent.node.wall()
-        // This drops the threads of conversations that the token does not open.
-        let threads = pages.flatMap(\.threads).compactMap { thread in
-            conversations[thread.conversation].map { UnreadEntry($0, thread: thread, now: now) }
+        let withThreads = listed.filter { $0.reading?.details?.threads.unread.messages != 0 }
+        let pages: [ThreadPage] = try await agent.node.byPartition(withThreads, of: \.id.uuid) { _, partition in
+            [try await self.threads(read, in: partition)]
         }
-        let entries = conversations.values.map { UnreadEntry($0, thread: nil, now: now) } + threads
-        return (entries.filter { $0.unread > 0 }, next == nil && !pages.contains(where: \.hasMore))
+        let threads = Dictionary(grouping: pages.flatMap(\.threads), by: \.conversation)
+        var entries = listed.map { UnreadEntry($0, thread: nil, now: now) }
+        // The pages also have threads of conversations that the token does not open, which are never looked up here.
+        for conversation in withThreads {
+            entries += threads[conversation.id, default: []].map { UnreadEntry(conversation, thread: $0, now: now) }
+        }
+        let isCounted = listed.allSatisfy { $0.reading != nil } && !pages.contains(where: \.hasMore)
+        return (entries.filter { $0.unread > 0 }, isComplete && isCounted)
+    }
+
+    private func threads(_ first: ThreadsRead, in partition: PartitionID) async throws -> ThreadPage {
+        var (read, all) = (first, try await agent.node.ask(first, of: partition))
+        for _ in 1..<Self.maxThreadPages where all.hasMore {
+            read.after = all.threads.last?.place
+            let page = try await agent.node.ask(read, of: partition)
+            (all.threads, all.hasMore) = (all.threads + page.threads, page.hasMore)
+        }
+        return all
+    }
+
+    /// The user's sorted list would ask every partition for each page, and load the profiles of all members.
+    private func conversations() async throws -> (all: [ConversationSnapshot], isComplete: Bool) {
+        if let ids = agent.token.conversations { return (try await agent.describe(ids), true) }
+        let isLean = await agent.node.speaks(LeanConversationsRead.since)
+        // Only a few reads run at once, so that none times out while it waits for the others.
+        let shares = try await concurrently(agent.node.footprint(of: agent.user), width: 2) {
+            try await conversations(in: $0, isLean: isLean)
+        }
+        return (shares.flatMap { $0.all }, shares.allSatisfy { $0.isComplete })
+    }
+
+    private func conversations(in partition: PartitionID, isLean: Bool) async throws -> (
+        all: [ConversationSnapshot], isComplete: Bool
+    ) {
+        var list = ConversationListRead(of: agent.user, after: nil, limit: UInt32(ReadLimits.conversations))
+        var found: [ConversationSnapshot] = []
+        for _ in 0..<Self.maxConversations / ReadLimits.conversations {
+            let places = try await agent.node.ask(list, of: partition)
+            let ids = places.map(\.conversation)
+            // Lean rows would count the mentions by blocked users.
+            if isLean, agent.account.blocked.isEmpty {
+                found += try await agent.node.ask(
+                    LeanConversationsRead(ConversationsRead(ids, for: agent.user)), of: partition)
+            } else {
+                found += try await agent.describe(ids)
+            }
+            if places.count < ReadLimits.conversations { return (found, true) }
+            list.after = places.last
+        }
+        return (found, false)
     }
 
     private func row(of entry: UnreadEntry, limit: Int) async throws -> JSONText {
-        let views = try await agent.views(of: messages(of: entry, limit: limit))
+        let views = try await agent.views(of: messages(of: entry, limit: limit), in: entry.snapshot)
         let rows = TokenBudget.fitting(views.map { $0.row(textBudget: Self.textBudget) }, in: TokenBudget.message)
         let thread = entry.thread.map { "thread=\($0) and " } ?? ""
         return .object {

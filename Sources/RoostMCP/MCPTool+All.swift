@@ -49,7 +49,8 @@ extension MCPTool {
             name: "catch_up",
             summary: """
                 Shows what the user missed: chats and followed threads with their latest unread messages, mentions \
-                first. It also says who the user is and what time it is. It marks nothing as read.
+                first and then the newest. \
+                It also says who the user is and what time it is. It marks nothing as read.
                 """,
             optional: [cursor, limit]
         ) { try await CatchUpTool(agent: $0).run($1) },
@@ -71,7 +72,11 @@ extension MCPTool {
             ]
         ) { try await TextTools(agent: $0).file($1) },
         MCPTool(
-            name: "list_responses", summary: "Lists who reacted to a message, and who voted for what in its poll.",
+            name: "list_responses",
+            summary: """
+                Lists who reacted to a message, and who voted for what in its poll. A press of a button is in the \
+                message's pressed_by.
+                """,
             required: [conversation, seq], optional: [cursor, limit]
         ) { try await ListTools(agent: $0).responses($1) },
     ]
@@ -85,7 +90,8 @@ extension MCPTool {
                 Parameter(name: "text", meaning: "The text, in Markdown. @username or @Full Name mentions a member.")
             ],
             optional: [
-                conversation, Parameter(name: "to_user", meaning: "A user's id or username."), thread,
+                conversation,
+                Parameter(name: "to_user", meaning: "A user's id or username, without the @ of a mention."), thread,
                 Parameter(name: "id", meaning: "Any unique text. A call that repeats it sends nothing twice."),
             ]
         ) { try await WriteTools(agent: $0).send($1) },

@@ -77,6 +77,7 @@ struct MessageView: Sendable {
         details.poll?.writeFields(in: .message, of: details, to: &json)
         details.buttons?.writeFields(in: .message, of: details, to: &json)
         json.field("pressed_by", ifPresent: details.buttons?.pressed.flatMap { people[$0.user]?.shownName })
+        if details.buttons?.isOnce == false { json.field("presses", "unknown: the chat does not show them here") }
         details.call?.writeFields(in: .message, of: details, to: &json)
         details.preview?.writeFields(in: .message, of: details, to: &json)
         if let seq = details.replyTo { json.object("quote") { writeQuote(of: seq, to: &$0) } }
@@ -96,8 +97,11 @@ struct MessageView: Sendable {
 
 extension Agent {
     /// Looks up the names and the quotes that the messages are shown with.
-    func views(of messages: [Message]) async throws -> [MessageView] {
-        let names = try await names(of: describe(Set(messages.map(\.conversation)).sorted()))
+    /// - Parameter known: the conversation of all these messages, if the caller has it already.
+    func views(of messages: [Message], in known: ConversationSnapshot? = nil) async throws -> [MessageView] {
+        let conversations =
+            if let known { [known] } else { try await describe(Set(messages.map(\.conversation)).sorted()) }
+        let names = try await names(of: conversations)
         let quotes = try await concurrently(messages) { each -> Message? in
             guard let seq = each.details?.replyTo else { return nil }
             return try await message(seq, in: each.conversation)

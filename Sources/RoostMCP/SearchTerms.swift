@@ -35,8 +35,8 @@ struct SearchTerms {
         if let word = words.first(where: { word in Self.foreignFilters.contains { word.hasPrefix($0) && word != $0 } })
         {
             throw Problem.invalid(
-                "\(word) is not a filter: use the arguments conversation, mentions, after and before, or replace the colon with a space"
-            )
+                "\(word) is not a filter: use the arguments conversation, mentions, after and before, "
+                    + "or replace the colon with a space")
         }
         mentionsUser = try words.contains("mentions:me") || arguments.optional("mentions") == true
         self.words = words.filter { $0 != "mentions:me" }.joined(separator: " ")

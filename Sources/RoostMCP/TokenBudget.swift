@@ -5,13 +5,15 @@ internal import RoostProtocol
 /// `structuredContent`, so each copy gets less than half.
 ///
 /// The client's tokenizer is unknown, so the estimate is high: each byte counts as a token, except that a lowercase
-/// ASCII letter after another counts as half.
+/// ASCII letter inside a word counts as half.
 enum TokenBudget {
     /// The tokens for a result's rows or text. The remainder is for the fields around them.
     static let page: Int = 10_500
     /// A thread's root and one reply always fit on a page.
     static let message: Int = page / 2
     static let name: Int = 300
+    /// A longer run of letters is probably random, and takes more tokens than a word.
+    private static let longestWord: Int = 12
 
     static func cost(of json: JSONText) -> Int {
         measure(json.bytes.readableBytesView, isEscaped: true, upTo: .max).tokens
@@ -44,12 +46,12 @@ enum TokenBudget {
     private static func measure(_ bytes: some Sequence<UInt8>, isEscaped: Bool, upTo budget: Int) -> (
         bytes: Int, tokens: Int
     ) {
-        var (count, halves, isInWord) = (0, 0, false)
+        var (count, halves, letters) = (0, 0, 0)
         for byte in bytes {
             let isLetter = byte >= UInt8(ascii: "a") && byte <= UInt8(ascii: "z")
-            halves += isLetter && isInWord ? 1 : isEscaped ? 2 : 2 * escapedLength(of: byte)
+            halves += isLetter && letters > 0 && letters < longestWord ? 1 : isEscaped ? 2 : 2 * escapedLength(of: byte)
             if halves / 2 > budget { break }
-            (count, isInWord) = (count + 1, isLetter)
+            (count, letters) = (count + 1, isLetter ? letters + 1 : 0)
         }
         return (count, halves / 2)
     }

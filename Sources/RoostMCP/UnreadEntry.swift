@@ -20,7 +20,7 @@ struct UnreadEntry {
         static func < (a: Self, b: Self) -> Bool { (a.priority.rawValue, a.place) < (b.priority.rawValue, b.place) }
     }
 
-    let conversation: ConversationID
+    let snapshot: ConversationSnapshot
     let thread: UInt64?
     let readSeq: UInt64
     let unread: UInt64
@@ -30,8 +30,10 @@ struct UnreadEntry {
     let isAlone: Bool
     let position: Position
 
+    var conversation: ConversationID { snapshot.id }
+
     init(_ snapshot: ConversationSnapshot, thread: MemberThread?, now: Int64) {
-        conversation = snapshot.id
+        self.snapshot = snapshot
         self.thread = thread?.seq
         readSeq = thread?.readSeq ?? snapshot.reading?.readSeq ?? 0
         unread = thread?.unread ?? snapshot.reading?.unread ?? 0

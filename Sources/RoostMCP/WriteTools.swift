@@ -21,9 +21,8 @@ struct WriteTools {
         guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
             throw Problem.invalid("text must not be blank, and may have \(limit) bytes")
         }
-        let (conversation, recipient): (ConversationID?, String?) = try (
-            arguments.optional("conversation"), arguments.optional("to_user")
-        )
+        let conversation = try arguments.has("conversation") ? agent.conversation(in: arguments) : nil
+        let recipient: String? = try arguments.optional("to_user")
         let peer = recipient.flatMap(UsernameRules.userID(named:))
         guard let target = peer.map({ ConversationID(direct: agent.user, $0) }) ?? conversation else {
             throw Problem.invalid("give conversation, or a user's id or username as to_user: see find_people")
@@ -46,13 +45,21 @@ struct WriteTools {
             if let key { UUID128(key) ?? .version5(namespace: agent.token.id.uuid, name: key.utf8) } else {
                 await node.makeUUID()
             }
-        let accepted: AcceptedSend = try await node.send(send, MessageID(id), from: agent.user)
+        let accepted: AcceptedSend
+        do {
+            accepted = try await node.send(send, MessageID(id), from: agent.user)
+        } catch let problem as Problem where problem.code == "unknown_user" {
+            throw Problem.invalid(problem.detail + ". to_user must be an id or a username: see find_people")
+        }
         return .object {
             $0.field("conversation", accepted.conversation)
             $0.field("seq", accepted.seq)
             $0.objects("mentioned", mentioned.people) {
                 $0.field("user_id", $1.user)
                 $0.field("name", TokenBudget.shortened($1.shownName, to: Self.nameBudget))
+            }
+            if details.mentions.isEmpty, text.contains("@") {
+                $0.field("note", "Nobody was mentioned. Only members of this conversation can be.")
             }
             if mentioned.everybody { $0.field("mentioned_everybody", true) }
         }

@@ -38,6 +38,11 @@ import Testing
     ])
     func anythingElseIsRefused(body: String) { #expect(payload(body) == nil) }
 
+    @Test func theFieldsOfAnAttachmentMayStandAtTheTop() {
+        let card = #""color":"good","fields":[{"title":"T","value":"v"}]"#
+        #expect(payload(#"{"text":"a",\#(card)}"#) == payload(#"{"text":"a","attachments":[{\#(card)}]}"#))
+    }
+
     @Test(arguments: [
         ("+ create db\n- destroy cache", "\\+ create db\n\\- destroy cache"), ("3. a\n7) b", "3\\. a\n7\\) b"),
         ("a\n-", "a\n\\-"), ("a\n===", "a\n\\==="), ("# Errors", "\\# Errors"), ("* a", "\\* a"),

@@ -96,6 +96,7 @@ const unreadable = () => new RoostError('unreadable', 'The file can no longer be
  */
 export function contentOf(file) {
   if (!file?.uri || file.slice) return file
+  if (!globalThis.XMLHttpRequest) throw new RoostError('unsupported', 'A uri needs XMLHttpRequest. Pass a Blob.')
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest()
     request.open('GET', file.uri)

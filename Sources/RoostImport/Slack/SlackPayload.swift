@@ -17,7 +17,7 @@ package struct SlackPayload: Sendable, Equatable {
     package init?(_ body: [UInt8]) {
         guard let json = LenientJSON.object(in: body) ?? SlackForm.payload(in: body) else { return nil }
         let reader = SlackBlocks(unreadable: { _ in }, keepsLayout: true)
-        let cards: [JSON] = json["attachments"].items
+        let cards: [JSON] = json["attachments"] == .null ? Self.cards(atTopOf: json) : json["attachments"].items
         var markdown = SlackMarkdown()
         let blocks: [String] = json["blocks"].items.map {
             $0["type"].text == "markdown" ? $0["text"].text ?? "" : markdown.converted(reader.source(of: $0))
@@ -42,6 +42,13 @@ package struct SlackPayload: Sendable, Equatable {
         textWithNames = linksNames ? ownParts.joined(separator: "\n\n") : nil
         color = cards.compactMap { $0["color"].text.flatMap(Self.color) }.max { Self.severity($0) < Self.severity($1) }
         (username, mentionsAll, mentioned) = (json["username"].text, markdown.mentionsAll, markdown.mentioned)
+    }
+
+    /// Some senders write the fields of their one attachment beside `text`.
+    private static func cards(atTopOf json: JSON) -> [JSON] {
+        guard !json["fields"].items.isEmpty || json["pretext"].text != nil else { return [] }
+        let names = ["pretext", "title", "title_link", "fields", "color"]
+        return [.object(names.reduce(into: [:]) { $0[$1] = json[$1] })]
     }
 
     /// Returns 2 for shades of red, 1 for orange and yellow, and 0 for all other colours.
