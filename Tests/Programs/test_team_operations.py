@@ -86,7 +86,8 @@ def test_the_doctor_warns_until_there_is_a_team(team, ann):
     file.write_text(file.read_text().replace('"data_dir"', '"client_url": "https://chat.example", "data_dir"'))
     process = team.enter_context(subprocess.Popen([ROOST, "up"], cwd=team.directory, stdout=subprocess.DEVNULL))
     team.callback(process.terminate)
-    until(lambda: "roost team setup" in str(request("GET", team.admin + "/health")))
+    # The warning can appear while the node is still starting, which the doctor rightly reports as a failure.
+    until(lambda: "roost team setup" in (now := str(request("GET", team.admin + "/health"))) and "critical" not in now)
     assert warns()
     assert "--name" in run(team.directory, "team", "setup", status=64)
     said = set_up(team, ann)
