@@ -111,11 +111,19 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
 
     private func readOutcome() {
         let read = HistoryRead(of: group, for: user, before: nil, after: 0, limit: 100)
-        ask { [user, group] node -> [Message]? in
-            guard await node.read(ScheduledRead(of: user, in: group)) == .success([]) else { return nil }
-            return try? await node.read(read).get()
-        } then: { watch, messages in
-            for message in messages {
+        // If most clocks are far behind, so is the cluster's time, and a message rightly waits beyond the end of the run.
+        let clocks = cluster.running.values.map { $0.clock.wall() }.sorted()
+        let horizon = clocks.prefix((clocks.count + 1) / 2).last.map { $0 + 30_000_000 } ?? .max
+        ask { [user, group] node -> (waiting: [ScheduledMessage], sent: [Message])? in
+            guard let waiting = try? await node.read(ScheduledRead(of: user, in: group)).get(),
+                waiting.allSatisfy({ $0.failure == nil && $0.dueAt > horizon })
+            else { return nil }
+            return try? await (waiting, node.read(read).get())
+        } then: { watch, found in
+            for row in found.waiting {
+                watch.histories[row.key.id]?.arrivals.append((String(buffer: row.send.content), row.dueAt))
+            }
+            for message in found.sent {
                 watch.histories[message.id]?.arrivals.append((String(buffer: message.content), message.sentAt))
             }
             watch.verdict = watch.histories.compactMap { id, history in history.fault.map { "\(id) \($0)" } }.sorted()
