@@ -175,7 +175,7 @@ import Testing
     @Test func aCommitThatFailedIsNotCounted() throws {
         let directory = try TemporaryDirectory()
         var options = SQLiteStore.Options()
-        options.maxPages = 90
+        options.maxPages = 100
         do {
             let store = try SQLiteStore(directory: directory.path, options: options)
             try store.saveFacts(NodeFacts(store: StoreID(7), epoch: 1))

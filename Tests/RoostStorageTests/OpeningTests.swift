@@ -65,7 +65,7 @@ import Testing
     @Test func aFullDatabaseWritesNothingAndGoesOnReading() throws {
         let directory = try TemporaryDirectory()
         var options = SQLiteStore.Options()
-        options.maxPages = 90
+        options.maxPages = 100
         let store = try SQLiteStore(directory: directory.path, options: options)
         try store.commit([PartitionWrite(partition: 0, entries: [entry(1)])])
         let large = String(repeating: "x", count: 300_000)

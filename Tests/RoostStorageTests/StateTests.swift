@@ -154,7 +154,7 @@ import Testing
     @Test func keysOfARefusedCommitAreForgotten() throws {
         let directory = try TemporaryDirectory()
         var options = SQLiteStore.Options()
-        options.maxPages = 90
+        options.maxPages = 100
         let store = try SQLiteStore(directory: directory.path, options: options)
         let refused = PartitionWrite(
             partition: 0, entries: [entry(1, String(repeating: "x", count: 300_000))],
