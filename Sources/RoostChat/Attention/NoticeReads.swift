@@ -7,7 +7,7 @@ package struct NotifyPreferences: Sendable, Equatable, WireRecord {
     package static let standard: Self = Self(level: .all, blocked: [], isQuiet: false)
 
     var level: NotifyLevel
-    /// Those of the senders in question whom the user has blocked.
+    /// The people whom the user has blocked. It lists only those who sent the messages that are being judged.
     var blocked: [UserID]
     var isQuiet: Bool
 

@@ -74,6 +74,6 @@ public struct ScheduledSummary: Equatable, Sendable, Codable {
 }
 
 extension ChatMessage {
-    /// Of the user's own messages, only reminders count as unread.
+    /// A message that the user has sent is never unread, unless it is a reminder.
     func canBeUnread(inSelfChat: Bool) -> Bool { !isDeleted && (!isMine || isScheduled && inSelfChat) }
 }

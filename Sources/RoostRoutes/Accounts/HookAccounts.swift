@@ -19,7 +19,7 @@ extension NodeService {
     }
 
     /// Returns the accounts whose hook no longer exists, or none while a partition has no leader. They need not be
-    /// disabled: that is a second step of revoking, which can fail, and which release 1.3 did not take.
+    /// disabled: that is a second step of revoking, which may have failed or never been taken.
     func revokedHooks(among accounts: [AccountRecord]) async -> Set<UserID> {
         let bots = Set(accounts.filter(\.isHook).map(\.user))
         let read = IncomingHooksRead(of: nil, for: ChangeMembersCommand.theOperator)
