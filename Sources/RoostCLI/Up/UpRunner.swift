@@ -17,8 +17,10 @@ final class UpRunner: @unchecked Sendable {
     private var signals: SignalWatch?
     private var done: CheckedContinuation<Int32, Never>?
     private let width: Int
-    private var stopping = false
+    private var stopRequestedAt: UInt64?
 
+    /// `timeout` signals a process and then its group. Signals that come this close together are one request.
+    private static let repeatMilliseconds: UInt64 = 100
     /// Beyond the nodes' own deadline for draining.
     private static let graceMilliseconds: UInt64 = 5_000
 
@@ -46,8 +48,12 @@ final class UpRunner: @unchecked Sendable {
     }
 
     private func stop() {
-        if !stopping { Console.error("stopping: all nodes are draining; press Ctrl-C again to kill them") }
-        stopping = true
+        if let stopRequestedAt {
+            if now - stopRequestedAt >= Self.repeatMilliseconds { feed(.stopRequested) }
+            return
+        }
+        Console.error("stopping: all nodes are draining; press Ctrl-C again to kill them")
+        stopRequestedAt = now
         feed(.stopRequested)
     }
 
@@ -97,7 +103,7 @@ final class UpRunner: @unchecked Sendable {
         case .announceDown(let node, let exit):
             Console.error("\(name(node)) \(exit); restarting cannot help, the others continue without it")
         case .finish(let code):
-            if stopping { Console.error("all nodes have stopped") }
+            if stopRequestedAt != nil { Console.error("all nodes have stopped") }
             done?.resume(returning: code)
             done = nil
         }
