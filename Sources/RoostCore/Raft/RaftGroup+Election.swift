@@ -8,18 +8,13 @@ extension RaftGroup {
     }
 
     /// Learners only wait to notice that the leader is gone.
-    mutating func armElection(_ now: UInt64) { electionDeadline = now + patience(electionTimeout) }
-
-    /// A doubted leader gets half the time. It may run only for moments, each of which would put off the election.
-    private func patience(_ timeout: UInt64) -> UInt64 {
-        leader != nil && leaderHeardAt < leaderTrustedAt ? timeout / 2 : timeout
-    }
+    mutating func armElection(_ now: UInt64) { electionDeadline = now + electionTimeout }
 
     /// Whether a leader was heard so recently that an election would be disruptive (4.2.3).
     func isLed(_ now: UInt64) -> Bool {
         if role == .leader { return true }
         guard leader != nil, !isLeaderLost else { return false }
-        return now < leaderHeardAt + patience(options.electionTimeout)
+        return now < leaderHeardAt + options.electionTimeout
     }
 
     mutating func electionTimedOut(_ now: UInt64, _ actions: inout [Action]) {
@@ -188,7 +183,6 @@ extension RaftGroup {
     ) {
         if newTerm > term {
             hardState = RaftHardState(term: newTerm, vote: nil)
-            leaderTrustedAt = 0
             outbox.dropHeld()
             outbox.stage(hardState)
         }
@@ -211,7 +205,6 @@ extension RaftGroup {
     /// Handles an append or heartbeat from this or a later term. False if the sender cannot be the leader.
     mutating func follow(_ peer: RaftPeer, term leaderTerm: UInt64, _ now: UInt64, _ actions: inout [Action]) -> Bool {
         if leaderTerm > term || leader != peer || isLeaderLost { isInStep = false }
-        if isLeaderLost || role == .preCandidate { leaderTrustedAt = now + options.heartbeatInterval }
         if leaderTerm > term || role == .preCandidate || role == .candidate || leader == nil && role == .follower {
             becomeFollower(term: leaderTerm, leader: peer, now, &actions)
         }

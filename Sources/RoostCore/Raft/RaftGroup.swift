@@ -89,8 +89,6 @@ package struct RaftGroup: Sendable {
     var leaderHeardAt: UInt64 = 0
     /// The leader's node is reported unreachable since it was last heard.
     var isLeaderLost = false
-    /// A leader that was given up and has come back is doubted until it is heard at this time or later.
-    var leaderTrustedAt: UInt64 = 0
     /// The pre-votes for the next term.
     var grants: [RaftPeer] = []
     /// The votes of the current term. It is nil unless this peer has campaigned in that term, and may still win.

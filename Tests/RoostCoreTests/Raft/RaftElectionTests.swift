@@ -144,23 +144,6 @@ import Testing
         #expect(lab.leader == 2 || lab.leader == 3)
     }
 
-    @Test(arguments: [false, true]) func aLeaderThatWasGivenUpMustBeHeardTwice(isHeardAgain: Bool) {
-        var lab = RaftLab(voters: 3)
-        lab.elect(1)
-        lab.isolate(1)
-        let late = RaftMessage.heartbeat(term: 1, commit: 1, read: 0, hibernate: false)
-        for follower in [2, 3] {
-            lab.receive(follower, .peerUnreachable(RaftPeer(1).node))
-            lab.receive(follower, .received(late, from: RaftPeer(1)))
-        }
-        lab.run(milliseconds: 150)
-        for follower in [2, 3] where isHeardAgain { lab.receive(follower, .received(late, from: RaftPeer(1))) }
-        lab.run(milliseconds: 440)
-        #expect([2, 3].contains { lab[$0].group.role == .leader } == !isHeardAgain)
-        lab.run(milliseconds: 150)
-        #expect((lab[2].group.term == 1) == isHeardAgain)
-    }
-
     /// A leader that barely runs reaches a voter once more, between that voter's pre-vote and its vote.
     @Test(arguments: [false, true]) func aLateAppendDoesNotWasteAnElection(hasEntry: Bool) {
         var lab = RaftLab(voters: 3)
