@@ -133,6 +133,21 @@ import Testing
         }
     }
 
+    @Test func aReplyThatHasExpiredDoesNotCountAsReading() throws {
+        var state = try openChat(line: .main)
+        state[id, 1] = Timeline(.thread(1))
+        let status = """
+            {"conversation_id":"\(id)","following":true,"read_seq":1,"unread":1,"mentions":0,
+             "root":{"seq":1,"unavailable":true,"replies":{"count":1,"last_seq":2,"last_at":999,"user_ids":[]}}}
+            """
+        state.receive(try APICoding.value(ThreadRecord.self, of: ByteBuffer(string: status)))
+        state.accepted(OperationRecord(op: "send", conversation: id, ttl: 5, thread: 1), seq: 3, sentAt: 1_000)
+        #expect(state.thread(1, in: id).unread == 0)
+        state.now += 5
+        state.expire()
+        #expect(state.thread(1, in: id).unread == 1)
+    }
+
     @Test func aRestoreForgetsSeqsButNotMessagesThatWait() throws {
         var state = try openChat()
         var send = OperationRecord(op: "send", conversation: id, content: .string("hi"), replyTo: 1, readSeq: 1)

@@ -84,9 +84,9 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       const held = this.hasLostRoot ? undefined : state.timelines.get(this.id)?.lookUp(this.seq)
       const { root, replies } = views.root(held, this.#told?.root)
       this.#rootId ??= held?.id
-      const written = list.messages.filter(({ mine, seq }) => mine && seq).at(-1)?.seq ?? 0
+      const written = list.messages.filter(({ mine, seq, deleted }) => mine && seq && !deleted).at(-1)?.seq ?? 0
       this.#readSeq = Math.max(this.#readSeq, marks[this.seq] ?? 0, marks[0] ?? 0)
-      // A reply counts as reading until a node has told whether it did.
+      // A reply counts as reading until a node has told whether it did. Nodes leave out deleted replies.
       const readSeq = Math.max(this.#readSeq, written > (this.#told?.root.replies?.last_seq ?? 0) ? written : 0)
       const following = this.#following ?? this.#told?.following ?? false
       const unread = following && !left && readSeq < (replies?.lastSeq ?? 0) ? this.#told?.unread ?? 0 : 0

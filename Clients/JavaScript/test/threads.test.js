@@ -51,6 +51,17 @@ suite('threads and polls on a node', { skip }, () => {
     await until(followed, ({ items }) => items[0].unread === 0 && items[0].root.deleted)
   })
 
+  test('deleting a reply that read nothing leaves the others unread', async () => {
+    const { hers, his, root } = await group()
+    const reply = await (await his.thread(root.seq)).send('reply')
+    const thread = await hers.thread(root.seq)
+    await thread.delete(await thread.send({ text: 'oops', markRead: false }))
+    thread.close()
+    const again = await hers.thread(root.seq)
+    await until(again, ({ replies, messages }) => replies?.lastSeq === reply.seq && messages.at(-1)?.deleted)
+    assert.equal(again.unread, 1)
+  })
+
   test('a reply, a poll and a vote wait without a connection, also over a restart', async () => {
     const { bob, hers, root, id } = await group(POLL)
     await bob.keepsMessage('Where to?')

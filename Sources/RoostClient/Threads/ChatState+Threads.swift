@@ -114,8 +114,8 @@ extension ChatState {
         }
         let replies: ChatReplies? = root == nil ? view(status?.repliesRecord) : root?.replies
         let marks: [WaitingMark] = conversations[id]?.threadMarks?.filter { $0.root ?? seq == seq } ?? []
-        let written: UInt64 = self[id, seq]?.messages.last { $0.sender == me }?.seq ?? 0
-        // A reply counts as reading until a node has told whether it did.
+        let written: UInt64 = self[id, seq]?.messages.last { $0.sender == me && !$0.isDeleted }?.seq ?? 0
+        // A reply counts as reading until a node has told whether it did. Nodes leave out deleted replies.
         let assumed: UInt64 = written > status?.replies?.lastSeq ?? 0 ? written : 0
         let readSeq: UInt64 = marks.map(\.seq).reduce(max(status?.readSeq ?? 0, assumed), max)
         let isRead: Bool = readSeq >= replies?.lastSeq ?? 0 || conversations[id]?.hasLeft == true
