@@ -68,7 +68,7 @@ extension Node {
         // No warning if the node said goodbye, or has already been logged as dead.
         let status = gossip.status(of: node)
         let expected = status == .left || status == .dead || ring[node]?.state == .removed || fitness.isDraining(node)
-        context.logger.log(level: expected ? .debug : .warning, "\(node): link lost: \(reason)")
+        context.logger.log(level: expected || departure.isRemoved ? .debug : .warning, "\(node): link lost: \(reason)")
         fitness.linkDown(node)
         startup.linkDown(node)
         oldCopyGuard.linkDown(node)
