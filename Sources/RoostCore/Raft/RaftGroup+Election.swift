@@ -39,6 +39,7 @@ extension RaftGroup {
         guard peers.contains(where: { $0.isVoter }) else { return campaign(transfer: false, now, &actions) }
         role = .preCandidate
         grants = [me]
+        preVoteSentAt = now
         sendPreVotes(&actions)
     }
 
@@ -81,7 +82,10 @@ extension RaftGroup {
             if answered > term { becomeFollower(term: answered, leader: nil, now, &actions) }
             return
         }
-        guard role == .preCandidate, answered == term + 1 else { return }
+        // A prompt grant counts even if a late frame of the leader has overtaken it.
+        let isPrompt = !grants.isEmpty && now < preVoteSentAt + options.heartbeatInterval
+        let mayLead = !isAbstaining && !isStorageFull && !isUnfit
+        guard role == .preCandidate || isPrompt && mayLead, answered == term + 1 else { return }
         count(grant: peer, now, &actions)
     }
 
@@ -206,7 +210,10 @@ extension RaftGroup {
     mutating func follow(_ peer: RaftPeer, term leaderTerm: UInt64, _ now: UInt64, _ actions: inout [Action]) -> Bool {
         if leaderTerm > term || leader != peer || isLeaderLost { isInStep = false }
         if leaderTerm > term || role == .preCandidate || role == .candidate || leader == nil && role == .follower {
+            // The first frame of a new leader ends the pre-vote.
+            let kept = leaderTerm == term && log.lastTerm == term ? grants : []
             becomeFollower(term: leaderTerm, leader: peer, now, &actions)
+            grants = kept
         }
         guard leader == peer else {
             fault = "two leaders in term \(term): \(peer.node) and \(leader?.node.name ?? "none")"

@@ -91,6 +91,7 @@ package struct RaftGroup: Sendable {
     var isLeaderLost = false
     /// The pre-votes for the next term.
     var grants: [RaftPeer] = []
+    var preVoteSentAt: UInt64 = 0
     /// The votes of the current term. It is nil unless this peer has campaigned in that term, and may still win.
     var votes: [RaftPeer]?
 

@@ -144,6 +144,24 @@ import Testing
         #expect(lab.leader == 2 || lab.leader == 3)
     }
 
+    @Test(arguments: [(30, false, true), (300, false, false), (30, true, false)] as [(UInt64, Bool, Bool)])
+    func aPromptPreVoteOutlastsALateHeartbeat(milliseconds: UInt64, abstains: Bool, campaigns: Bool) {
+        var lab = RaftLab(voters: 5)
+        lab.elect(1)
+        lab.now += 2_000 * RaftLab.millisecond
+        lab.receive(2, .tick)
+        lab.now += milliseconds * RaftLab.millisecond
+        let grant = RaftMessage.preVoteReply(term: 2, granted: true)
+        lab.receive(2, .received(grant, from: RaftPeer(3)))
+        lab.receive(2, .received(.heartbeat(term: 1, commit: 1, read: 0, hibernate: false), from: RaftPeer(1)))
+        #expect(lab[2].group.role == .follower)
+        var actions: [RaftGroup.Action] = []
+        let now = lab.now
+        lab[2].group.setAbstaining(abstains, now: now, into: &actions)
+        lab.receive(2, .received(grant, from: RaftPeer(4)))
+        #expect(lab[2].group.role == (campaigns ? .candidate : .follower))
+    }
+
     /// A leader that barely runs reaches a voter once more, between that voter's pre-vote and its vote.
     @Test(arguments: [false, true]) func aLateAppendDoesNotWasteAnElection(hasEntry: Bool) {
         var lab = RaftLab(voters: 3)
