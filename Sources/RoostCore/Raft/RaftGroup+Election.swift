@@ -63,7 +63,13 @@ extension RaftGroup {
         term asked: UInt64, lastIndex: UInt64, lastTerm: UInt64, from peer: RaftPeer, _ now: UInt64,
         _ actions: inout [Action]
     ) {
+        let wasAsleep = isHibernating && role == .follower
         wake(now, &actions)
+        // The same pre-vote wakes the leader, whose heartbeat then needs only half a round trip.
+        if wasAsleep {
+            leaderHeardAt -= min(leaderHeardAt, options.electionTimeout / 2)
+            electionDeadline = now + electionTimeout / 2
+        }
         // A leader that sends a pre-vote has stepped down, however lately it was heard. Its followers go first.
         if peer == leader, asked > term, !isLeaderLost { return loseLeader(now) }
         guard !isLed(now), !isStorageFull else { return }

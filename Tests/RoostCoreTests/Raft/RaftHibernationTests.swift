@@ -72,6 +72,17 @@ import Testing
         #expect(lab[2].group.role == .leader || lab[3].group.role == .leader)
     }
 
+    @Test(arguments: [false, true]) func aPreVoteLeavesASleepingLeaderHalfATimeout(isSilent: Bool) {
+        var lab = asleep()
+        if isSilent { lab.isolate(1) }
+        lab.receive(2, .peerUnreachable(RaftPeer(1).node))
+        lab.now += 200 * RaftLab.millisecond
+        lab.receive(2, .tick)
+        lab.settle()
+        lab.run(milliseconds: 590)
+        #expect(lab[3].group.leader == RaftPeer(isSilent ? 3 : 1))
+    }
+
     @Test func aDeadLeaderIsReplacedAtOnce() {
         var lab = asleep()
         lab.isolate(1)
