@@ -273,7 +273,8 @@ let package = Package(
         .testTarget(
             name: "RoostProcessTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting", nioCore, nioPosix,
+                "RoostCore", "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting",
+                nioCore, nioPosix,
             ],
             swiftSettings: unoptimised),
     ],

@@ -1,4 +1,5 @@
 import Foundation
+import RoostCore
 import RoostTesting
 import Testing
 
@@ -9,15 +10,19 @@ extension ProcessSuite {
     /// The simulator holds these faults to 2 s. Here they meet real threads and sockets, on a machine that may be busy.
     @Suite("Machines that are half dead")
     struct HalfDeadTests {
-        /// Returns a group that each node leads.
+        /// Returns a group that each node leads and will keep. In a new cluster, some leaders have yet to hand over.
         private static func groups(of owner: Account, with member: Account, _ cluster: ProcessCluster) async throws
             -> [String]
         {
+            let partitions = try await cluster.admin(0, "/admin/partitions").json.array.count
+            let layout = Placement.layout(partitions: partitions, among: cluster.nodes.map { NodeID($0.id) }, count: 3)
             var byLeader: [Int: String] = [:]
             try await eventually("each node leads a group", within: .seconds(60)) {
                 let group = try await cluster.conversation("group", owner, with: [member], name: "группа")
-                let leader = try await cluster.admin(0, "/admin/conversations/\(group)").json["leader"].string
-                if let node = cluster.index(of: leader) { byLeader[node] = group }
+                let place = try await cluster.admin(0, "/admin/conversations/\(group)").json
+                let preferred = layout[try #require(place["partition"].int)].first?.name
+                let leader = place["leader"].string
+                if leader == preferred, let node = cluster.index(of: leader) { byLeader[node] = group }
                 return byLeader.count == 3
             }
             return byLeader.sorted { $0.key < $1.key }.map(\.value)
