@@ -76,10 +76,10 @@ struct WriteTools {
         guard let given, UserID(given) == nil else { return nil }
         let name = String(given.trimmingPrefix("@"))
         let accounts = try await node.people([given, name].compactMap(UsernameRules.userID(of:)))
-        if let user = UsernameRules.userID(of: given), accounts[user] != nil { return nil }
-        if let owner = accounts.values.first {
-            return try await node.visible([owner], toGuest: agent.account.isGuest ? agent.user : nil).first
-        }
+        // The result must not tell a guest whether an account that is hidden from them exists.
+        let owners = try await node.visible(Array(accounts.values), toGuest: agent.account.isGuest ? agent.user : nil)
+        if owners.contains(where: { $0.user == UsernameRules.userID(of: given) }) { return nil }
+        if let owner = owners.first { return owner }
         let namesakes = try await agent.people(named: name, as: "to_user", limit: 100).filter { $0.isCalled(name) }
         guard namesakes.count <= 1 else {
             throw Problem.invalid("to_user matches several people: give a user_id from find_people")

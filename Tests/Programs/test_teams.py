@@ -173,6 +173,16 @@ def test_a_guest_finds_only_the_people_of_their_groups(acme):
     assert [acme.register(code)[0] for code in (invite["code"], None)] == [404, 200]
 
 
+def test_the_agent_of_a_guest_cannot_tell_a_hidden_account_from_none(acme):
+    hidden, guest = acme.hire(), acme.hire(guest=True)
+    agent = Agent(guest, scope="write")
+    for name in hidden.username, "nobody-at-all":
+        guest.call("PUT", "/me", {"name": name})
+        until(lambda name=name: agent.use("find_people", query=name)["people"])
+        for given in name, f"@{name}":
+            assert agent.use("send_message", to_user=given, text="hi")["to_user"]["user_id"] == guest.id
+
+
 def test_a_refused_send_does_not_let_the_next_one_past_the_check(acme):
     guest, ann = acme.hire(guest=True), acme.hire()
     # Anybody can work out the id of a direct conversation.
