@@ -51,9 +51,10 @@ export function showMessenger(frame, route, signal) {
     event.target.click()
   })
   frame.querySelector('#search').addEventListener('input', () => show('../sidebar/search-results'))
-  // Enter may come before the search has loaded.
+  // Enter may come before the search has loaded. Afterwards, the search handles the key itself.
   frame.querySelector('#search').addEventListener('keydown', ({ key }) => {
-    if (key === 'Enter') withModule('../sidebar/search-results', () => frame.querySelector('roost-results').openBest())
+    if (key !== 'Enter' || customElements.get('roost-results')) return
+    withModule('../sidebar/search-results', () => frame.querySelector('roost-results').openBest())
   })
   route.addEventListener('change', () => showThread(frame, route), { signal })
   showThread(frame, route)

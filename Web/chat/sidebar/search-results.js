@@ -172,10 +172,11 @@ export class SearchResults extends Follower {
     if (isAnswered || !isEmpty) this.hidden = false
   }
 
-  /** The arrows go from the field through the results. */
+  /** The arrows go from the field through the results, and Enter opens the best match. */
   #key(event) {
     if (event.key === 'Escape' && (this.#field.value || this.#within)) event.preventDefault()
     if (event.key === 'Escape') this.close()
+    else if (event.key === 'Enter' && event.target === this.#field) this.openBest()
     else if (event.key.startsWith('Arrow')) arrowKeys(event, [this.#field, ...this.#buttons])
   }
 }
