@@ -69,6 +69,8 @@ package final class SQLiteStore: TableStore {
     /// Log rows rewritten or dropped and pages given back since `tidy` last emptied the write-ahead log.
     let untidy = Atomic(0)
     let searchIndex: SearchIndex
+    /// The format that opening has migrated the database from, if it did.
+    package let migratedFrom: String?
     private let isClosed = Atomic(false)
     private let condemnation = Mutex<String?>(nil)
     private let lookupFailed: @Sendable (StoreError) -> Void
@@ -110,9 +112,10 @@ package final class SQLiteStore: TableStore {
         let writeAheadLog = WriteAheadLog(checkpointPages: options.checkpointPages)
         self.writeAheadLog = writeAheadLog
         let path = directory + "/" + DataDirectory.database
+        var formerFormat: String?
         let opened = try mappingErrors(directory: directory) {
             let writer = try Connections.openWriter(path: path, log: writeAheadLog, check: check, options: options)
-            try Schema.prepare(writer)
+            formerFormat = try Schema.prepare(writer)
             try Connections.assertDurable(writer)
             if !check.isOn { try writer.inDatabase(SQLiteStore.correctOwnRows) }
             let readers = try (0..<max(1, options.readers) + 1).map { _ in
@@ -120,6 +123,7 @@ package final class SQLiteStore: TableStore {
             }
             return (writer, readers, try writer.inDatabase { try LogWriter($0, marked: mark.read()?.slot).lastSlot })
         }
+        migratedFrom = formerFormat
         writer = opened.0
         lookups = LookupConnection(opened.1[0], directory: directory)
         readers = ReaderPool(Array(opened.1.dropFirst()))
@@ -140,6 +144,7 @@ package final class SQLiteStore: TableStore {
             try Schema.prepare(queue)
             return queue
         }
+        migratedFrom = nil
         writer = queue
         lookups = LookupConnection(queue, directory: nil)
         distrusted = Distrusted(directory: nil)

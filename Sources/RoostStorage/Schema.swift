@@ -11,7 +11,9 @@ internal import RoostChat
 /// integer key, local to this database, to keep big tables narrow. Its last seq and time come from its newest message,
 /// so a send does not update the conversation's row.
 enum Schema {
-    static func prepare(_ writer: some DatabaseWriter) throws {
+    /// Returns the format that the database had before, or nil if it is new or needed no migration.
+    @discardableResult
+    static func prepare(_ writer: some DatabaseWriter) throws -> String? {
         let applied = try writer.read { try migrator.appliedIdentifiers($0) }
         if let unknown = applied.subtracting(migrator.migrations).max() {
             // Migrations before 1.0 were named like "4-tokens".
@@ -25,6 +27,7 @@ enum Schema {
                     + "\(remedy) in docs/operating/upgrading.md")
         }
         try migrator.migrate(writer)
+        return applied.count < migrator.migrations.count ? migrator.migrations.last(where: applied.contains) : nil
     }
 
     /// A migration is named after the release that brings it, and never changes afterwards.

@@ -76,6 +76,9 @@ struct OpenedStore {
                     this node starts blank and is filled from the other replicas
                     """)
             }
+            if let format = store.migratedFrom {
+                logger.notice("the database was migrated from format \(format); older versions can no longer open it")
+            }
             // An unmaintained index would keep the words of deleted messages.
             if !config.searches { store.dropSearchIndex() }
             do throws(StoreError) {
