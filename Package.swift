@@ -238,7 +238,7 @@ let package = Package(
             name: "RoostSimulationTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostSimulation",
-                "RoostTesting", nioCore,
+                "RoostTesting", nioCore, logging, .product(name: "InMemoryLogging", package: "swift-log"),
             ], swiftSettings: unoptimised),
         .testTarget(
             name: "RoostServerTests",

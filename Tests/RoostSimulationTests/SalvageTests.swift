@@ -1,3 +1,5 @@
+import InMemoryLogging
+import Logging
 import NIOCore
 import RoostChat
 import RoostCore
@@ -240,5 +242,25 @@ extension SQLiteStore {
         #expect(world.run(60_000) { world.cluster.isSettled && world.isFilled })
         #expect(try world.cluster.wrongCopies() == [] && copy.texts().count == (mask == 1 ? 6 : 5))
         world.expectAgreement()
+    }
+
+    @Test func theFounderOfAGrownClusterIsFilledWithoutASalvage() throws {
+        let log = InMemoryLogHandler()
+        // The log is compacted only once, so its base keeps the configuration in which the founder was alone.
+        let world = try World(seed: 1, nodes: 1, partitions: 1, logger: Logger(label: "nodes") { _ in log }) {
+            $0.durability.compactionMilliseconds = 120_000
+        }
+        try world.write(in: world.conversation(.group, "ada", "bob"), by: "bob")
+        world.run(121_000)
+        for id: NodeID in ["node-2", "node-3"] { try world.cluster.join(id) }
+        world.cluster.setReplication(3)
+        try #require(world.run(60_000) { world.cluster.isSettled && world.isFilled })
+
+        try world.cluster.wipe("node-1")
+        try world.cluster.start("node-1")
+        try #require(world.run(40_000) { world.isFilled })
+        let base = try #require(world.cluster.disk(of: "node-2")).base(of: 0)
+        try #require(base.configuration?.configuration?.voters.map(\.node) == ["node-1"])
+        #expect(log.entries.map { "\($0.message)" }.filter { $0.contains("salvaged") } == [])
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Logging
 import NIOCore
 import RoostChat
 import RoostCore
@@ -20,12 +21,14 @@ final class World {
     /// Starts the nodes and waits until all serve.
     init(
         seed: UInt64, nodes: Int = 3, replication: Int? = nil, partitions: Int = 4,
+        logger: Logger = Logger(label: "simulation") { _ in SwiftLogNoOpLogHandler() },
         configure: (inout ClusterConfig) -> Void = { _ in }
     ) throws {
         self.seed = seed
         generator = SeededGenerator(seed: seed ^ 0x5eed)
         cluster = try SimulationCluster(
-            seed: seed, nodes: nodes, replication: replication, partitions: partitions, configure: configure)
+            seed: seed, nodes: nodes, replication: replication, partitions: partitions, configure: configure,
+            logger: logger)
         try cluster.startAll()
         #expect(cluster.run(milliseconds: 20_000) { cluster.isServing }, "seed \(seed): the cluster does not serve")
     }

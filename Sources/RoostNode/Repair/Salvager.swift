@@ -36,7 +36,7 @@ final class Salvager: NodePart {
     {
         let attempt = attempts.removeValue(forKey: id) ?? 0
         let group = restored.allConfigurations.last ?? founding
-        let isOnlyVoter = group.voters.map(\.node) == [me]
+        let isOnlyVoter = group.voters.count == 1 && isLocalReplica(group.voters[0], of: id)
         // A row that is missing may be the configuration that says so.
         guard isOnlyVoter || !restored.missing.isEmpty && ring.holders(of: id) == [me], attempt < Self.maxAttempts,
             !configuration.planted.contains(.onlyCopyNotSalvaged),
@@ -55,6 +55,13 @@ final class Salvager: NodePart {
             me.resume(id, after: Self.pause)
         }
         return true
+    }
+
+    /// A replica that is being filled can begin with an old configuration. That may name an earlier replica on this
+    /// node, which has since been given back or lost with its disk.
+    private func isLocalReplica(_ peer: RaftPeer, of id: PartitionID) -> Bool {
+        guard peer.node == me, let number = life.facts.store.replicaNumber(of: peer.store) else { return false }
+        return !life.facts.givenBack.contains { $0.partition == id && number < $0.number }
     }
 
     private func carryOut(_ plan: any SalvagePlan, of id: PartitionID) {
