@@ -47,6 +47,13 @@ package enum DataDirectory {
         FileManager.default.fileExists(atPath: "\(directory)/\(database)") || hasSetAside(directory)
     }
 
+    /// Returns a file of the database that this user may not write. SQLite would take that for a read-only disk.
+    package static func forbiddenFile(in directory: String) -> String? {
+        ["", "-wal", "-shm"].map { "\(directory)/\(database)\($0)" }.first { path in
+            access(path, F_OK) == 0 && access(path, W_OK) != 0 && errno == EACCES
+        }
+    }
+
     /// Tries to allocate 1 MiB in the directory. Returns the errno, or nil on success.
     static func refusal(_ directory: String) -> CInt? {
         let path = "\(directory)/roost.probe"

@@ -41,7 +41,8 @@ struct MachineChecks {
         let space = DiskSpace(at: directory.path).map {
             Finding.space(freeBytes: $0.freeBytes, totalBytes: $0.totalBytes)
         }
-        return [sync(in: directory.path), space].compactMap { $0 }
+        let forbidden = node.forbiddenFile.map { Finding.unwritable($0, errno: EACCES) }
+        return [forbidden ?? sync(in: directory.path), space].compactMap { $0 }
     }
 
     /// The median of a few appends of one page.

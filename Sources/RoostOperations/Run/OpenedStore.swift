@@ -2,7 +2,7 @@ internal import Foundation
 internal import Logging
 internal import RoostChat
 internal import RoostCore
-internal import RoostNode
+package import RoostNode
 internal import RoostServer
 internal import RoostStorage
 
@@ -65,6 +65,9 @@ struct OpenedStore {
         // One flipped bit must not set the only copy aside. Once the node runs, it goes by its replicas.
         options.verifiesPages = config.replication > 1
         let directory = own.dataDirectory
+        if let file = own.forbiddenFile {
+            throw NodeRunError(.cannotCreate, "\(file) is not writable: give the node's user the right to write it")
+        }
         do throws(StoreError) {
             let (store, setAside) = try SQLiteStore.openOrSetAside(directory: directory, options: options) { error in
                 failed("data_dir \(directory): a lookup failed: \(error)")
@@ -113,6 +116,9 @@ struct OpenedStore {
 }
 
 extension ClusterConfig.Node {
+    /// A file of this node's database that the present user may not write.
+    package var forbiddenFile: String? { DataDirectory.forbiddenFile(in: dataDirectory) }
+
     /// Says so if the facts in this node's directory are those of another node.
     func foreignData(_ facts: NodeFacts) -> String? {
         let founder: NodeID? = facts.founded?.members.first { $0.store == facts.store }?.node
