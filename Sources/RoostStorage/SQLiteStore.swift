@@ -96,6 +96,7 @@ package final class SQLiteStore: TableStore {
         directory: String, lock: DirectoryLock, options: Options,
         lookupFailed: @escaping @Sendable (StoreError) -> Void
     ) throws(StoreError) {
+        OptionalMetadata.complete()
         self.lock = lock
         self.directory = directory
         self.lookupFailed = lookupFailed
