@@ -139,7 +139,7 @@ package struct UnsafeRecovery: Sendable {
         let own = surveys.first { $0.store == former.store }?.node
         for choice in choices {
             guard let peer = choice.refilled.first(where: { $0.node == own }) else { continue }
-            let known = facts.givenBack.first { $0.partition == choice.partition }?.number ?? 0
+            let known = facts.lowestReplicaNumber(in: choice.partition)
             let number = max(known, (former.store.replicaNumber(of: peer.store) ?? 0) + 1)
             facts.set(GivenBack(partition: choice.partition, number: number, isBeingDeleted: true))
         }

@@ -61,7 +61,7 @@ final class Salvager: NodePart {
     /// node, which has since been given back or lost with its disk.
     private func isLocalReplica(_ peer: RaftPeer, of id: PartitionID) -> Bool {
         guard peer.node == me, let number = life.facts.store.replicaNumber(of: peer.store) else { return false }
-        return !life.facts.givenBack.contains { $0.partition == id && number < $0.number }
+        return number >= life.facts.lowestReplicaNumber(in: id)
     }
 
     private func carryOut(_ plan: any SalvagePlan, of id: PartitionID) {

@@ -165,7 +165,7 @@ final class ReplicaKeeper: NodePart {
     /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
     /// data, the founding placed it elsewhere, and no leader has asked for it.
     private func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
-        let given = givenBack(id)?.number ?? 0
+        let given = life.facts.lowestReplicaNumber(in: id)
         let founder = RaftPeer(node: me, store: life.facts.store)
         let configurations = [founding[Int(id.value)]] + restored.allConfigurations
         let mentioned = configurations.flatMap { $0.voters + $0.learners + $0.tombstones }
