@@ -63,6 +63,17 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true]) func aNodeThatHasLeftDialsNobody(hasLeft: Bool) async throws {
+        let a = try await TestLink.start("a", on: TestProcess.eventLoops(1), peers: [:])
+        a.peer.change { ($0.peers, $0.hasLeft) = (["b": "127.0.0.1:1"], hasLeft) }
+        let error = try await a.loop.submit {
+            a.transport.peersChanged()
+            return a.transport.linkInfo().first?.lastError
+        }.get()
+        #expect((error == "no address is known") == hasLeft)
+        await a.transport.stop()
+    }
+
     /// Whoever answers at the address may say so, if nobody has to prove who he is.
     @Test func nobodyElseTellsThatItWasRemoved() async throws {
         try await pair((Self.secret, "fedcba9876543210"), removed: ["a"]) { a, b, _ in

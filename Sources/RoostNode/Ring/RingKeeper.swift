@@ -201,7 +201,8 @@ final class RingKeeper: NodePart {
             cluster: configuration.cluster, clusterID: life.facts.founded?.clusterID ?? .zero, node: me,
             store: life.facts.store, epoch: life.facts.epoch, address: configuration.node(me)?.peerAddress ?? "",
             hasMoved: hasMoved, speaks: configuration.speaks, peers: others, alternatives: alternatives,
-            removed: doubtsRing ? [] : (newest?.removed ?? []).filter { !links.knows($0) }, unlisted: unlisted)
+            removed: doubtsRing ? [] : (newest?.removed ?? []).filter { !links.knows($0) }, unlisted: unlisted,
+            hasLeft: self[me]?.state == .removed)
     }
 
     /// Where a node may be, the likeliest first.

@@ -153,6 +153,8 @@ package struct LinkIdentity: Sendable, Equatable {
     package var removed: [NodeID] = []
     /// Peers that only `cluster.json` lists. They are called, but link only if they belong to this cluster.
     package var unlisted: [NodeID] = []
+    /// This node is out of the ring. It keeps its links to say goodbye, but a new one would only be refused.
+    package var hasLeft: Bool = false
 
     /// What real and simulated handshakes decide by.
     package var rules: LinkRules {

@@ -128,9 +128,9 @@ final class PeerLinks {
 
     func address(of node: NodeID) -> String? { events?.identity().peers[node] }
 
-    /// Cycles through the node's addresses.
+    /// Cycles through the node's addresses. A node that has left the cluster dials none.
     func address(of node: NodeID, attempt: Int) -> String? {
-        guard let identity = events?.identity(), let first = identity.peers[node] else { return nil }
+        guard let identity = events?.identity(), !identity.hasLeft, let first = identity.peers[node] else { return nil }
         let all = [first] + (identity.alternatives[node] ?? [])
         return all[attempt % all.count]
     }
