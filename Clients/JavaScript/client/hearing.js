@@ -16,6 +16,7 @@ const MAX_AWAITED = 256
 export class Hearing {
   #core
   #buffer
+  #onComplete
   /**
    * Of each conversation: from which `seq` on this store has seen it (0 if an earlier run has begun it), up to where
    * listeners have had its messages, and which of these are still being streamed.
@@ -23,8 +24,12 @@ export class Hearing {
    */
   #known = new Map()
 
-  /** @param {import('./core.js').Core} core @param {import('./write-buffer.js').UsersBuffer} buffer */
-  constructor(core, buffer) {
+  /**
+   * @param {import('./core.js').Core} core @param {import('./write-buffer.js').UsersBuffer} buffer
+   * @param {(record: MessageRecord) => void} [onComplete] gets each finished message, including the user's own
+   */
+  constructor(core, buffer, onComplete) {
+    this.#onComplete = onComplete
     this.#core = core
     this.#buffer = buffer
   }
@@ -75,7 +80,7 @@ export class Hearing {
     const conversation = views.conversation(copy.conversation_id)
     if (record?.streaming) return false
     const isDue = record && views.isThere(record) && (isDelivered || !record.deleted) && record.sender_id !== state.me
-    if (record) this.#core.notices.arrived(record)
+    if (record) this.#onComplete?.(record)
     if (isDue && conversation) await owner.arrived(views.message(record), conversation)
     return true
   }

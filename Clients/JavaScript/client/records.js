@@ -33,7 +33,7 @@ export class Records {
     /** @param {import('./wire').Operation} operation */
     this.discard = operation => core.learn([{ op: 'answered', operation }])
     this.rejoining = new Rejoining(core)
-    this.hearing = new Hearing(core, this.buffer)
+    this.hearing = new Hearing(core, this.buffer, record => core.notices.arrived(record))
     this.archive = new Archive(this.buffer, { onExpiring: (id, seconds) => expiry.note(id, seconds) })
   }
 

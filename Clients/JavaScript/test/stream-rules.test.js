@@ -56,7 +56,7 @@ const roles = {
       if (restart) {
         store = restart === 'store' ? store : memoryStore()
         buffer = new WriteBuffer(store, {})
-        core = { ...client(), owner, notices: { arrived() {} } }
+        core = { ...client(), owner }
         hearing = new Hearing(core, buffer.forThisUser())
       }
       if (receive) {
