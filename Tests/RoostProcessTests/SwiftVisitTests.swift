@@ -111,15 +111,17 @@ extension ProcessSuite {
         try await visit()
         try await eventually("the message is shown") { his.messages.map(\.text) == ["one", "two"] }
         let calls: Set<String> = recorder.take().filter { !$0.hasPrefix("/api/ws/") }
-        #expect(calls == ["/api/conversations?limit=50&since=\(state)", "/api/blocks", "/api/me"])
+        #expect(calls == ["/api/conversations?limit=50&since=\(state)", "/api/blocks"])
         #expect(bob.conversations.count == 3 && !bob.hasMoreConversations)
 
         try await restart()
         let before: String? = try await client.conversations(token: token).state
         await bob.markRead(groups[0])
+        try await client.changeProfile(notify: .mentions, token: bob.token())
         try await client.changeConversation(groups[1], name: "Новое", token: token)
         try await client.changeMembers(of: groups[2], .remove, users: [user], token: token)
         try await visit()
+        try await eventually("the list brings the account's level") { bob.notify == .mentions }
         try await eventually("both are shown") {
             summary(groups[1])?.title == "Новое" && summary(groups[2])?.role == nil
         }

@@ -11,9 +11,10 @@ extension Messenger {
         var state: String?
         var reset: Bool?
         var incomplete: Bool?
+        var notify: String?
 
         private enum CodingKeys: String, CodingKey {
-            case conversations, people, removed, state, reset, incomplete, cursor = "next_cursor"
+            case conversations, people, removed, state, reset, incomplete, notify, cursor = "next_cursor"
         }
 
         /// Tells of a first page. Nodes before version 1.2 ignore `since`, and give no state.
@@ -54,11 +55,13 @@ extension Messenger {
         let marks: [ClientRead] = await repeatThreadMarks()
         askAboutThreads(in: Set(chats.keys))
         change { $0.effects.memberNews.formUnion($0.timelines.keys) }
+        let levelsAsked = link.levelsAsked
         try await refreshList()
         change { $0.forget(marks) }
         link.hasListed = true
         try await loadBlocked()
-        try await loadNotifyLevel()
+        // The list lacks the level while the user's partition has no leader.
+        if link.levelsAnswered <= levelsAsked { try await loadNotifyLevel() }
         let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft && (!isLean || $0.name == nil) }
             .flatMap { $0.members ?? [] }
         link.doubtedPeople = Set(state.people.keys).subtracting(members.map(\.id))
@@ -108,7 +111,10 @@ extension Messenger {
     }
 
     private func loadPage(_ cursor: String?, since: String? = nil, isFurther: Bool) async throws(RoostError) -> Page {
+        link.levelsAsked += 1
+        let number = link.levelsAsked
         let page: Page = try await page(after: cursor, since: since)
+        if let level = page.notify { keepNotifyLevel(level, ofRequest: number) }
         change {
             for person in page.people ?? [] { $0.learn(person) }
             for told in page.conversations { $0.receive(told) }

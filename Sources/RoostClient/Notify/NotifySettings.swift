@@ -42,9 +42,14 @@ extension Messenger {
         link.levelsAsked += 1
         let number = link.levelsAsked
         let profile: JSONValue = try await get("me")
+        keepNotifyLevel(profile["notify"]?.stringValue, ofRequest: number)
+    }
+
+    /// Does nothing if the response to a later request has come first.
+    func keepNotifyLevel(_ name: String?, ofRequest number: Int) {
         guard number > link.levelsAnswered else { return }
         link.levelsAnswered = number
-        let level = NotifyLevel(name: profile["notify"]?.stringValue ?? "") ?? .all
+        let level = NotifyLevel(name: name ?? "") ?? .all
         guard level.name != account.notify else { return }
         account.notify = level.name
         save([.account(account)])

@@ -17,9 +17,12 @@ package struct Gathered<Value: Sendable>: Sendable {
 /// Reads on behalf of a user, which ask only the partitions that they must, and wait for none that is down.
 extension NodeService {
     /// All partitions if the user's own cannot be asked.
-    package func footprint(of user: UserID) async -> [PartitionID] {
-        let found = try? await readHome(AccountRead(user), .skipsLeaderless).get().footprint
-        return (found ?? PartitionSet(count: configuration.partitions)).all
+    package func footprint(of user: UserID) async -> [PartitionID] { await home(of: user).footprint.all }
+
+    /// Returns no account, and all partitions, if the user's own cannot be asked.
+    package func home(of user: UserID) async -> HomeAnswer<AccountRecord?> {
+        let found = try? await readHome(AccountRead(user), .skipsLeaderless).get()
+        return found ?? HomeAnswer(nil, footprint: PartitionSet(count: configuration.partitions))
     }
 
     /// The answers are in the order of `partitions`.

@@ -18,7 +18,7 @@ package final class AccountGate: Sendable {
         var signOn: SignOn
         var isGuest: Bool
         /// Never cached, because a list must show a conversation as soon as it is made.
-        var footprint: PartitionSet?
+        var home: CallerHome?
     }
 
     private struct Entry {
@@ -76,7 +76,7 @@ package final class AccountGate: Sendable {
             if $0.count >= Self.capacity { $0.removeAll(keepingCapacity: true) }
             $0[user] = Entry(standing: standing, readAt: now)
         }
-        standing.footprint = answer.footprint
+        standing.home = CallerHome(answer)
         return standing
     }
 

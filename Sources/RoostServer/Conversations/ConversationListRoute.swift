@@ -29,8 +29,9 @@ struct ConversationListRoute: FeaturePart {
         let given: ListState? = try request.listState()
         let isFirst: Bool = page.after == nil
         let wantsChanges: Bool = isFirst || request.query("cursor")?.hasPrefix(Self.changesPrefix) == true
+        let (footprint, notify) = try await request.footprintAndLevel(at: node)
         let found: Gathered<ShownList> = await node.show(
-            page, in: try await request.footprint(at: node), since: wantsChanges ? given : nil, isLean: isLean)
+            page, in: footprint, since: wantsChanges ? given : nil, isLean: isLean)
         let list: ConversationList = found.value.list
         let members: Int = list.conversations.reduce(0) { $0 + $1.members.count }
         request.limits?.charge(page.user, calls: members / Self.membersPerCall)
@@ -45,6 +46,7 @@ struct ConversationListRoute: FeaturePart {
                 if given != nil { $0.array("removed", list.removed) { $0.value($1) } }
                 $0.field("next_cursor", next)
                 if isFirst { $0.field("state", list.state.base64URL) }
+                if isFirst { $0.field("notify", ifPresent: notify?.name) }
                 if isFirst, given != nil, list.isWhole { $0.field("reset", true) }
                 if isIncomplete { $0.field("incomplete", true) }
             }

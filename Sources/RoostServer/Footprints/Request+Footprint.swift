@@ -1,6 +1,16 @@
 package import RoostChat
 import RoostCore
+import RoostModel
 import RoostNode
+
+/// What the caller's own partition has said for one request.
+struct CallerHome: Sendable {
+    let footprint: PartitionSet
+    /// This is nil if the partition could not be asked.
+    let notify: NotifyLevel?
+
+    init(_ answer: HomeAnswer<AccountRecord?>) { (footprint, notify) = (answer.footprint, answer.value?.quiet.level) }
+}
 
 /// Calls that ask several partitions about their caller.
 extension Request {
@@ -9,10 +19,18 @@ extension Request {
 
     /// The partitions to ask. Charges the call for them.
     func footprint(at node: any NodeService) async throws(Problem) -> [PartitionID] {
+        try await footprintAndLevel(at: node).footprint
+    }
+
+    /// Also returns the account's notification level, which the same read brings.
+    func footprintAndLevel(at node: any NodeService) async throws(Problem)
+        -> (footprint: [PartitionID], notify: NotifyLevel?)
+    {
         let user = try caller().user
-        let partitions = if let footprint { footprint.all } else { await node.footprint(of: user) }
+        let found = if let home { home } else { await CallerHome(node.home(of: user)) }
+        let partitions = found.footprint.all
         _ = try caller(calls: min(node.callsOfAll, max(Self.leastCharged, partitions.count) / 4))
-        return partitions
+        return (partitions, found.notify)
     }
 
     /// Whether the answer lacks something. With `partial=false`, that is a 503.

@@ -46,7 +46,7 @@ struct TurnMiddleware: Middleware {
             var request = request
             let standing = try await accounts.check(caller, onlyReading: request.isRead)
             if standing.isGuest, request.access == .user { throw Problem.closedToGuests }
-            request.footprint = standing.footprint
+            request.home = standing.home
             request.authenticated?.isGuest = standing.isGuest
             try await limits.spaceCall(of: caller.user)
             let response = try await next(request)

@@ -27,7 +27,7 @@ package struct Request: Sendable {
     /// Set by `AuthMiddleware`.
     var limits: CallLimits?
     /// The caller's. Set by `TurnMiddleware` if their partition was asked for this very call.
-    var footprint: PartitionSet?
+    var home: CallerHome?
     /// Set by `APIKeyMiddleware`.
     var key: APIKey?
     package let credential: CredentialMark
