@@ -81,6 +81,19 @@ private let dave = UserID(UUID128(high: 1, low: 3))
         #expect(line(state: state) == "#12 bob [edited, pinned, 👍 2] → hi")
     }
 
+    @Test func namesAChatUnlessItIsEvident() {
+        func message(from sender: UserID, in conversation: ConversationID) -> Message {
+            Message(
+                id: MessageID(.zero), conversation: conversation, seq: 12, sender: sender,
+                originDevice: DeviceID(validated: "d"), type: "text", content: ByteBuffer(string: #""hi""#), sentAt: 0)
+        }
+        let (direct, group) = (ConversationID(direct: bob, dave), ConversationID(.zero))
+        #expect([chat, direct, group].map { printer.needsTitle(message(from: bob, in: $0)) } == [false, false, true])
+        #expect(printer.needsTitle(message(from: dave, in: direct)))
+        let shown = printer.line(message(from: bob, in: group), title: "Чай\u{1b}[2J").dropFirst(9)
+        #expect(shown == #"[Чай\u001b[2J] bob → hi"#)
+    }
+
     @Test func showsChanges() {
         #expect(line("new\ntext", change: .edit) == #"bob edited #7 → new\ntext"#)
         #expect(line(change: .delete) == "bob deleted #7")

@@ -13,9 +13,15 @@ struct MessagePrinter {
     /// The most users whose reactions are listed individually.
     private static let maxReacting = 5
 
-    func line(_ message: Message) -> String {
+    func line(_ message: Message, title: String? = nil) -> String {
         let text = message.change.map { describe($0, in: message) } ?? describe(message)
-        return Console.harmless("\(Self.time(message.sentAt)) \(text)", inOneLine: true)
+        let place = title.map { "[\($0)] " } ?? ""
+        return Console.harmless("\(Self.time(message.sentAt)) \(place)\(text)", inOneLine: true)
+    }
+
+    /// The open chat needs no title, and neither does a direct chat that the sender's name identifies.
+    func needsTitle(_ message: Message) -> Bool {
+        message.conversation != chat && (!message.conversation.isDerived || message.sender == user)
     }
 
     private func describe(_ message: Message) -> String {

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Usernames and names of groups for a terminal, looked up when they are first needed.
 final class NameCache: Sendable {
-    private static let capacity = 10_000
+    static let capacity = 10_000
     private static let usersPerCall = 100
 
     private let client: RoostClient
@@ -29,12 +29,31 @@ final class NameCache: Sendable {
     func load(_ users: [UserID]) async {
         let missing = Array(users.filter { self[$0] == nil }.prefix(Self.usersPerCall))
         guard !missing.isEmpty else { return }
-        await withTaskGroup(of: Void.self) { group in
-            group.addTask { [self] in
-                for user in (try? await client.users(missing, token: token)) ?? [] {
-                    remember(user.hookName ?? user.markedName, for: user.userID)
-                }
+        await withTimeLimit { [self] in
+            for user in (try? await client.users(missing, token: token)) ?? [] {
+                remember(user.hookName ?? user.markedName, for: user.userID)
             }
+        }
+    }
+
+    /// Returns a group's name, or the other person of a direct chat. The id stands in if neither is known.
+    func title(of id: ConversationID, for user: UserID?) async -> String {
+        if let known = self[id] { return known }
+        await withTimeLimit { [self] in
+            do throws(RoostError) {
+                let found = try await client.conversation(id, token: token)
+                let other = found.members.first { $0.userID != user } ?? found.members.first
+                remember((id.isDerived ? other?.markedName : found.name) ?? id.description, for: id)
+            } catch {
+                if error.status == 403 || error.status == 404 { remember(id.description, for: id) }
+            }
+        }
+        return self[id] ?? id.description
+    }
+
+    private func withTimeLimit(_ lookUp: @escaping @Sendable () async -> Void) async {
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await lookUp() }
             group.addTask { try? await Task.sleep(for: .seconds(2)) }
             await group.next()
             group.cancelAll()

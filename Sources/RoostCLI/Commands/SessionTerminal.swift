@@ -71,7 +71,10 @@ struct SessionTerminal {
         for try await message in session.messages where showsMessages {
             await names.load(MessagePrinter.users(in: message))
             if message.conversation == chat?.id { await state.showed(message) }
-            Console.out(printer.line(message))
+            // Scripts rely on the form of a line, so only a terminal gets titles.
+            let isTitled = isSeen && printer.needsTitle(message)
+            let title = isTitled ? await names.title(of: message.conversation, for: printer.user) : nil
+            Console.out(printer.line(message, title: title))
             guard isSeen else { continue }
             await session.markRead(message.conversation, upTo: message.seq)
             if let root = message.thread, message.change == nil {
@@ -97,6 +100,7 @@ struct SessionTerminal {
     /// Returns true if the server rejected anything.
     private func watch(_ state: TerminalState) async throws -> Bool? {
         let deadline = Date().addingTimeInterval(Self.connectSeconds)
+        var announced = Set<ConversationID>()
         var wasConnected = false
         var failed = false
         for await notice in session.notices {
@@ -142,7 +146,8 @@ struct SessionTerminal {
                 // A new direct conversation is announced by its first message.
                 guard showsMessages, news.type == "group" || news.type == "channel" else { continue }
                 // Once is enough: later changes of its name and members are printed as they happen.
-                let isKnown = names[news.id] != nil
+                if announced.count >= NameCache.capacity { announced.removeAll() }
+                let isKnown = !announced.insert(news.id).inserted
                 names.remember(news.name ?? news.id.description, for: news.id)
                 if isKnown { continue }
                 Console.note("\(news.type) \(news.name ?? "without a name"), \(news.memberCount) members: \(news.id)")

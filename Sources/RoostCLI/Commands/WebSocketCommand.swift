@@ -12,7 +12,8 @@ struct WebSocketCommand: AsyncParsableCommand {
 
             \(TerminalLine.usage)
 
-            Each message in that conversation is printed with its number. Messages printed on a terminal count as \
+            Each message in that conversation is printed with its number. On a terminal, a message of another \
+            group begins with the group's name in brackets, and all printed messages count as \
             read. If the connection is lost, the client switches to another node. At the end of its input it waits up \
             to 10 seconds until every line is answered and every unread message is printed.
             """)
