@@ -96,6 +96,9 @@ package final class SQLiteStore: TableStore {
         directory: String, lock: DirectoryLock, options: Options,
         lookupFailed: @escaping @Sendable (StoreError) -> Void
     ) throws(StoreError) {
+        if let file = DataDirectory.forbiddenFile(in: directory) {
+            throw .failed("\(file) is not writable: give the node's user the right to write it")
+        }
         OptionalMetadata.complete()
         self.lock = lock
         self.directory = directory

@@ -65,9 +65,6 @@ struct OpenedStore {
         // One flipped bit must not set the only copy aside. Once the node runs, it goes by its replicas.
         options.verifiesPages = config.replication > 1
         let directory = own.dataDirectory
-        if let file = own.forbiddenFile {
-            throw NodeRunError(.cannotCreate, "\(file) is not writable: give the node's user the right to write it")
-        }
         do throws(StoreError) {
             let (store, setAside) = try SQLiteStore.openOrSetAside(directory: directory, options: options) { error in
                 failed("data_dir \(directory): a lookup failed: \(error)")
