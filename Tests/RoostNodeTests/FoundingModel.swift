@@ -118,7 +118,7 @@ struct FoundingModel {
                 links[[id, node]] = nil
                 life.founding.linkDown(node)
                 lives[node]?.founding.linkDown(id)
-            case .report(let line): life.reports.append(line)
+            case .report(let line), .reportBlank(let line, _): life.reports.append(line)
             }
         }
         lives[id] = life

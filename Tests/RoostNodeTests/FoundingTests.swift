@@ -45,7 +45,7 @@ import Testing
             switch action {
             case .save(let facts): "save \(facts.ring?.version ?? 0)"
             case .founded: "founded"
-            case .send, .disconnect, .report: nil
+            case .send, .disconnect, .report, .reportBlank: nil
             }
         }
         #expect(steps == ["save 1", "save 2", "founded"])

@@ -87,6 +87,9 @@ import Testing
             #expect(ClusterLineage.replaces(new, old) && !ClusterLineage.replaces(old, new))
         }
         #expect(!ClusterLineage.replaces(founded, unique) && !ClusterLineage.replaces(unique, founded))
+        #expect(
+            [0, 3_600_000, 86_401_000].map { ClusterLineage.isNewlyRestored(restored, at: $0) } == [true, true, false])
+        #expect(!ClusterLineage.isNewlyRestored(founded, at: 0))
     }
 
     @Test func aBlankNodeNamesClustersThatCannotBeOrdered() {

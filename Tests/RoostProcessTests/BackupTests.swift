@@ -66,6 +66,8 @@ extension ProcessSuite {
                 }
             }
             isFilled = true
+            let joins = try new.child(0).errors.split(separator: "\n").filter { $0.contains("joins as a learner") }
+            #expect(!joins.isEmpty && joins.allSatisfy { $0.contains("after the restore") && !$0.contains("WARN") })
             try await new.kill(0)
             #expect(try await new.transfer(1, "GET", address).body == Array(bytes.utf8))
             #expect(try await new.roost("backup", "--to", place).contains("full"))

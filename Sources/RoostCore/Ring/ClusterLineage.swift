@@ -13,5 +13,10 @@ package enum ClusterLineage {
     /// False in both directions for two clusters that were founded separately.
     package static func replaces(_ id: UUID128, _ other: UUID128) -> Bool { rank(of: id) > rank(of: other) }
 
+    /// Whether a restore made this cluster within a day of the given time, in milliseconds since 1970.
+    package static func isNewlyRestored(_ id: UUID128, at milliseconds: Int64) -> Bool {
+        rank(of: id) > 0 && abs(milliseconds - Int64(rank(of: id))) < 86_400_000
+    }
+
     private static func rank(of id: UUID128) -> UInt64 { id.high & 0xf000 == 0x7000 ? id.high >> 16 : 0 }
 }

@@ -15,6 +15,8 @@ struct Founding: Sendable {
         case disconnect(NodeID)
         /// A line for the log, reported only once.
         case report(String)
+        /// A line for the log about a blank node that joins this cluster. After a restore, that is expected.
+        case reportBlank(String, clusterID: UUID128)
     }
 
     private(set) var facts: NodeFacts
@@ -90,7 +92,7 @@ struct Founding: Sendable {
         if !record.members.contains(where: { $0.node == peer.node && $0.store == peer.store }) {
             report(
                 "\(peer.node) came with a blank store (\(peer.store)): it joins as a learner and is filled",
-                into: &actions)
+                blankIn: record.clusterID, into: &actions)
         }
     }
 
@@ -232,7 +234,8 @@ struct Founding: Sendable {
             // This node's disk was lost or set aside. It has no vote until the leaders have refilled it.
             report(
                 "the cluster \(record.clusterID) knows \(me) with another store (\(own.store)): this data directory is "
-                    + "blank, so this node joins as a learner and is filled", into: &actions)
+                    + "blank, so this node joins as a learner and is filled",
+                blankIn: record.clusterID, into: &actions)
         }
         facts.founded = record
         saveAdopted(record, into: &actions)
@@ -268,7 +271,8 @@ struct Founding: Sendable {
         actions.append(.save(facts))
     }
 
-    private mutating func report(_ line: String, into actions: inout [Action]) {
-        if reported.count < 64, reported.insert(line).inserted { actions.append(.report(line)) }
+    private mutating func report(_ line: String, blankIn cluster: UUID128? = nil, into actions: inout [Action]) {
+        guard reported.count < 64, reported.insert(line).inserted else { return }
+        actions.append(cluster.map { .reportBlank(line, clusterID: $0) } ?? .report(line))
     }
 }

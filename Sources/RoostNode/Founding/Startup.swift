@@ -64,6 +64,12 @@ final class Startup: NodePart {
             case .founded(let record): founded(record)
             case .disconnect(let node): context.transport.reset(node, reason: "this node has joined a cluster")
             case .report(let line): context.logger.warning("\(line)")
+            case .reportBlank(let line, let id):
+                if ClusterLineage.isNewlyRestored(id, at: context.clock.wall() / 1_000) {
+                    context.logger.notice("after the restore, \(line)")
+                } else {
+                    context.logger.warning("\(line)")
+                }
             }
         }
     }
@@ -110,7 +116,8 @@ final class Startup: NodePart {
     var problem: String? {
         successor.map {
             "\(me) has the data of a former cluster, and \($0) has been restored or recovered since. Stop \(me), move "
-                + "its data directory away, and start it again"
+                + "its data directory away, and start it again. Keep that directory: messages that only the former "
+                + "cluster has accepted are not carried over"
         }
     }
 

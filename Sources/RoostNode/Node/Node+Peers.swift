@@ -68,7 +68,9 @@ extension Node {
         // No warning if the node said goodbye, or has already been logged as dead.
         let status = gossip.status(of: node)
         let expected = status == .left || status == .dead || ring[node]?.state == .removed || fitness.isDraining(node)
-        context.logger.log(level: expected || departure.isRemoved ? .debug : .warning, "\(node): link lost: \(reason)")
+        // Blank nodes end their links to each other when they join a cluster.
+        let isOutside = life.phase == .founding || departure.isRemoved
+        context.logger.log(level: expected || isOutside ? .debug : .warning, "\(node): link lost: \(reason)")
         fitness.linkDown(node)
         startup.linkDown(node)
         oldCopyGuard.linkDown(node)

@@ -13,7 +13,8 @@ extension ClusterPicture {
                 .error, "\(peer.nodeId) is running, but the cluster refuses it",
                 means: "The reason is: \(peer.reason).",
                 first: members.contains { $0.id == peer.nodeId }
-                    ? "Stop it, move its data directory away, and start it again."
+                    ? "Stop it, move its data directory away, and start it again. Keep that directory: messages that "
+                        + "only this node has accepted are not carried over."
                     : "Stop it. To add it, start it with an empty data directory and --join \(seed).")
         }
         return says.compactMap(\.file).flatMap(differences) + refused + twinFindings + versionFindings
