@@ -343,8 +343,7 @@ class Roost:
     async def _send(self, id: str, conversation_id: str, content: Json, extras: Extras, **flags: bool) -> Message:
         fields = with_extras({"type": "text", "content": content}, extras) | flags
         poll, preview = extras.get("poll"), extras.get("preview")
-        if "thread" in fields or poll:
-            await self.threads.require()
+        await self.threads.wait_for_turn(needs_threads="thread" in fields or bool(poll))
         fields = repaired(fields)
         cluster = self._connection.session.cluster
         accepted = await self._operations.perform("send", id, conversation_id, fields)

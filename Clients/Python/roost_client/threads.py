@@ -1,5 +1,6 @@
 """Threads: the replies to a message, and the user's place in them."""
 
+import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -54,6 +55,8 @@ class Threads:
         self._mark_read = mark_read
         self.are_known = False
         """A node has shown that it knows threads and polls."""
+        self._send_order = asyncio.Lock()
+        self._checks = 0
 
     @property
     def are_used(self) -> bool:
@@ -93,6 +96,14 @@ class Threads:
         """Marks all threads of all conversations as read."""
         with self._used():
             await self._api.post("/threads/read")
+
+    async def wait_for_turn(self, needs_threads: bool) -> None:
+        """Keeps sends in order while one waits for `require`. Those that wait together share one request."""
+        checks = self._checks
+        async with self._send_order:
+            if needs_threads and checks == self._checks:
+                await self.require()
+                self._checks += 1
 
     async def require(self) -> None:
         """Raises `unsupported` if a node is so old that it would take a reply or a poll for a plain message."""

@@ -33,6 +33,20 @@ def test_a_node_of_1_1_gets_no_reply_and_no_poll() -> None:
     asyncio.run(test())
 
 
+def test_nothing_overtakes_a_reply_or_a_poll() -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost:
+            node.answers["/api/threads"] = {"threads": [], "next_cursor": None}
+            session = await node.session()
+            extras = [{}, {"thread": 1}, {}, {"poll": Poll(["Lake", "Hills"])}, {}]
+            sends = [asyncio.create_task(roost.send("c", str(n), **each)) for n, each in enumerate(extras)]
+            assert [(await session.hear("send"))["content"] for _ in sends] == ["0", "1", "2", "3", "4"]
+            for send in sends:
+                send.cancel()
+
+    asyncio.run(test())
+
+
 def test_a_reply_and_a_vote_outlast_a_restart(tmp_path: Path) -> None:
     async def test() -> None:
         async with fake_node() as node:
