@@ -68,6 +68,9 @@ export class Liveness {
   }
 
   /** @param {number} now */
+  dialAbandoned(now) { this.#abandonedAt = now }
+
+  /** @param {number} now */
   spareFailed(now) {
     this.#abandonedAt = now
     this.hasSpare = false

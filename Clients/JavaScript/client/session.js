@@ -165,6 +165,7 @@ export class Session {
     this.#isSuspended = isSuspended
     if (!isSuspended) return this.#hurry(now)
     if (this.#phase === 'idle') return
+    if (this.#phase === 'dialing') this.#liveness.dialAbandoned(now)
     if (this.#phase === 'online') this.#acknowledge(Infinity)
     if (this.#phase === 'online' || this.#phase === 'dialing') this.#actions.push({ do: 'hangUp' })
     this.#disconnected(now)
@@ -186,6 +187,7 @@ export class Session {
 
   /** @param {number} now */
   #hangUp(now) {
+    if (this.#phase === 'dialing') this.#liveness.dialAbandoned(now)
     this.#actions.push({ do: 'hangUp' })
     this.#closed(undefined, now)
   }

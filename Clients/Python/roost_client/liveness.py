@@ -67,6 +67,9 @@ class Liveness:
         self.has_spare = False
         self.reset(now)
 
+    def dial_abandoned(self, now: float) -> None:
+        self._abandoned_at = now
+
     def spare_failed(self, now: float) -> None:
         self.has_spare, self._abandoned_at = False, now
         self._spare_due_at = math.inf if self.heartbeat is None else now + 0.125 * 2**self.spares

@@ -173,6 +173,8 @@ class Session:
         self._actions.append(Report(status))
 
     def _hang_up(self, now: float) -> None:
+        if self._phase == "dialing":
+            self._liveness.dial_abandoned(now)
         self._actions.append(HangUp())
         self.closed(None, now)
 

@@ -255,6 +255,7 @@ package struct ConnectionMachine: Sendable {
 
     private mutating func dialFailed(_ error: DialError, now: UInt64, into actions: inout [Action]) {
         guard phase == .dialing else { return }
+        if case .unreachable = error { liveness.gaveUp(now: now) }
         if liveness.reset(now: now) { actions.append(.dropSpare) }
         switch error {
         case .unreachable(let reason): wait(reason, now: now, into: &actions)
@@ -341,6 +342,7 @@ package struct ConnectionMachine: Sendable {
     mutating func hangUp(_ code: UInt16, _ reason: String, now: UInt64, into actions: inout [Action]) {
         leave()
         actions.append(.hangUp(code: code, reason: reason))
+        liveness.gaveUp(now: now)
         if liveness.reset(now: now) { actions.append(.dropSpare) }
         wait(reason, now: now, into: &actions)
     }

@@ -69,6 +69,11 @@ struct Liveness: Sendable {
         _ = reset(now: now)
     }
 
+    /// A dial that has timed out may still reach its node, unlike one that was refused at once.
+    mutating func gaveUp(now: UInt64) {
+        if heartbeat == nil, let pingedAt, now >= pingedAt { abandonedAt = now }
+    }
+
     mutating func spareFailed(now: UInt64) {
         abandonedAt = now
         (hasSpare, spareDueAt) = (false, heartbeat == nil ? .max : now + (125 << min(spares, 6)))
