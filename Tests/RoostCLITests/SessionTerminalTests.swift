@@ -55,7 +55,7 @@ private let dave = UserID(UUID128(high: 1, low: 3))
     /// The line without its time.
     private func line(
         _ text: String = "hi", type: String = "text", details: MessageDetails? = nil, state: MessageState? = nil,
-        change: MessageChange.Kind? = nil, elsewhere: Bool = false
+        change: MessageChange.Kind? = nil, elsewhere: Bool = false, title: String? = nil
     ) -> String {
         var content = ByteBuffer()
         content.writeJSON(string: text)
@@ -63,7 +63,7 @@ private let dave = UserID(UUID128(high: 1, low: 3))
             id: MessageID(.zero), conversation: elsewhere ? ConversationID(.zero) : chat, seq: 12, sender: bob,
             originDevice: DeviceID(validated: "d"), type: type, content: content, sentAt: 0, details: details,
             state: state, change: change.map { MessageChange(target: 7, author: bob, kind: $0) })
-        return String(printer.line(message).dropFirst(9))
+        return String(printer.line(message, title: title).dropFirst(9))
     }
 
     @Test func showsMarkdownWithoutSignsButWithAddresses() {
@@ -81,17 +81,11 @@ private let dave = UserID(UUID128(high: 1, low: 3))
         #expect(line(state: state) == "#12 bob [edited, pinned, 👍 2] → hi")
     }
 
-    @Test func namesAChatUnlessItIsEvident() {
-        func message(from sender: UserID, in conversation: ConversationID) -> Message {
-            Message(
-                id: MessageID(.zero), conversation: conversation, seq: 12, sender: sender,
-                originDevice: DeviceID(validated: "d"), type: "text", content: ByteBuffer(string: #""hi""#), sentAt: 0)
-        }
-        let (direct, group) = (ConversationID(direct: bob, dave), ConversationID(.zero))
-        #expect([chat, direct, group].map { printer.needsTitle(message(from: bob, in: $0)) } == [false, false, true])
-        #expect(printer.needsTitle(message(from: dave, in: direct)))
-        let shown = printer.line(message(from: bob, in: group), title: "Чай\u{1b}[2J").dropFirst(9)
-        #expect(shown == #"[Чай\u001b[2J] bob → hi"#)
+    @Test func beginsWithTheTitleOfAnotherChat() {
+        #expect(line(elsewhere: true, title: "Чай\u{1b}[2J") == #"[Чай\u001b[2J] bob → hi"#)
+        #expect(line(change: .delete, elsewhere: true, title: "@bob") == "[@bob] bob deleted a message")
+        let added = MembersChange(added: [carol])
+        #expect(line(change: .members(added), elsewhere: true, title: "Tea") == "[Tea] bob added carol")
     }
 
     @Test func showsChanges() {

@@ -14,14 +14,9 @@ struct MessagePrinter {
     private static let maxReacting = 5
 
     func line(_ message: Message, title: String? = nil) -> String {
-        let text = message.change.map { describe($0, in: message) } ?? describe(message)
+        let text = message.change.map { describe($0, in: message, isTitled: title != nil) } ?? describe(message)
         let place = title.map { "[\($0)] " } ?? ""
         return Console.harmless("\(Self.time(message.sentAt)) \(place)\(text)", inOneLine: true)
-    }
-
-    /// The open chat needs no title, and neither does a direct chat that the sender's name identifies.
-    func needsTitle(_ message: Message) -> Bool {
-        message.conversation != chat && (!message.conversation.isDerived || message.sender == user)
     }
 
     private func describe(_ message: Message) -> String {
@@ -42,20 +37,21 @@ struct MessagePrinter {
         return message.state?.isDeleted == true ? head : "\(head) → \(content(message))"
     }
 
-    private func describe(_ change: MessageChange, in message: Message) -> String {
-        let target = isNumbered(message) ? "#\(change.target)" : "a message elsewhere"
+    private func describe(_ change: MessageChange, in message: Message, isTitled: Bool) -> String {
+        let isChatKnown = isTitled || isNumbered(message)
+        let target = isNumbered(message) ? "#\(change.target)" : isTitled ? "a message" : "a message elsewhere"
         if let button = change.pressedButton { return "\(name(of: message.sender)) pressed \(button) in \(target)" }
         switch change.kind {
         case .edit: return "\(name(of: message.sender)) edited \(target) → \(content(message))"
         case .delete: return "\(name(of: message.sender)) deleted \(target)"
         case .hide: return "you deleted \(target) for yourself"
         case .members(let members):
-            return describe(members, by: message.sender) + (isNumbered(message) ? "" : " (in another group)")
+            return describe(members, by: message.sender) + (isChatKnown ? "" : " (in another group)")
         case .conversation where change.update?.changed.contains(.name) == false:
             let fields = change.update?.changed.map(\.rawValue).joined(separator: ", ") ?? ""
-            return "\(name(of: message.sender)) changed \(fields)" + (isNumbered(message) ? "" : " (elsewhere)")
+            return "\(name(of: message.sender)) changed \(fields)" + (isChatKnown ? "" : " (elsewhere)")
         case .conversation(let title, _):
-            let group = isNumbered(message) ? "the group" : "another group"
+            let group = isChatKnown ? "the group" : "another group"
             return
                 "\(name(of: message.sender)) changed \(group): \(title.map { "it is called \($0)" } ?? "it has no name")"
         case .pin(let isPinned): return "\(name(of: message.sender)) \(isPinned ? "pinned" : "unpinned") \(target)"

@@ -43,9 +43,11 @@ final class NameCache: Sendable {
             do throws(RoostError) {
                 let found = try await client.conversation(id, token: token)
                 let other = found.members.first { $0.userID != user } ?? found.members.first
-                remember((id.isDerived ? other?.markedName : found.name) ?? id.description, for: id)
+                remember((id.isDerived ? other.map { "@\($0.markedName)" } : found.name) ?? id.description, for: id)
             } catch {
-                if error.status == 403 || error.status == 404 { remember(id.description, for: id) }
+                if error.status == 403 || error.status == 404 {
+                    remember("former group \(id.description.prefix(8))", for: id)
+                }
             }
         }
         return self[id] ?? id.description

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Foundation
 internal import RoostClient
+internal import RoostOperations
 
 struct LeaveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -109,7 +110,8 @@ enum RingProgress {
         }
         guard !states.isEmpty else { return ("\(node): no admin endpoint answers", true) }
         if states.contains("removed"), replicas == 0, moving == 0 { return ("\(node) is out of the cluster", true) }
-        let line = "\(node): \(replicas) replicas left there, \(moving) partitions moving"
+        let line =
+            "\(node): \(Words.several(replicas, "replica")) left there, \(Words.several(moving, "partition")) moving"
         return (awaited.isEmpty ? line : "\(line); \(waiting(for: awaited.sorted()))", false)
     }
 }

@@ -72,7 +72,7 @@ struct SessionTerminal {
             await names.load(MessagePrinter.users(in: message))
             if message.conversation == chat?.id { await state.showed(message) }
             // Scripts rely on the form of a line, so only a terminal gets titles.
-            let isTitled = isSeen && printer.needsTitle(message)
+            let isTitled = isSeen && message.conversation != chat?.id
             let title = isTitled ? await names.title(of: message.conversation, for: printer.user) : nil
             Console.out(printer.line(message, title: title))
             guard isSeen else { continue }

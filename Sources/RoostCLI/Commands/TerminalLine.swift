@@ -33,7 +33,7 @@ enum TerminalLine: Equatable {
         TEXT                sends it; @NAME mentions a member, @all everybody
         /send FILE          sends a file
         /save 12            saves the files of message #12 in the current directory
-        /reply 12 TEXT      answers message #12
+        /reply 12 TEXT      replies to message #12
         /thread 12 TEXT     replies in the thread of message #12; without TEXT, shows it
         /threads            lists the threads that you follow
         /follow 12          follows the thread of message #12; /unfollow 12 stops that

@@ -12,10 +12,10 @@ struct WebSocketCommand: AsyncParsableCommand {
 
             \(TerminalLine.usage)
 
-            Each message in that conversation is printed with its number. On a terminal, a message of another \
-            group begins with the group's name in brackets, and all printed messages count as \
-            read. If the connection is lost, the client switches to another node. At the end of its input it waits up \
-            to 10 seconds until every line is answered and every unread message is printed.
+            Each message in that conversation is printed with its number. On a terminal, other messages begin with \
+            the name of their chat, and all printed messages count as read. If the connection is lost, the client \
+            switches to another node. At the end of its input it waits up to 10 seconds until every line is answered \
+            and every unread message is printed.
             """)
 
     @Option(help: "The user. Uses the token of their last login.")
@@ -77,7 +77,11 @@ struct WebSocketCommand: AsyncParsableCommand {
                 session: session, client: client, token: entry.token, names: names, printer: printer,
                 showsMessages: !json,
                 watched: watched, chat: chat, stays: stay)
-            if try await terminal.run() { throw ExitCode.failure }
+            do {
+                if try await terminal.run() { throw ExitCode.failure }
+            } catch let error as RoostError where error.code == .unauthorized {
+                throw Failure("\(error): run roost login again", .noPermission)
+            }
         }
     }
 

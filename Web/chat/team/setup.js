@@ -51,7 +51,7 @@ export function show() {
     const title =
       heading(3, t('Invite your colleagues'), t('Anybody with this link can create an account, for a week.'))
     const later = element('small', {}, t('Pass the link on now. It cannot be shown again.'), ' ',
-      t('You find all this again under “Manage team”, above your chats.'))
+      t('You can create more links under “Manage team”, above your chats.'))
     const finish = () => route.go(group?.id ?? null)
     const form = step([title], t('Create link'), async () => {
       const { code } = await roost.team.invites.create({ expiresIn: WEEK })
