@@ -358,6 +358,9 @@ def test_a_new_name_is_told_and_a_former_member_clears(cluster: Cluster) -> None
             group = await ann.conversations.create("Tea", [bob.user_id])
             sent = await ann.send(group.id, "goodbye")
             events = bob.events()
+            # A session that learns of the conversations only after the change gets the new name with them instead.
+            for _ in "hello", "goodbye":
+                await first(events, Message)
             await ann.account.update(name="Ann the Great")
             assert (await first(events, UserChanged)).user.display_name == "Ann the Great"
             await ann.conversations.change_members(group.id, "remove", bob.user_id)
