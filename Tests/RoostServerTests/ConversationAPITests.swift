@@ -37,7 +37,9 @@ import Testing
             #expect(read.text == made.text)
             let list = try await connection.call("GET", "/api/conversations", token: bob.token)
             let state = try #require(list.object["state"] as? String)
-            #expect(list.text == #"{"conversations":[\#(made.text)],"next_cursor":null,"state":"\#(state)"}"#)
+            #expect(
+                list.text == #"{"conversations":[\#(made.text)],"next_cursor":null,"state":"\#(state)","notify":"all"}"#
+            )
             let empty = try await connection.call("GET", "/api/conversations", token: eve.token)
             #expect(empty.text.hasPrefix(#"{"conversations":[],"next_cursor":null,"state":""#))
             let foreign = try await connection.call("GET", "/api/conversations/\(group)", token: eve.token)
