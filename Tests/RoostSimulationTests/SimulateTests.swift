@@ -43,6 +43,13 @@ import Testing
             "roost simulate --seed \(seed) --scenario operators --virtual-seconds 8: \(report.breaches)")
     }
 
+    /// A paused node proposes a join only after the newcomer has joined through another node, and left.
+    @Test func aLateJoinBringsNoNodeBack() throws {
+        var options = Self.short(.operators, seconds: 20)
+        options.nodes = 3...7
+        #expect(try Self.run(269_463_508, options).breaches.isEmpty)
+    }
+
     /// A founder confirms an entry, loses its disk and is back, all before the leader has synced its own copy.
     @Test func aFoundersLostDiskCountsWithWhatItConfirmed() throws {
         var options = Self.short(.mixed, seconds: 5)

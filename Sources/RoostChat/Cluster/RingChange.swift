@@ -3,7 +3,8 @@ package import RoostCore
 
 /// Decided when applied, like every command.
 package enum RingChange: Sendable, Equatable {
-    /// A blank node wants to take part. Its state and version are given by the ring.
+    /// A blank node wants to take part. Its state and version are given by the ring. Here, `since` is the
+    /// version of the ring that the proposing node knew.
     case join(RingMember)
     /// The node starts moving its replicas away. Refused if the ring is no longer at `version`.
     case leaveAt(version: UInt64, NodeID)
@@ -109,6 +110,9 @@ extension Ring {
         let former = self[wanted.node]
         // It must finish leaving before it can rejoin.
         if former?.state == .leaving { return .refused(.conflict) }
+        // A request that waited in a paused node must not bring back a node that has joined and left meanwhile.
+        // Only nodes of protocol 5 know this rule, and all replicas must decide alike.
+        if let former, former.state == .removed, speaks >= 5, wanted.since < former.since { return .refused(.conflict) }
         if let former, former.state == .active {
             var same = wanted
             same.state = .active

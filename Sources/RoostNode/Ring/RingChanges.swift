@@ -43,8 +43,10 @@ struct RingChanges: NodePart {
                 "\(member.node) is still leaving: if its data is lost, end that with \"roost remove \(member.node)\""
             return done(.failure(RingRefusal(reason, retry: true)))
         }
+        var proposed = member
+        proposed.since = ring.version
         leaders.call(
-            .propose(Command(RingChange.join(member))),
+            .propose(Command(RingChange.join(proposed))),
             callback { changes, outcome in
                 guard case .applied(.done) = outcome else { return done(.failure(Self.refusal(outcome.result))) }
                 changes.leaders.ask(RingRead(), changes.callback { done($0.grant(to: member.node, by: $1)) })

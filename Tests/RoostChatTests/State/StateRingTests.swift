@@ -56,6 +56,19 @@ import Testing
         #expect(again.active.count == 3 && again["node-2"]?.since == 4)
     }
 
+    @Test func aJoinFromBeforeTheRemovalIsRefused() {
+        var ring = after(.join(member(4)), .remove("node-4"))
+        for place in ring.members.indices { ring.members[place].speaks = 5 }
+        var wanted = member(4)
+        (wanted.speaks, wanted.since) = (5, ring.version - 1)
+        #expect(ring.changed(by: .join(wanted)) == .refused(.conflict))
+        wanted.since = ring.version
+        var again = ring
+        again.version += 1
+        (again.members[3].state, again.members[3].since) = (.active, again.version)
+        #expect(ring.changed(by: .join(wanted)) == .changed(again))
+    }
+
     @Test func moving() {
         var elsewhere = member(2)
         elsewhere.peerPort = 7002
