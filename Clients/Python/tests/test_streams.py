@@ -114,11 +114,15 @@ def test_its_deletion_cancels_the_source(cluster: Cluster) -> None:
         async with pair(cluster) as (bot, owner):
             group, pieces = await owner.conversations.create("Tea", [bot.user_id]), asyncio.Queue[str | None]()
             other = await owner.send(group.id, "Tell a story")
+            # A message that is deleted before it arrives comes as a deleted one, without a change.
+            events = bot.events()
+            while not isinstance(await anext(events), Message):
+                pass
             streaming = asyncio.create_task(bot.stream(group.id, source(pieces)))
             pieces.put_nowait("Once")
             await grown(owner, "Once")
             await owner.delete(other)
-            async for event in bot.events():
+            async for event in events:
                 if isinstance(event, Change) and event.kind == "delete":
                     break
             pieces.put_nowait(" upon")
