@@ -20,6 +20,7 @@ from roost_client import Change, Growing, Message, Roost, RoostError, connect
 from roost_client.writer import MAX_CONTENT
 
 from .cluster import Cluster
+from .test_cluster import first
 from .test_crashes import conversation_with
 
 EXAMPLE = Path(__file__).parents[1] / "examples/assistant.py"
@@ -116,8 +117,7 @@ def test_its_deletion_cancels_the_source(cluster: Cluster) -> None:
             other = await owner.send(group.id, "Tell a story")
             # A message that is deleted before it arrives comes as a deleted one, without a change.
             events = bot.events()
-            while not isinstance(await anext(events), Message):
-                pass
+            await first(events, Message)
             streaming = asyncio.create_task(bot.stream(group.id, source(pieces)))
             pieces.put_nowait("Once")
             await grown(owner, "Once")
