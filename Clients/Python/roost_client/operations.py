@@ -38,20 +38,30 @@ class Operations:
     async def perform(self, op: str, id: str, conversation: str, fields: dict[str, Any]) -> Frame:
         """Returns the answer, or raises the refusal. If it is cancelled, the operation is sent all the same."""
         async with self._room:
-            if self._end:
-                raise self._end
-            answer = self._answers.get(id)
-            if answer is None:
-                operation = repaired({"op": op, "id": id, "conversation_id": conversation, **fields})
-                if op == "send":
-                    operation["read_seq"] = self._connection.session.inbox.last_seq(conversation)
-                elif op in CHOICES:
-                    operation["chosen_at"] = round(self._connection.now(), 3)
-                check_size(operation)
-                self._store.add(operation)
-                answer = self._perform(operation)
-                self._connection.act()
-            return await asyncio.shield(answer)
+            return await asyncio.shield(self._add(op, id, conversation, fields))
+
+    def send_unawaited(self, id: str, conversation: str, fields: dict[str, Any]) -> None:
+        """Sends a message whose caller was cancelled. A refusal can only be logged."""
+        try:
+            self._add("send", id, conversation, fields).add_done_callback(_log_refusal)
+        except RoostError as error:
+            log.warning("a cancelled message was not sent: %s", error)
+
+    def _add(self, op: str, id: str, conversation: str, fields: dict[str, Any]) -> asyncio.Future[Frame]:
+        if self._end:
+            raise self._end
+        answer = self._answers.get(id)
+        if answer is None:
+            operation = repaired({"op": op, "id": id, "conversation_id": conversation, **fields})
+            if op == "send":
+                operation["read_seq"] = self._connection.session.inbox.last_seq(conversation)
+            elif op in CHOICES:
+                operation["chosen_at"] = round(self._connection.now(), 3)
+            check_size(operation)
+            self._store.add(operation)
+            answer = self._perform(operation)
+            self._connection.act()
+        return answer
 
     def answered(self, frame: Frame) -> None:
         """`accepted`, or an `error` that is final."""
@@ -98,6 +108,6 @@ class Operations:
 
 
 def _log_refusal(answer: asyncio.Future[Frame]) -> None:
-    """Of what an earlier run has sent: perhaps nobody waits for it any more."""
+    """Nobody may be waiting for an operation of an earlier run, or of a caller that was cancelled."""
     if (error := answer.exception()) and not isinstance(error, Disconnected):
-        log.warning("something that was sent before the last restart was refused: %s", error)
+        log.warning("something that was sent before the last restart, or cancelled, was refused: %s", error)

@@ -343,7 +343,13 @@ class Roost:
     async def _send(self, id: str, conversation_id: str, content: Json, extras: Extras, **flags: bool) -> Message:
         fields = with_extras({"type": "text", "content": content}, extras) | flags
         poll, preview = extras.get("poll"), extras.get("preview")
-        await self.threads.wait_for_turn(needs_threads="thread" in fields or bool(poll))
+        needs_threads = "thread" in fields or bool(poll)
+        try:
+            await self.threads.wait_for_turn(needs_threads)
+        except asyncio.CancelledError:
+            if not needs_threads:
+                self._operations.send_unawaited(id, conversation_id, fields)
+            raise
         fields = repaired(fields)
         cluster = self._connection.session.cluster
         accepted = await self._operations.perform("send", id, conversation_id, fields)

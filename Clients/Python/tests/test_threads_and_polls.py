@@ -47,6 +47,22 @@ def test_nothing_overtakes_a_reply_or_a_poll() -> None:
     asyncio.run(test())
 
 
+def test_a_message_that_is_cancelled_behind_a_reply_is_still_sent() -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost:
+            node.answers["/api/threads"] = {"threads": [], "next_cursor": None}
+            session = await node.session()
+            reply = asyncio.create_task(roost.send("c", "reply", thread=1))
+            plain = asyncio.create_task(roost.send("c", "plain"))
+            asyncio.get_running_loop().call_soon(plain.cancel)
+            last = asyncio.create_task(roost.send("c", "last"))
+            assert {(await session.hear("send"))["content"] for _ in range(2)} == {"reply", "plain"}
+            for send in reply, last:
+                send.cancel()
+
+    asyncio.run(test())
+
+
 def test_a_reply_and_a_vote_outlast_a_restart(tmp_path: Path) -> None:
     async def test() -> None:
         async with fake_node() as node:
