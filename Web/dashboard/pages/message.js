@@ -28,7 +28,8 @@ export const message = {
   async load({ admin, people }, id) {
     const fate = /** @type {Fate} */ (await admin.get(`/admin/messages/${id}`))
     const [names, devices, pushes] = await Promise.all([
-      people.names([fate.sender_id, ...fate.readers]),
+      // Names are loaded a few at a time, so they are asked for in the order in which they are shown.
+      people.names([fate.sender_id, ...arrivals(fate).map(({ user }) => user)]),
       readersDevices.load(admin, id, fate.devices),
       admin.getIfThere(`/admin/messages/${id}/push`),
     ])
