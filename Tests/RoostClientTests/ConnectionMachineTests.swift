@@ -269,6 +269,16 @@ import Testing
         #expect(error?.status == 403)
     }
 
+    @Test func theConnectedNodeIsTriedLastUnderItsOtherURL() {
+        var harness = MachineHarness()
+        harness.open()
+        for _ in 1...2 {
+            let before = (0..<3).map { harness.machine.servers[$0] }
+            harness.feed(.sameNode(server: before[1]))
+            #expect((0..<3).map { harness.machine.servers[$0] } == [before[0], before[2], before[1]])
+        }
+    }
+
     @Test func silenceEndsAConnection() {
         var harness = MachineHarness()
         harness.open()

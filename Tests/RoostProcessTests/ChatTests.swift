@@ -106,6 +106,7 @@ private struct Visit {
 
     func conversation() async throws {
         #expect(own.frames("welcome").first?["nodes"].array.count == 3)
+        #expect(own.frames("welcome").allSatisfy { $0["nodes"].array.map(\.string).contains($0["node_url"].string) })
         _ = try await call("POST", "conversations/\(group)/members", #"{"action":"add","user_ids":["bob"]}"#)
         try await gets(other, "changed", where: { $0["added"] == .array([.string(bob.id)]) && $0["target"].isNull })
         try await served { try await client.changeConversation(group, name: "Tea", avatar: "cup", token: ada.token) }

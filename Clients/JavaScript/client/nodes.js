@@ -81,6 +81,14 @@ export class Nodes {
     return this.#urls[(this.#current + places) % this.#urls.length]
   }
 
+  /** @param {string} url the connected node's own, which may be a second name for the current one */
+  tryLast(url) {
+    const last = addressOf(url)
+    if (last === this.current || !this.#urls.includes(last)) return
+    this.#urls = [...this.all.filter(each => each !== last), last]
+    this.#preferred = this.#current = 0
+  }
+
   next(places = 1) {
     this.#preferred = this.#current = (this.#current + places) % this.#urls.length
   }

@@ -292,6 +292,7 @@ export class Session {
     this.#since = now
     this.#liveness.heartbeat = Math.max(1, welcome.heartbeat ?? 30) * 1_000
     this.nodes.learn(welcome.nodes ?? [])
+    if (welcome.node_url) this.nodes.tryLast(welcome.node_url)
     this.nodes.prefer(this.nodes.current)
     const isRestored = this.cluster && welcome.cluster_id !== this.cluster
     if (isRestored) this.#actions.push({ do: 'deliver', frame: { op: 'restored', errors: this.outbox.dropSeqs() } })

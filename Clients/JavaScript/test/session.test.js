@@ -96,3 +96,12 @@ for (const file of ['connecting', 'sending', 'receiving', 'leaving']) {
     }
   })
 }
+
+test('the connected node is tried last under its other URL', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const harness = new Harness(seed, ['http://alias'])
+    harness.happens({ start: true })
+    harness.happens({ receive: { ...WELCOME, nodes: ['http://a', 'http://b', 'http://c'], node_url: 'http://a' } })
+    assert.deepEqual([0, 3].map(places => harness.session.nodes.after(places)), ['http://alias', 'http://a'])
+  }
+})

@@ -45,6 +45,13 @@ class Nodes:
     def next(self, places: int = 1) -> None:
         self._preferred = self._current = (self._current + places) % len(self._urls)
 
+    def try_last(self, url: str) -> None:
+        """This is the connected node's own URL, which may be a second name for the current one."""
+        last = _address(url)
+        if last and last != self.current and last in self._urls:
+            self._urls = [each for each in self.all if each != last] + [last]
+            self._preferred = self._current = 0
+
     def learn(self, urls: Iterable[str]) -> None:
         new = {address for address in map(_address, urls) if address and address not in self._urls}
         self._urls += sorted(sorted(new), key=lambda _: self._random())

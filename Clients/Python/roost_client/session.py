@@ -288,6 +288,7 @@ class Session:
         self._online_since = now
         self._liveness.heartbeat = max(1.0, welcome.get("heartbeat", 30))
         self.nodes.learn(welcome.get("nodes", []))
+        self.nodes.try_last(welcome.get("node_url", ""))
         self.nodes.prefer(self.nodes.current)
         self.is_limited = welcome.get("limited") is True
         if self.cluster and welcome.get("cluster_id") != self.cluster:

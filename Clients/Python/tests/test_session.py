@@ -172,6 +172,14 @@ def test_each_attempt_goes_to_another_node() -> None:
     assert len({tuple(started_with(seed)) for seed in range(20)}) > 1, "in another order for each client"
 
 
+def test_the_connected_node_is_tried_last_under_its_other_url() -> None:
+    harness = Harness()
+    harness.happens({"start": True})
+    current, same, other = harness.session.nodes.all
+    harness.happens({"receive": {**WELCOME, "node_url": same}})
+    assert harness.session.nodes.all == [current, other, same]
+
+
 def started_with(seed: int) -> list[str]:
     return Harness(seed).session.nodes.all
 

@@ -58,5 +58,14 @@ struct ServerRotation: Sendable {
         if count > order.count { order += Array(order.count..<count).shuffled(using: &random) }
     }
 
+    /// Makes a server the last one to be tried after the current one.
+    mutating func tryLast(_ server: Int) {
+        guard server != current, let index = order.firstIndex(of: server) else { return }
+        order.remove(at: index)
+        if index < place { place -= 1 }
+        order.insert(server, at: place)
+        place += 1
+    }
+
     mutating func next() { place = (place + 1) % order.count }
 }

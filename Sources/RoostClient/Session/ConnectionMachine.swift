@@ -46,6 +46,8 @@ package struct ConnectionMachine: Sendable {
         case hurry
         /// The client has so many servers by now.
         case servers(Int)
+        /// This server is the connected node, perhaps under another URL.
+        case sameNode(server: Int)
         case wake
         case stop
     }
@@ -188,6 +190,7 @@ package struct ConnectionMachine: Sendable {
         case .watch(let users):
             watched.set(users)
             if isOpen { watched.write(random: &random, into: &actions) }
+        case .sameNode(let server): servers.tryLast(server)
         case .servers(let count): servers.grow(to: count, using: &random)
         case .read(let conversation, let seq, let line):
             let answer: UInt64? = inbox.openAnswer(in: conversation, line, at: clock.time(now: now))

@@ -63,7 +63,7 @@ extension RoostSession {
             frameObserver?(frame)
             let cluster = machine.inbox.clusterID
             let events = ConnectionMachine.Event.all(in: frame)
-            if case .received(.welcome(let welcome))? = events.last { learn(welcome.nodes) }
+            if case .received(.welcome(let welcome))? = events.last { learn(welcome.nodes, own: welcome.nodeURL) }
             for event in events { machine.receive(event, now: time, into: &actions) }
             guard journal != nil else { continue }
             if cluster != nil, cluster != machine.inbox.clusterID { journal?.forgetSeqs() }

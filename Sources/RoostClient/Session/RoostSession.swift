@@ -74,14 +74,17 @@ public actor RoostSession {
     }
 
     func begin() {
-        learn([])
+        learn([], own: nil)
         feed(.start)
     }
 
-    func learn(_ nodes: [String]) {
+    func learn(_ nodes: [String], own: String?) {
         guard machine.options.learnsNodes else { return }
         client.learn(nodes)
         feed(.servers(client.servers.count))
+        if let own, let address = ServerAddress(own), let index = client.servers.firstIndex(of: address) {
+            feed(.sameNode(server: index))
+        }
     }
 
     // MARK: For the caller

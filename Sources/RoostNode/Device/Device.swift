@@ -114,6 +114,7 @@ actor Device: CoreActor {
                 clusterID: node.onCore { $0.ring.record?.clusterID.description }, time: node.onCore { $0.clock.time })
             welcome.features = SessionRequest.features(offeredIn: node.onCore { $0.links.spoken })
             welcome.isLimited = isLimited
+            welcome.nodeURL = node.onCore { $0.ring.clientURL(of: $0.context.id) }
             write(welcome)
         }
         scheduleTokenTimer()

@@ -64,20 +64,21 @@ extension RingMember {
 extension RingKeeper {
     /// Where clients reach the nodes of the cluster.
     var clientURLs: [String] {
-        let scheme = configuration.security.clientCertificate == nil ? "http" : "https"
         var urls: [String] = []
         for id in newest?.active ?? configuration.nodes.map(\.id) {
-            let listed = self[id]
-            let node = fileEntry(of: id)
-            var url = configuration.node(id)?.clientURL
-            if url == nil, let host = node?.host ?? listed?.host, !ClusterConfig.Node.isWildcard(host),
-                let port = node?.clientPort ?? listed?.knownClientPort
-            {
-                url = "\(scheme)://\(authority(host: host, port: port))"
-            }
-            if let url, !urls.contains(url) { urls.append(url) }
+            if let url = clientURL(of: id), !urls.contains(url) { urls.append(url) }
         }
         return urls
+    }
+
+    func clientURL(of id: NodeID) -> String? {
+        if let url = configuration.node(id)?.clientURL { return url }
+        let (listed, node) = (self[id], fileEntry(of: id))
+        guard let host = node?.host ?? listed?.host, !ClusterConfig.Node.isWildcard(host),
+            let port = node?.clientPort ?? listed?.knownClientPort
+        else { return nil }
+        let scheme = configuration.security.clientCertificate == nil ? "http" : "https"
+        return "\(scheme)://\(authority(host: host, port: port))"
     }
 
     func view(of state: MemberState) -> NodeView.Member {

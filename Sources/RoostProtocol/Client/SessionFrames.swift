@@ -23,6 +23,8 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var features: [String] = []
     /// The node reaches no majority of its cluster, so messages may wait. The session ends when that changes.
     public var isLimited: Bool = false
+    /// This node's entry in `nodes`. The client may have reached it under another URL.
+    package var nodeURL: String?
     public init(
         session: SessionID, node: NodeID, user: UserID, device: DeviceID, heartbeat: Int, maxFrame: Int, window: Int,
         nodes: [String], clusterID: String? = nil, time: Int64? = nil
@@ -54,6 +56,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         time = try json.optional("time", "a time", \.microseconds)
         features = try json.optional("features") ?? []
         isLimited = try json.optional("limited") ?? false
+        nodeURL = try json.optional("node_url")
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -69,6 +72,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         if let time { json.field("time", microseconds: time) }
         if !features.isEmpty { json.field("features", features) }
         if isLimited { json.field("limited", true) }
+        if let nodeURL { json.field("node_url", nodeURL) }
     }
 }
 
