@@ -1,4 +1,10 @@
 /**
+ * After giving up a dial, a session waits for this many frames, 10 s apart, before it rules out that the dial
+ * replaces it. One is not enough, because a process that stood still reads old frames late.
+ */
+const PROOFS = 3
+
+/**
  * Decides when a silent connection is pinged, when a spare one is dialled beside it, and when it is given up. See rule
  * 2.5 of docs/internals/sdk-behaviour.md. Times are milliseconds.
  */
@@ -16,7 +22,8 @@ export class Liveness {
   /** When the next spare is dialled, or the present one is dropped. */
   #spareDueAt = Infinity
   #movedAt = -Infinity
-  #abandonedAt = -Infinity
+  #missingProofs = 0
+  #proofDueAt = 0
 
   /** @param {import('./timing.js').Timing} timing */
   constructor({ liveness, welcomeWithin }) {
@@ -37,6 +44,7 @@ export class Liveness {
   /** @param {number} now @returns {boolean} whether a spare must be dropped */
   heard(now) {
     if (this.#pingedAt !== null) this.#setPatience(Math.max(this.#patience / 2, 2 * (now - this.#pingedAt)))
+    if (this.#missingProofs > 0 && now >= this.#proofDueAt) this.#expectProofs(this.#missingProofs - 1, now)
     return this.reset(now)
   }
 
@@ -46,7 +54,7 @@ export class Liveness {
    */
   reset(now) {
     const { hasSpare } = this
-    if (hasSpare) this.#abandonedAt = now
+    if (hasSpare) this.dialAbandoned(now)
     this.hasSpare = false
     this.spares = 0
     this.#heardAt = now
@@ -61,28 +69,31 @@ export class Liveness {
    */
   moved(now) {
     if (now < this.#movedAt + this.timing.calmAfter) this.#setPatience(2 * this.#patience)
-    if (this.heartbeat === null) this.#abandonedAt = now
+    if (this.heartbeat === null) this.dialAbandoned(now)
     this.#movedAt = now
     this.hasSpare = false
     this.reset(now)
   }
 
   /** @param {number} now */
-  dialAbandoned(now) { this.#abandonedAt = now }
+  dialAbandoned(now) { this.#expectProofs(PROOFS, now) }
+
+  /** @param {number} count @param {number} now */
+  #expectProofs(count, now) {
+    this.#missingProofs = count
+    this.#proofDueAt = now + this.timing.welcomeWithin
+  }
 
   /** @param {number} now */
   spareFailed(now) {
-    this.#abandonedAt = now
+    this.dialAbandoned(now)
     this.hasSpare = false
     this.#spareDueAt = this.heartbeat === null ? Infinity : now + 125 * 2 ** this.spares
   }
 
-  /**
-   * Whether a dial that this client has given up may have replaced its session. The time counts up to the session's
-   * last frame, because a process that stood still learns of the end late.
-   */
+  /** Whether a dial that this client has given up may have replaced its session. */
   mayHaveReplacedItself() {
-    return this.hasSpare || this.#heardAt < this.#abandonedAt + this.timing.welcomeWithin
+    return this.hasSpare || this.#missingProofs > 0
   }
 
   /** @param {'usual' | 'urgent'} kind @param {number} now @returns {boolean} whether a ping must be written */

@@ -13,6 +13,9 @@ CALM_AFTER = 15.0
 """A second move within this time suggests that the line is slow, rather than the nodes."""
 MAX_FAILURES = 4
 """After more failures in a row, a dial gets no spare, because that would only add load."""
+PROOFS = 3
+"""After giving up a dial, a session waits for this many frames, 10 s apart, before it rules out that the dial replaces
+it. One is not enough, because a process that stood still reads old frames late."""
 
 Step = Literal["ping", "dial_spare", "drop_spare", "hang_up"]
 
@@ -33,7 +36,8 @@ class Liveness:
         """How long a ping may be unanswered before a spare is dialled. It grows on a slow line."""
         self._spare_due_at = math.inf
         """When the next spare is dialled, or the present one is dropped."""
-        self._moved_at = self._abandoned_at = -math.inf
+        self._moved_at = -math.inf
+        self._missing_proofs, self._proof_due_at = 0, 0.0
 
     def dialled(self, failures: int, now: float) -> None:
         """A dial counts like an operation and the ping after it."""
@@ -45,6 +49,8 @@ class Liveness:
         """Returns whether a spare must be dropped."""
         if self._pinged_at is not None:
             self._set_patience(max(self._patience / 2, 2 * (now - self._pinged_at)))
+        if self._missing_proofs > 0 and now >= self._proof_due_at:
+            self._missing_proofs, self._proof_due_at = self._missing_proofs - 1, now + WELCOME_WITHIN
         self._heard_at = now
         return self.reset(now)
 
@@ -52,7 +58,7 @@ class Liveness:
         """The connection has ended, or has answered. Returns whether a spare must be dropped."""
         had_spare, self.has_spare = self.has_spare, False
         if had_spare:
-            self._abandoned_at = now
+            self.dial_abandoned(now)
         self.spares, self._pinged_at = 0, None
         self._hang_up_at = self._spare_due_at = math.inf
         return had_spare
@@ -62,24 +68,22 @@ class Liveness:
         if now < self._moved_at + CALM_AFTER:
             self._set_patience(2 * self._patience)
         if self.heartbeat is None:
-            self._abandoned_at = now
+            self.dial_abandoned(now)
         self._moved_at = self._heard_at = now
         self.has_spare = False
         self.reset(now)
 
     def dial_abandoned(self, now: float) -> None:
-        self._abandoned_at = now
+        self._missing_proofs, self._proof_due_at = PROOFS, now + WELCOME_WITHIN
 
     def spare_failed(self, now: float) -> None:
-        self.has_spare, self._abandoned_at = False, now
+        self.dial_abandoned(now)
+        self.has_spare = False
         self._spare_due_at = math.inf if self.heartbeat is None else now + 0.125 * 2**self.spares
 
     def may_have_replaced_itself(self) -> bool:
-        """Whether a dial that this client has given up may have replaced its session.
-
-        The time counts up to the session's last frame, because a process that stood still learns of the end late.
-        """
-        return self.has_spare or self._heard_at < self._abandoned_at + WELCOME_WITHIN
+        """Whether a dial that this client has given up may have replaced its session."""
+        return self.has_spare or self._missing_proofs > 0
 
     def due_at(self, waiting_since: float) -> float:
         """`waiting_since` is when the oldest unanswered operation was written."""

@@ -20,6 +20,9 @@ struct Liveness: Sendable {
     private static let calmAfter: UInt64 = 15_000
     private static let maxFailures: Int = 4
     private static let maxDialTime: UInt64 = 10_000
+    /// After giving up a dial, a session waits for this many frames, 10 s apart, before it rules out that the dial
+    /// replaces it. One is not enough, because a process that stood still reads old frames late.
+    private static let proofs: Int = 3
 
     private let pingInterval: UInt64?
     /// It is nil until the welcome.
@@ -35,7 +38,8 @@ struct Liveness: Sendable {
     /// How many spares were dialled since the connection fell silent.
     private(set) var spares: Int = 0
     private var movedAt: UInt64?
-    private var abandonedAt: UInt64?
+    private var missingProofs: Int = 0
+    private var proofDueAt: UInt64 = 0
 
     init(pingInterval: UInt64?) { self.pingInterval = pingInterval }
 
@@ -50,12 +54,13 @@ struct Liveness: Sendable {
     /// Returns whether a spare must be dropped.
     mutating func heard(now: UInt64) -> Bool {
         if let pingedAt { setPatience(max(patience / 2, 2 * (now - min(now, pingedAt)))) }
+        if missingProofs > 0, now >= proofDueAt { expectProofs(missingProofs - 1, now: now) }
         return reset(now: now)
     }
 
     /// The connection has ended, or has answered. Returns whether a spare must be dropped.
     mutating func reset(now: UInt64) -> Bool {
-        if hasSpare { abandonedAt = now }
+        if hasSpare { expectProofs(Self.proofs, now: now) }
         defer { hasSpare = false }
         (heardAt, pingedAt, hangUpAt, spareDueAt, spares) = (now, nil, .max, .max, 0)
         return hasSpare
@@ -64,26 +69,23 @@ struct Liveness: Sendable {
     /// The spare has taken the connection's place.
     mutating func moved(now: UInt64) {
         if let movedAt, now < movedAt + Self.calmAfter { setPatience(2 * patience) }
-        if heartbeat == nil { abandonedAt = now }
+        if heartbeat == nil { expectProofs(Self.proofs, now: now) }
         (movedAt, hasSpare) = (now, false)
         _ = reset(now: now)
     }
 
     /// A dial that has timed out may still reach its node, unlike one that was refused at once.
     mutating func gaveUp(now: UInt64) {
-        if heartbeat == nil, let pingedAt, now >= pingedAt { abandonedAt = now }
+        if heartbeat == nil, let pingedAt, now >= pingedAt { expectProofs(Self.proofs, now: now) }
     }
 
     mutating func spareFailed(now: UInt64) {
-        abandonedAt = now
+        expectProofs(Self.proofs, now: now)
         (hasSpare, spareDueAt) = (false, heartbeat == nil ? .max : now + (125 << min(spares, 6)))
     }
 
-    /// Whether a dial that this client has given up may have replaced its session. The time counts up to the session's
-    /// last frame, because a process that stood still learns of the end late.
-    var mayHaveReplacedItself: Bool {
-        hasSpare || abandonedAt.map { heardAt < $0 + Self.maxDialTime } ?? false
-    }
+    /// Whether a dial that this client has given up may have replaced its session.
+    var mayHaveReplacedItself: Bool { hasSpare || missingProofs > 0 }
 
     /// Returns whether a ping must be written.
     mutating func ping(isUrgent: Bool, now: UInt64) -> Bool {
@@ -111,6 +113,10 @@ struct Liveness: Sendable {
         }
         spareFailed(now: now)
         return .dropSpare
+    }
+
+    private mutating func expectProofs(_ count: Int, now: UInt64) {
+        (missingProofs, proofDueAt) = (count, now + Self.maxDialTime)
     }
 
     private mutating func setPatience(_ wanted: UInt64) {
