@@ -70,7 +70,7 @@ export interface RoostOptions {
  * - `connecting`: on the way to a node
  * - `online`
  * - `offline`: no node can be reached; the next attempt is at `retryAt`
- * - `signedOut`: there is no valid token. `login`, then `connect`
+ * - `signedOut`: there is no valid token. `login`, then `connect`. If it is the same user, open chats go on
  * - `replaced`: the same device is connected from elsewhere; `connect` takes over
  */
 export type Status = 'idle' | 'connecting' | 'online' | 'offline' | 'signedOut' | 'replaced'

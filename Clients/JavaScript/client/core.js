@@ -27,7 +27,7 @@ import { WriteBuffer } from './write-buffer.js'
  *
  * @typedef {object} Owner
  * @property {(conversation?: string) => void} changed something in this conversation, or anywhere
- * @property {() => void} cleared somebody else signs in, or nobody
+ * @property {() => void} cleared somebody signs in or out
  * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
@@ -164,7 +164,7 @@ export class Core {
   async login(entering) {
     const user = await entering
     this.tabs.ask('stop')
-    this.tell([{ op: 'cleared' }, { op: 'me', user }])
+    this.tell([{ op: 'cleared', next: user.user_id }, { op: 'me', user }])
   }
 
   async logout() {

@@ -122,7 +122,7 @@ export class State {
       case 'blocked': this.blocked = new Set(frame.user_ids); return
       case 'status': this.#statusChanged(frame.status); return
       case 'me': [this.user, this.isQuiet] = [frame.user, Boolean(frame.user.quiet)]; return
-      case 'cleared': this.#clear(); return
+      case 'cleared': this.#clear(Boolean(frame.next) && frame.next === this.me); return
       case 'restored': this.#restored(); return
       case 'presence':
         if (frame.user_id === this.me) this.isQuiet = Boolean(frame.quiet)
@@ -294,15 +294,17 @@ export class State {
     }
   }
 
-  /** Somebody else signs in, or nobody. */
-  #clear() {
+  /**
+   * Somebody signs in or out. If the same user signs in again, their open chats stay open and load anew.
+   * @param {boolean} isSameUser
+   */
+  #clear(isSameUser) {
+    this.#restored()
+    if (!isSameUser) for (const each of [this.conversations, this.timelines]) each.clear()
+    for (const timeline of this.timelines.values()) timeline.isStale = true
     this.user = null
     this.hasList = false
-    this.cursor = this.since = undefined
-    this.recent.clear()
-    for (const each of [this.conversations, this.pending, this.presence, this.blocked, this.typing]) each.clear()
-    for (const timeline of this.timelines.values()) timeline.remove(0, Infinity)
-    this.timelines.clear()
+    for (const each of [this.pending, this.presence, this.blocked, this.typing]) each.clear()
   }
 
   /** @param {Frame} frame */

@@ -4,6 +4,7 @@ import { testWhatIsGone } from './devices/gone.js'
 import { testLoading } from './devices/loading.js'
 import { testPeople } from './devices/people.js'
 import { testSending } from './devices/sending.js'
+import { testSigningIn } from './devices/signing-in.js'
 import { testVisits } from './devices/visits.js'
 import { Cluster, skip } from './support/cluster.js'
 import { Device } from './support/devices.js'
@@ -27,7 +28,7 @@ suite('the devices of a real cluster', { skip }, () => {
   afterEach(() => Promise.all(devices.splice(0).map(({ roost }) => roost.close())))
   after(() => cluster?.stop())
 
-  for (const tests of [testWhatIsGone, testPeople, testSending, testClocks, testLoading, testVisits]) {
+  for (const tests of [testWhatIsGone, testPeople, testSending, testClocks, testLoading, testVisits, testSigningIn]) {
     tests({ device, group })
   }
 })
