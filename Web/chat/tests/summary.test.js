@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { speak } from '../language.js'
 import { nearMatch, withoutSigns } from '../text/excerpt.js'
-import { duration, summary } from '../text/summary.js'
+import { duration, speaker, summary } from '../text/summary.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))
@@ -44,4 +44,9 @@ test("the link to a group call gets its words in the reader's language", context
   const link = { type: 'text', text: '📹 https://meet.example/a', attachments: [] }
   assert.equal(summary({ ...link, meta: { group_call: true } }), '📹 Am Anruf teilnehmen: https://meet.example/a')
   assert.equal(summary(link), link.text)
+})
+
+test('the note about a reset link is not shown as written by its reader', () => {
+  assert.equal(speaker('self', { mine: true, meta: { reset_link: {} } }), '')
+  assert.equal(speaker('self', { mine: true }), 'You')
 })

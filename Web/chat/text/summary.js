@@ -126,8 +126,10 @@ export function handleOf({ username, about }) {
 export const statusOf = ({ status }) => [status?.emoji, status?.text].filter(Boolean).join(' ')
 
 /** Who said it, where that is not plain. */
-export const speaker = (type, { mine, sender, call }) =>
-  mine && !call ? t('You') : type === 'direct' ? '' : nameOf(sender)
+export function speaker(type, message) {
+  if (isResetNote(message)) return ''
+  return message.mine && !message.call ? t('You') : type === 'direct' ? '' : nameOf(message.sender)
+}
 
 /** Who said it, and where. */
 export const origin = ({ sender }, { type, title }) =>
