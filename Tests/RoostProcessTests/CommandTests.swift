@@ -134,6 +134,7 @@ extension ProcessSuite {
                 (77, "not_member", call + ["conversations/\(talk)"]),
                 (1, "unknown_conversation", call + ["conversations/\(newID())"]),
                 (1, "unknown_user", call + ["users?username=nobody"]),
+                (1, "unknown_user", call + ["users?username=太郎"]),
                 (1, "not_found", call + ["no/such/path"]),
                 (64, "--method", call + ["conversations", "--method", "brew"]),
                 (64, "--body", call + ["conversations", "--method", "post", "--body", "{"]),

@@ -42,6 +42,7 @@ struct CallCommand: AsyncParsableCommand {
             }
             target += (target.contains("?") ? "&" : "?") + String(format: "since=%.6f", min(time, 9e12))
         }
+        target = target.utf8.map { $0 < 0x80 ? String(UnicodeScalar($0)) : String(format: "%%%02X", $0) }.joined()
         guard target.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) else {
             throw Failure("--endpoint must be percent-encoded", .usage)
         }

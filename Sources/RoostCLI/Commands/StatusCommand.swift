@@ -124,7 +124,7 @@ enum StatusTable {
         let last = storage["scrub"]?["last_pass_at"]?.stringValue
         parts.append(
             "\(text(storage["scrub"]?["percent"])) % checked for damage"
-                + (last.map { ", the last check ended at \($0)" } ?? ""))
+                + (last.map { " in this round, and the round before ended at \($0)" } ?? ""))
         return parts.joined(separator: "; ")
     }
 
