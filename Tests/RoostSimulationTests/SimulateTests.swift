@@ -50,6 +50,13 @@ import Testing
         #expect(try Self.run(269_463_508, options).breaches.isEmpty)
     }
 
+    /// One link of a node begins to lose packets while TCP still holds back the frames of its other link.
+    @Test func aLinkIsBadUntilItsLostPacketsHaveArrived() throws {
+        var options = Self.short(.halfDead, seconds: 20)
+        options.nodes = 3...7
+        #expect(try Self.run(908_804_047, options).breaches.isEmpty)
+    }
+
     /// A founder confirms an entry, loses its disk and is back, all before the leader has synced its own copy.
     @Test func aFoundersLostDiskCountsWithWhatItConfirmed() throws {
         var options = Self.short(.mixed, seconds: 5)

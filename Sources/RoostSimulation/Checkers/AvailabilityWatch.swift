@@ -79,7 +79,8 @@ struct AvailabilityWatch {
         for node in cluster.nodeIDs {
             let views: [PartitionID: Node.ReplicaView] = cluster.onNode(node) { $0.replicaViews() } ?? [:]
             committed.merge(views.mapValues(\.commitIndex), uniquingKeysWith: max)
-            if absent.contains(node) || impaired.contains(node) { absentAt[node] = now }
+            let hasTwoBadLinks: Bool = harm.withBadLink.contains(node) && cluster.network.hasLingeringLoss(at: node)
+            if absent.contains(node) || impaired.contains(node) || hasTwoBadLinks { absentAt[node] = now }
             // Any other node really leads, even if it drains, leaves, or was started before the end of its fault.
             guard !still.contains(node), !harm.cutOff.contains(node) else { continue }
             for partition in cluster.onNode(node, { $0.ledPartitions() }) ?? [] { ledAt[partition] = now }

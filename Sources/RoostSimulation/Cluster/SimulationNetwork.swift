@@ -151,6 +151,17 @@ package final class SimulationNetwork: @unchecked Sendable {
         arrival.contains { ($0.side.node == node || $0.side.other == node) && $1 > executor.now + latency.upperBound }
     }
 
+    /// Whether a link of the node is still backed up, although it has no fault any more.
+    func hasLingeringLoss(at node: NodeID) -> Bool {
+        arrival.contains { lane, time in
+            let pair = Pair(lane.side.node, lane.side.other)
+            let hasFault =
+                losses[pair] != nil || cut.contains(pair) || pair.sides.contains { slow[$0] != nil || isBlocked($0) }
+            return (lane.side.node == node || lane.side.other == node) && time > executor.now + latency.upperBound
+                && !hasFault
+        }
+    }
+
     /// TCP waits 200 ms before it sends a packet again, and twice as long after each further loss.
     private func retransmissions(on side: Side) -> UInt64 {
         guard let percent = losses[Pair(side.node, side.other)] else { return 0 }

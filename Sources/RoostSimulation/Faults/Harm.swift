@@ -14,7 +14,7 @@ struct Harm {
     private(set) var cutOff: Set<NodeID> = []
     /// The nodes that crawl, or have more than one bad link. They may still lead, but cannot serve their clients in time.
     private(set) var impaired: Set<NodeID> = []
-    private var withBadLink: Set<NodeID> = []
+    private(set) var withBadLink: Set<NodeID> = []
 
     init(nodes: Set<NodeID>, tolerable: Int, changedAt: UInt64) {
         (self.nodes, self.tolerable, self.changedAt) = (nodes, tolerable, changedAt)
