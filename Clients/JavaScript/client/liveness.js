@@ -1,10 +1,4 @@
 /**
- * After giving up a dial, a session waits for this many frames, 10 s apart, before it rules out that the dial
- * replaces it. One is not enough, because a process that stood still reads old frames late.
- */
-const PROOFS = 3
-
-/**
  * Decides when a silent connection is pinged, when a spare one is dialled beside it, and when it is given up. See rule
  * 2.5 of docs/internals/sdk-behaviour.md. Times are milliseconds.
  */
@@ -22,8 +16,11 @@ export class Liveness {
   /** When the next spare is dialled, or the present one is dropped. */
   #spareDueAt = Infinity
   #movedAt = -Infinity
-  #missingProofs = 0
-  #proofDueAt = 0
+  /** The pong of a ping that is written from this time on proves that no abandoned dial has replaced the session. */
+  #proofDueAt = Infinity
+  #unansweredPings = 0
+  /** How many pongs are still to come up to that proof, or 0 if its ping is not written yet. */
+  #pongsUntilProof = 0
 
   /** @param {import('./timing.js').Timing} timing */
   constructor({ liveness, welcomeWithin }) {
@@ -37,6 +34,7 @@ export class Liveness {
    */
   dialled(failures, now) {
     this.heartbeat = null
+    this.#unansweredPings = this.#pongsUntilProof = 0
     this.#pingedAt = now + this.timing.pingAfter
     this.#spareDueAt = failures > this.timing.maxFailures ? Infinity : this.#pingedAt + this.#patience
   }
@@ -44,7 +42,6 @@ export class Liveness {
   /** @param {number} now @returns {boolean} whether a spare must be dropped */
   heard(now) {
     if (this.#pingedAt !== null) this.#setPatience(Math.max(this.#patience / 2, 2 * (now - this.#pingedAt)))
-    if (this.#missingProofs > 0 && now >= this.#proofDueAt) this.#expectProofs(this.#missingProofs - 1, now)
     return this.reset(now)
   }
 
@@ -70,18 +67,21 @@ export class Liveness {
   moved(now) {
     if (now < this.#movedAt + this.timing.calmAfter) this.#setPatience(2 * this.#patience)
     if (this.heartbeat === null) this.dialAbandoned(now)
+    this.#unansweredPings = this.#pongsUntilProof = 0
     this.#movedAt = now
     this.hasSpare = false
     this.reset(now)
   }
 
   /** @param {number} now */
-  dialAbandoned(now) { this.#expectProofs(PROOFS, now) }
-
-  /** @param {number} count @param {number} now */
-  #expectProofs(count, now) {
-    this.#missingProofs = count
+  dialAbandoned(now) {
     this.#proofDueAt = now + this.timing.welcomeWithin
+    this.#pongsUntilProof = 0
+  }
+
+  ponged() {
+    if (this.#unansweredPings > 0) this.#unansweredPings--
+    if (this.#pongsUntilProof > 0 && --this.#pongsUntilProof === 0) this.#proofDueAt = Infinity
   }
 
   /** @param {number} now */
@@ -91,15 +91,20 @@ export class Liveness {
     this.#spareDueAt = this.heartbeat === null ? Infinity : now + 125 * 2 ** this.spares
   }
 
-  /** Whether a dial that this client has given up may have replaced its session. */
+  /**
+   * Whether a dial that this client has given up may have replaced its session. Only a round trip rules that out,
+   * because a process that is slow or has stood still reads old frames late.
+   */
   mayHaveReplacedItself() {
-    return this.hasSpare || this.#missingProofs > 0
+    return this.hasSpare || this.#proofDueAt < Infinity
   }
 
   /** @param {'usual' | 'urgent'} kind @param {number} now @returns {boolean} whether a ping must be written */
   ping(kind, now) {
     this.#hangUpAt = Math.min(this.#hangUpAt, now + this.timing.pongWithin[kind])
     if (this.#pingedAt !== null) return false
+    this.#unansweredPings++
+    if (now >= this.#proofDueAt) this.#pongsUntilProof ||= this.#unansweredPings
     this.#pingedAt = now
     this.#spareDueAt = now + this.#patience
     return true
@@ -113,6 +118,7 @@ export class Liveness {
   /** @param {number} waitingSince when the oldest unanswered operation was written */
   dueAt(waitingSince) {
     if (this.#pingedAt !== null || this.heartbeat === null) return Math.min(this.#hangUpAt, this.#spareDueAt)
+    if (this.#heardAt >= this.#proofDueAt && this.#pongsUntilProof === 0) return this.#heardAt
     return Math.min(this.#heardAt + this.heartbeat, Math.max(waitingSince, this.#heardAt) + this.timing.pingAfter)
   }
 

@@ -260,7 +260,7 @@ export class Session {
     if (frame.n) this.outbox.deliveredAt = now
     switch (frame.op) {
       case 'welcome': return this.#welcomed(frame, now)
-      case 'pong': return
+      case 'pong': return this.#liveness.ponged()
       case 'token_expiring': return this.#renewal.begin(now + (frame.expires_in_ms ?? 0), now)
       case 'message': case 'changed': {
         const isNew = this.inbox.receive(/** @type {any} */ (frame))

@@ -13,9 +13,6 @@ CALM_AFTER = 15.0
 """A second move within this time suggests that the line is slow, rather than the nodes."""
 MAX_FAILURES = 4
 """After more failures in a row, a dial gets no spare, because that would only add load."""
-PROOFS = 3
-"""After giving up a dial, a session waits for this many frames, 10 s apart, before it rules out that the dial replaces
-it. One is not enough, because a process that stood still reads old frames late."""
 
 Step = Literal["ping", "dial_spare", "drop_spare", "hang_up"]
 
@@ -37,11 +34,16 @@ class Liveness:
         self._spare_due_at = math.inf
         """When the next spare is dialled, or the present one is dropped."""
         self._moved_at = -math.inf
-        self._missing_proofs, self._proof_due_at = 0, 0.0
+        self._proof_due_at = math.inf
+        """The pong of a ping written from this time on proves that no abandoned dial has replaced the session."""
+        self._unanswered_pings = 0
+        self._pongs_until_proof = 0
+        """How many pongs are still to come up to that proof, or 0 if its ping is not written yet."""
 
     def dialled(self, failures: int, now: float) -> None:
         """A dial counts like an operation and the ping after it."""
         self.heartbeat = None
+        self._unanswered_pings = self._pongs_until_proof = 0
         self._pinged_at = now + PING_AFTER
         self._spare_due_at = math.inf if failures > MAX_FAILURES else self._pinged_at + self._patience
 
@@ -49,8 +51,6 @@ class Liveness:
         """Returns whether a spare must be dropped."""
         if self._pinged_at is not None:
             self._set_patience(max(self._patience / 2, 2 * (now - self._pinged_at)))
-        if self._missing_proofs > 0 and now >= self._proof_due_at:
-            self._missing_proofs, self._proof_due_at = self._missing_proofs - 1, now + WELCOME_WITHIN
         self._heard_at = now
         return self.reset(now)
 
@@ -69,12 +69,19 @@ class Liveness:
             self._set_patience(2 * self._patience)
         if self.heartbeat is None:
             self.dial_abandoned(now)
+        self._unanswered_pings = self._pongs_until_proof = 0
         self._moved_at = self._heard_at = now
         self.has_spare = False
         self.reset(now)
 
     def dial_abandoned(self, now: float) -> None:
-        self._missing_proofs, self._proof_due_at = PROOFS, now + WELCOME_WITHIN
+        self._proof_due_at, self._pongs_until_proof = now + WELCOME_WITHIN, 0
+
+    def ponged(self) -> None:
+        if self._pongs_until_proof == 1:
+            self._proof_due_at = math.inf
+        self._unanswered_pings = max(0, self._unanswered_pings - 1)
+        self._pongs_until_proof = max(0, self._pongs_until_proof - 1)
 
     def spare_failed(self, now: float) -> None:
         self.dial_abandoned(now)
@@ -82,13 +89,18 @@ class Liveness:
         self._spare_due_at = math.inf if self.heartbeat is None else now + 0.125 * 2**self.spares
 
     def may_have_replaced_itself(self) -> bool:
-        """Whether a dial that this client has given up may have replaced its session."""
-        return self.has_spare or self._missing_proofs > 0
+        """Whether a dial that this client has given up may have replaced its session.
+
+        Only a round trip rules that out, because a process that is slow or has stood still reads old frames late.
+        """
+        return self.has_spare or self._proof_due_at < math.inf
 
     def due_at(self, waiting_since: float) -> float:
         """`waiting_since` is when the oldest unanswered operation was written."""
         if self._pinged_at is not None or self.heartbeat is None:
             return min(self._hang_up_at, self._spare_due_at)
+        if self._heard_at >= self._proof_due_at and self._pongs_until_proof == 0:
+            return self._heard_at
         return min(self._heard_at + self.heartbeat, max(waiting_since, self._heard_at) + PING_AFTER)
 
     def step(self, waiting_since: float, now: float) -> Step | None:
@@ -100,6 +112,9 @@ class Liveness:
             is_overdue = now >= self._heard_at + (self.heartbeat or 0)
             self._hang_up_at = now + (URGENT_PONG_WITHIN if is_overdue else PONG_WITHIN)
             self._pinged_at, self._spare_due_at = now, now + self._patience
+            self._unanswered_pings += 1
+            if now >= self._proof_due_at and self._pongs_until_proof == 0:
+                self._pongs_until_proof = self._unanswered_pings
             return "ping"
         if self.has_spare:
             self.spare_failed(now)

@@ -249,7 +249,7 @@ class Session:
             case "welcome":
                 self._welcomed(frame, now)
             case "pong":
-                pass
+                self._liveness.ponged()
             case "token_expiring":
                 self.renewal = Renewal(ends_at=now + frame.get("expires_in_ms", 0) / 1_000, due_at=now)
             case "message" | "changed":

@@ -438,6 +438,7 @@ package struct ConnectionMachine: Sendable {
             guard let conversation = try? APICoding.value(Conversation.self, of: json) else { break }
             inbox.clear(conversation.id, to: conversation.clearedTo)
             actions.append(.notify(.conversation(conversation)))
+        case .unknown(op: "pong"): liveness.ponged()
         case .tokenAccepted, .unknown: break
         }
     }

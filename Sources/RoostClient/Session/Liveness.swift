@@ -20,9 +20,6 @@ struct Liveness: Sendable {
     private static let calmAfter: UInt64 = 15_000
     private static let maxFailures: Int = 4
     private static let maxDialTime: UInt64 = 10_000
-    /// After giving up a dial, a session waits for this many frames, 10 s apart, before it rules out that the dial
-    /// replaces it. One is not enough, because a process that stood still reads old frames late.
-    private static let proofs: Int = 3
 
     private let pingInterval: UInt64?
     /// It is nil until the welcome.
@@ -38,14 +35,17 @@ struct Liveness: Sendable {
     /// How many spares were dialled since the connection fell silent.
     private(set) var spares: Int = 0
     private var movedAt: UInt64?
-    private var missingProofs: Int = 0
-    private var proofDueAt: UInt64 = 0
+    /// The pong of a ping that is written from this time on proves that no abandoned dial has replaced the session.
+    private var proofDueAt: UInt64 = .max
+    private var unansweredPings: Int = 0
+    /// How many pongs are still to come up to that proof, or 0 if its ping is not written yet.
+    private var pongsUntilProof: Int = 0
 
     init(pingInterval: UInt64?) { self.pingInterval = pingInterval }
 
     /// A dial counts like an operation and the ping after it. After many failures in a row, a spare would only add load.
     mutating func dialled(afterFailures failures: Int, now: UInt64) {
-        (heartbeat, pingedAt) = (nil, now + Self.pingAfter)
+        (heartbeat, pingedAt, unansweredPings, pongsUntilProof) = (nil, now + Self.pingAfter, 0, 0)
         spareDueAt = failures > Self.maxFailures ? .max : now + Self.pingAfter + patience
     }
 
@@ -54,13 +54,12 @@ struct Liveness: Sendable {
     /// Returns whether a spare must be dropped.
     mutating func heard(now: UInt64) -> Bool {
         if let pingedAt { setPatience(max(patience / 2, 2 * (now - min(now, pingedAt)))) }
-        if missingProofs > 0, now >= proofDueAt { expectProofs(missingProofs - 1, now: now) }
         return reset(now: now)
     }
 
     /// The connection has ended, or has answered. Returns whether a spare must be dropped.
     mutating func reset(now: UInt64) -> Bool {
-        if hasSpare { expectProofs(Self.proofs, now: now) }
+        if hasSpare { dialAbandoned(now: now) }
         defer { hasSpare = false }
         (heardAt, pingedAt, hangUpAt, spareDueAt, spares) = (now, nil, .max, .max, 0)
         return hasSpare
@@ -69,35 +68,46 @@ struct Liveness: Sendable {
     /// The spare has taken the connection's place.
     mutating func moved(now: UInt64) {
         if let movedAt, now < movedAt + Self.calmAfter { setPatience(2 * patience) }
-        if heartbeat == nil { expectProofs(Self.proofs, now: now) }
-        (movedAt, hasSpare) = (now, false)
+        if heartbeat == nil { dialAbandoned(now: now) }
+        (movedAt, hasSpare, unansweredPings, pongsUntilProof) = (now, false, 0, 0)
         _ = reset(now: now)
     }
 
     /// A dial that has timed out may still reach its node, unlike one that was refused at once.
     mutating func gaveUp(now: UInt64) {
-        if heartbeat == nil, let pingedAt, now >= pingedAt { expectProofs(Self.proofs, now: now) }
+        if heartbeat == nil, let pingedAt, now >= pingedAt { dialAbandoned(now: now) }
+    }
+
+    private mutating func dialAbandoned(now: UInt64) { (proofDueAt, pongsUntilProof) = (now + Self.maxDialTime, 0) }
+
+    mutating func ponged() {
+        if pongsUntilProof == 1 { proofDueAt = .max }
+        (unansweredPings, pongsUntilProof) = (max(0, unansweredPings - 1), max(0, pongsUntilProof - 1))
     }
 
     mutating func spareFailed(now: UInt64) {
-        expectProofs(Self.proofs, now: now)
+        dialAbandoned(now: now)
         (hasSpare, spareDueAt) = (false, heartbeat == nil ? .max : now + (125 << min(spares, 6)))
     }
 
-    /// Whether a dial that this client has given up may have replaced its session.
-    var mayHaveReplacedItself: Bool { hasSpare || missingProofs > 0 }
+    /// Whether a dial that this client has given up may have replaced its session. Only a round trip rules that out,
+    /// because a process that is slow or has stood still reads old frames late.
+    var mayHaveReplacedItself: Bool { hasSpare || proofDueAt < .max }
 
     /// Returns whether a ping must be written.
     mutating func ping(isUrgent: Bool, now: UInt64) -> Bool {
         hangUpAt = min(hangUpAt, now + (isUrgent ? Self.pongWithin.urgent : Self.pongWithin.usual))
         guard pingedAt == nil else { return false }
         (pingedAt, spareDueAt) = (now, now + patience)
+        unansweredPings += 1
+        if now >= proofDueAt, pongsUntilProof == 0 { pongsUntilProof = unansweredPings }
         return true
     }
 
     /// - Parameter waitingSince: when the oldest unanswered operation was written.
     func deadline(waitingSince: UInt64?) -> UInt64 {
         guard pingedAt == nil, let heartbeat else { return min(hangUpAt, spareDueAt) }
+        if heardAt >= proofDueAt, pongsUntilProof == 0 { return heardAt }
         let idle: UInt64 = heardAt + min(pingInterval ?? .max, heartbeat + Self.heartbeatMargin)
         return min(idle, waitingSince.map { max($0, heardAt) + Self.pingAfter } ?? .max)
     }
@@ -113,10 +123,6 @@ struct Liveness: Sendable {
         }
         spareFailed(now: now)
         return .dropSpare
-    }
-
-    private mutating func expectProofs(_ count: Int, now: UInt64) {
-        (missingProofs, proofDueAt) = (count, now + Self.maxDialTime)
     }
 
     private mutating func setPatience(_ wanted: UInt64) {
