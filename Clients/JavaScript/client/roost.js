@@ -24,6 +24,7 @@ import { teamOf } from './team.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
+  /** @type {Core} */
   #core
   #conversations
   #contacts
