@@ -147,19 +147,18 @@ package final class SimulationNetwork: @unchecked Sendable {
     package func lose(percent: UInt64, between a: NodeID, _ b: NodeID) { losses[Pair(a, b)] = percent }
 
     /// Whether frames from or to the node are still waiting for TCP to send them again.
-    func isBackedUp(at node: NodeID) -> Bool {
-        arrival.contains { ($0.side.node == node || $0.side.other == node) && $1 > executor.now + latency.upperBound }
-    }
+    func isBackedUp(at node: NodeID) -> Bool { !backedUpLinks(of: node).isEmpty }
 
     /// Whether a link of the node is still backed up, although it has no fault any more.
     func hasLingeringLoss(at node: NodeID) -> Bool {
-        arrival.contains { lane, time in
-            let pair = Pair(lane.side.node, lane.side.other)
-            let hasFault =
-                losses[pair] != nil || cut.contains(pair) || pair.sides.contains { slow[$0] != nil || isBlocked($0) }
-            return (lane.side.node == node || lane.side.other == node) && time > executor.now + latency.upperBound
-                && !hasFault
+        backedUpLinks(of: node).contains { pair in
+            losses[pair] == nil && !cut.contains(pair) && !pair.sides.contains { slow[$0] != nil || isBlocked($0) }
         }
+    }
+
+    private func backedUpLinks(of node: NodeID) -> [Pair] {
+        arrival.filter { ($0.side.node == node || $0.side.other == node) && $1 > executor.now + latency.upperBound }
+            .map { lane, _ in Pair(lane.side.node, lane.side.other) }
     }
 
     /// TCP waits 200 ms before it sends a packet again, and twice as long after each further loss.
