@@ -91,7 +91,8 @@ function entriesFor(person, redraw) {
     isAdmin && entry('person', t('Dismiss as admin'), { role: 'user' },
       t('{name} will be signed out, and will no longer manage the team.', { name })),
     !isAdmin && !guest && entry('group', t('Make guest'), { guest: true },
-      t('{name} will keep only their present chats, and lose their roles and invite links.', { name })),
+      t('{name} will keep only their present chats, and lose their roles and invite links.', { name }) + ' ' +
+      t('A group that has only guests left will have no owner.')),
     guest && entry('group', t('Make member'), { guest: false },
       t('{name} will find all people and open groups.', { name })),
     disabled ? entry('sent', t('Enable account'), { disabled: false })
