@@ -45,6 +45,8 @@ extension ProcessSuite {
             #expect(try await new.roost("node", "--id", new.nodes[0].id, exit: 78).contains("run it again"))
             try await new.roost("restore", "--from", place)
             #expect(try await new.roost("restore", "--from", place, exit: 73).contains("is not empty"))
+            let config = new.directory + "/cluster.json"
+            #expect(try await new.roost("restore", "--from", config, exit: 74).contains("give --from the directory"))
             let database = try #require(FileManager.default.contents(atPath: new.data(of: 0) + "/roost.db"))
             #expect(database.range(of: Data("digits.txt".utf8)) != nil)
             #expect(database.range(of: Data("regrettable".utf8)) == nil)

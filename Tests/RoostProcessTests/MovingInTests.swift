@@ -64,6 +64,7 @@ extension ProcessSuite {
                 let export = try await cluster.roost("export").split(separator: "\n")
                 #expect(export.count { $0.contains(#""record":"message""#) } == 13)
                 #expect(try await cluster.roost("import", cluster.directory + "/chat.txt", exit: 65).contains("--from"))
+                #expect(try await cluster.roost("import", cluster.directory, exit: 74).contains("--from"))
             }
         }
 

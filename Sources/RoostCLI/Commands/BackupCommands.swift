@@ -82,6 +82,9 @@ struct RestoreCommand: AsyncParsableCommand {
     @OptionGroup var config: ConfigOptions
 
     func run() async throws {
+        guard isFolder(from) != false else {
+            throw Failure("\(from) is a file: give --from the directory that roost backup wrote to", .ioError)
+        }
         let store = try place.store(at: from, for: "--from")
         let restore = try await Restore(from: store, number: backup)
         let name = "backup \(restore.manifest.number) of \(restore.manifest.moment)"

@@ -100,6 +100,8 @@ struct ImportCommand: AsyncParsableCommand {
         {
             if error.exitCode == 65, error.message.contains("line 1:") || !error.message.contains("line ") {
                 error.message += "\nif this is from WhatsApp, Telegram or Slack, say so with --from"
+            } else if isFolder(file) == true {
+                error.message += "\nname the file that roost export wrote, or say with --from which product made this"
             }
             throw error
         }

@@ -60,6 +60,8 @@ extension ExitCode {
     package static let unavailable = ExitCode(69)
     /// EX_CANTCREAT
     package static let cantCreate = ExitCode(73)
+    /// EX_IOERR
+    static let ioError = ExitCode(74)
     /// EX_NOPERM
     package static let noPermission = ExitCode(77)
     /// EX_CONFIG
