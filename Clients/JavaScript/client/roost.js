@@ -48,7 +48,9 @@ export class Roost extends Live {
     const store = options.store ?? (globalThis.indexedDB ? indexedDBStore(storeName(nodes)) : memoryStore())
     this.#core = new Core({ ...options, nodes, store }, world, {
       changed: conversation => this.#changed(conversation),
-      cleared: () => this.#chats.forEach((_, id) => this.#core.state.timelines.has(id) || this.#chats.delete(id)),
+      cleared: () => {
+        for (const id of this.#chats.keys()) if (!this.#core.state.timelines.has(id)) this.#chats.delete(id)
+      },
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt) => this.#statusChanged(status, retryAt),
       arrived: (message, conversation) => this.emit('message', message, conversation),
