@@ -29,7 +29,8 @@ package struct Accounts: Sendable {
             throw Problem.invalid(
                 "username must be 1 to \(UsernameRules.maxLength) characters, at most \(UsernameRules.maxBytes) bytes: "
                     + "visible letters and digits of one script, ASCII punctuation except ':', "
-                    + "single spaces in between; not a UUID"
+                    + "single spaces in between; not a UUID. "
+                    + "A right-to-left name must begin with a letter, and end with a letter or digit"
             )
         }
         try require(password, of: invite?.grant == .admin ? .admin : role, byOperator: byOperator)
