@@ -279,6 +279,18 @@ import Testing
         }
     }
 
+    @Test func aServerThatLeftTheLoginUnansweredIsNotDialledFirst() {
+        var harness = MachineHarness(canLogIn: true, hasToken: false)
+        let other = harness.machine.servers[1]
+        harness.feed(.start)
+        harness.feed(.silent(server: other))
+        #expect(harness.machine.servers.current == 0)
+        harness.feed(.silent(server: 0))
+        #expect(harness.feed(.loggedIn) == [.dial(server: other)])
+        harness.feed(.silent(server: other))
+        #expect(harness.machine.servers.current == other, "a dial that is under way keeps its server")
+    }
+
     @Test func silenceEndsAConnection() {
         var harness = MachineHarness()
         harness.open()

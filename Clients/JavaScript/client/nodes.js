@@ -76,6 +76,11 @@ export class Nodes {
     this.#preferred = this.#urls.indexOf(node)
   }
 
+  /** Makes the node that has answered last the current one. */
+  followRequests() {
+    this.#current = this.#preferred
+  }
+
   /** @param {number} places after the current one */
   after(places) {
     return this.#urls[(this.#current + places) % this.#urls.length]

@@ -110,6 +110,7 @@ export class Session {
     this.#phase = 'dialing'
     this.#until = now + this.timing.welcomeWithin
     this.#liveness.dialled(this.backoff.failures, now)
+    if (this.backoff.failures === 0) this.nodes.followRequests()
     this.#actions.push({ do: 'dial', node: this.nodes.current })
   }
 

@@ -105,3 +105,16 @@ test('the connected node is tried last under its other URL', () => {
     assert.deepEqual([0, 3].map(places => harness.session.nodes.after(places)), ['http://alias', 'http://a'])
   }
 })
+
+test('the first dial goes to the node that has answered a request, and a later one to the next node', () => {
+  const { session } = new Harness()
+  const [, answered, next] = session.nodes.all
+  const dialled = now => session.receive({ type: 'authorized' }, now).find(action => action.do === 'dial').node
+  session.receive({ type: 'start' }, 0)
+  session.nodes.prefer(answered)
+  assert.equal(dialled(0), answered)
+  session.receive({ type: 'closed' }, 0)
+  session.nodes.prefer(answered)
+  session.receive({ type: 'wake' }, 1_000)
+  assert.equal(dialled(1_000), next)
+})

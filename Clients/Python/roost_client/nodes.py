@@ -39,6 +39,10 @@ class Nodes:
     def prefer(self, node: str) -> None:
         self._preferred = self._urls.index(node)
 
+    def follow_requests(self) -> None:
+        """Makes the node that has answered last the current one."""
+        self._current = self._preferred
+
     def after(self, places: int) -> str:
         return self._urls[(self._current + places) % len(self._urls)]
 

@@ -102,6 +102,8 @@ class Session:
             self._phase = "dialing"
             self._until = now + WELCOME_WITHIN
             self._liveness.dialled(self._backoff.failures, now)
+            if self._backoff.failures == 0:
+                self.nodes.follow_requests()
             self._actions.append(Dial(self.nodes.current))
 
     def signed_out(self) -> None:

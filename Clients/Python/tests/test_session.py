@@ -180,6 +180,17 @@ def test_the_connected_node_is_tried_last_under_its_other_url() -> None:
     assert harness.session.nodes.all == [current, other, same]
 
 
+def test_only_the_first_dial_goes_to_the_node_that_has_answered_a_request() -> None:
+    harness = Harness()
+    _, answered, other = harness.session.nodes.all
+    harness.session.nodes.prefer(answered)
+    harness.happens({"start": True})
+    harness.happens({"closed": 1006})
+    harness.session.nodes.prefer(answered)
+    harness.happens({"wait": 1000})
+    assert harness.dialled == [answered, other]
+
+
 def started_with(seed: int) -> list[str]:
     return Harness(seed).session.nodes.all
 

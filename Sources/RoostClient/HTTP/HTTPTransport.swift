@@ -31,6 +31,8 @@ package struct HTTPTransport: Sendable {
     private var hedges: Bool
     /// The server that is asked first. All copies of a transport share it.
     private let preferred = Shared<ServerAddress?>(nil)
+    /// The server whose silence last let another one serve a request.
+    private let silent = Shared<ServerAddress?>(nil)
 
     private static let hedgeAfter: Duration = .seconds(3)
 
@@ -45,6 +47,9 @@ package struct HTTPTransport: Sendable {
 
     /// Asks this server first from now on.
     package func prefer(_ server: ServerAddress) { preferred.value.withLock { $0 = server } }
+
+    /// The server that has stayed silent since the last call, if there is one.
+    func takeSilent() -> ServerAddress? { silent.value.withLock { $0.take() } }
 
     /// With room and time for a file, at 16 KiB a second.
     package func forFile(of size: Int, type: String, onProgress: (@Sendable (Int) -> Void)? = nil) -> HTTPTransport {
@@ -111,6 +116,7 @@ package struct HTTPTransport: Sendable {
             }
             for try await case (let winner, let answer)? in group {
                 if answer.status < 500 { prefer(winner) }
+                if winner != server { silent.value.withLock { $0 = server } }
                 return answer
             }
             throw CancellationError()

@@ -48,6 +48,8 @@ package struct ConnectionMachine: Sendable {
         case servers(Int)
         /// This server is the connected node, perhaps under another URL.
         case sameNode(server: Int)
+        /// This server has left a request unanswered, so the dial that follows had better go to another.
+        case silent(server: Int)
         case wake
         case stop
     }
@@ -191,6 +193,8 @@ package struct ConnectionMachine: Sendable {
             watched.set(users)
             if isOpen { watched.write(random: &random, into: &actions) }
         case .sameNode(let server): servers.tryLast(server)
+        case .silent(let server):
+            if phase == .idle || phase == .loggingIn, servers.current == server { servers.next() }
         case .servers(let count): servers.grow(to: count, using: &random)
         case .read(let conversation, let seq, let line):
             let answer: UInt64? = inbox.openAnswer(in: conversation, line, at: clock.time(now: now))

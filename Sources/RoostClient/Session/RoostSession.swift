@@ -75,7 +75,15 @@ public actor RoostSession {
 
     func begin() {
         learn([], own: nil)
+        avoidSilentServer()
         feed(.start)
+    }
+
+    private func avoidSilentServer() {
+        guard let silent = client.transport.takeSilent(), let index = client.servers.firstIndex(of: silent) else {
+            return
+        }
+        feed(.silent(server: index))
     }
 
     func learn(_ nodes: [String], own: String?) {
@@ -245,6 +253,7 @@ public actor RoostSession {
         Task {
             do throws(RoostError) {
                 token = try await tokenSource(token)
+                avoidSilentServer()
                 feed(.loggedIn)
             } catch {
                 feed(.loginFailed(error))
