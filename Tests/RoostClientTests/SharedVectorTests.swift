@@ -144,7 +144,8 @@ import Testing
 
 /// Stands in for the socket, the clock and the consumer of a machine, and speaks the words of the vectors.
 private struct VectorPlayer {
-    var harness = MachineHarness(canLogIn: true)
+    /// The shared rules know no time-out for a send, and neither does `Messenger`.
+    var harness = MachineHarness(canLogIn: true) { $0.sendTimeout = 86_400_000 }
     private var done: [JSONValue] = []
     private var stored: [String: Int] = [:]
     private var dialledAt: UInt64 = 0

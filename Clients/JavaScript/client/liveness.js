@@ -6,6 +6,8 @@ export class Liveness {
   hasSpare = false
   /** How many spares were dialled since the connection fell silent. */
   spares = 0
+  /** When one connection after another falls silent, a long frame is probably in the way, and gets this extra time. */
+  slack = 0
   /** @type {number | null} null until the welcome */
   heartbeat = null
   #heardAt = 0
@@ -16,6 +18,9 @@ export class Liveness {
   /** When the next spare is dialled, or the present one is dropped. */
   #spareDueAt = Infinity
   #movedAt = -Infinity
+  /** How many silent connections were left since the last answer. */
+  #departures = 0
+  #leftAt = -Infinity
   /** The pong of a ping that is written from this time on proves that no abandoned dial has replaced the session. */
   #proofDueAt = Infinity
   #unansweredPings = 0
@@ -26,6 +31,22 @@ export class Liveness {
   constructor({ liveness, welcomeWithin }) {
     this.timing = { ...liveness, welcomeWithin }
     this.#patience = liveness.patience.least
+  }
+
+  /**
+   * The connection is given up for its silence.
+   * @param {number} now
+   */
+  left(now) {
+    if (this.heartbeat === null) return
+    const { least, most } = this.timing.slack
+    if (++this.#departures > 1) this.slack = Math.min(Math.max(2 * this.slack, least), most)
+    this.#leftAt = now
+  }
+
+  /** The node has answered a ping or an operation. */
+  answered() {
+    this.#departures = 0
   }
 
   /**
@@ -69,6 +90,7 @@ export class Liveness {
     if (this.heartbeat === null) this.dialAbandoned(now)
     this.#unansweredPings = this.#pongsUntilProof = 0
     this.#movedAt = now
+    this.left(now)
     this.hasSpare = false
     this.reset(now)
   }
@@ -80,6 +102,7 @@ export class Liveness {
   }
 
   ponged() {
+    this.answered()
     if (this.#unansweredPings > 0) this.#unansweredPings--
     if (this.#pongsUntilProof > 0 && --this.#pongsUntilProof === 0) this.#proofDueAt = Infinity
   }
@@ -101,12 +124,13 @@ export class Liveness {
 
   /** @param {'usual' | 'urgent'} kind @param {number} now @returns {boolean} whether a ping must be written */
   ping(kind, now) {
-    this.#hangUpAt = Math.min(this.#hangUpAt, now + this.timing.pongWithin[kind])
+    if (now > this.#leftAt + this.slack + this.timing.slack.lasts) this.slack = this.#departures = 0
+    this.#hangUpAt = Math.min(this.#hangUpAt, now + this.timing.pongWithin[kind] + this.slack)
     if (this.#pingedAt !== null) return false
     this.#unansweredPings++
     if (now >= this.#proofDueAt) this.#pongsUntilProof ||= this.#unansweredPings
     this.#pingedAt = now
-    this.#spareDueAt = now + this.#patience
+    this.#spareDueAt = now + this.#patience + this.slack
     return true
   }
 

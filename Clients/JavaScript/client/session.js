@@ -56,7 +56,11 @@ export class Session {
     const silentAt = this.#liveness.dueAt(this.outbox.waitingSince)
     if (this.#phase !== 'online') return Math.min(this.#until, this.#phase === 'dialing' ? silentAt : Infinity)
     const due = [this.inbox, this.#standing, this.#renewal].map(({ dueAt }) => dueAt)
-    return Math.min(silentAt, this.outbox.releaseAt, this.outbox.answerDueAt, ...due)
+    return Math.min(silentAt, this.outbox.releaseAt, this.#answerDueAt, ...due)
+  }
+
+  get #answerDueAt() {
+    return this.outbox.answerDueAt + this.#liveness.slack
   }
 
   /** @param {Event} event @param {number} now milliseconds @returns {Action[]} */
@@ -230,12 +234,13 @@ export class Session {
     if (this.#phase === 'waiting' && now >= this.#until) return this.#authorize(false)
     if (this.#phase === 'dialing' && now >= this.#until) return this.#hangUp(now)
     if (this.#phase !== 'online' && this.#phase !== 'dialing') return
-    if (now >= this.outbox.answerDueAt) return this.#hangUp(now)
-    switch (this.#liveness.step(this.outbox.waitingSince, now)) {
+    switch (now >= this.#answerDueAt ? 'hangUp' : this.#liveness.step(this.outbox.waitingSince, now)) {
       case 'ping': return this.#tell({ op: 'ping' })
       case 'dialSpare': return this.#actions.push({ do: 'dialSpare', node: this.nodes.after(this.#liveness.spares) })
       case 'dropSpare': return this.#actions.push({ do: 'dropSpare' })
-      case 'hangUp': return this.#hangUp(now)
+      case 'hangUp':
+        this.#liveness.left(now)
+        return this.#hangUp(now)
     }
   }
 
@@ -276,7 +281,10 @@ export class Session {
       case 'reload':
         if (frame.n) this.inbox.receiveUpdate(/** @type {any} */ (frame))
         break
-      case 'accepted': this.outbox.remove(frame.id); break
+      case 'accepted':
+        this.#liveness.answered()
+        this.outbox.remove(frame.id)
+        break
       case 'error':
         if (this.#phase === 'dialing') {
           this.#toldToWait = frame.retry_after_ms ?? 0

@@ -22,6 +22,8 @@ export const timing = {
     pongWithin: { usual: 20_000, urgent: 5_000 },
     /** A second move within this time suggests that the line is slow, rather than the nodes. */
     calmAfter: 15_000,
+    /** The extra time for a long frame. It ends if no connection has been left for `lasts` beyond that time. */
+    slack: { least: 15_000, most: 120_000, lasts: 60_000 },
     /** After more failures in a row, a dial gets no spare, because that would only add load. */
     maxFailures: 4,
   },

@@ -11,6 +11,8 @@ PONG_WITHIN, URGENT_PONG_WITHIN = 20.0, 5.0
 """A connection is given up so long after a ping. The shorter time is for one whose heartbeat is overdue."""
 CALM_AFTER = 15.0
 """A second move within this time suggests that the line is slow, rather than the nodes."""
+LEAST_SLACK, MOST_SLACK, SLACK_LASTS = 15.0, 120.0, 60.0
+"""The extra time for a long frame. It ends if no connection has been left for `SLACK_LASTS` beyond that time."""
 MAX_FAILURES = 4
 """After more failures in a row, a dial gets no spare, because that would only add load."""
 
@@ -24,6 +26,8 @@ class Liveness:
         self.has_spare = False
         self.spares = 0
         """How many spares were dialled since the connection fell silent."""
+        self.slack = 0.0
+        """When one connection after another falls silent, a long frame is probably in the way, and gets this time."""
         self.heartbeat: float | None = None
         """None until the welcome."""
         self._heard_at = 0.0
@@ -33,12 +37,26 @@ class Liveness:
         """How long a ping may be unanswered before a spare is dialled. It grows on a slow line."""
         self._spare_due_at = math.inf
         """When the next spare is dialled, or the present one is dropped."""
-        self._moved_at = -math.inf
+        self._moved_at = self._left_at = -math.inf
+        self._departures = 0
+        """How many silent connections were left since the last answer."""
         self._proof_due_at = math.inf
         """The pong of a ping written from this time on proves that no abandoned dial has replaced the session."""
         self._unanswered_pings = 0
         self._pongs_until_proof = 0
         """How many pongs are still to come up to that proof, or 0 if its ping is not written yet."""
+
+    def left(self, now: float) -> None:
+        """The connection is given up for its silence."""
+        if self.heartbeat is None:
+            return
+        self._departures, self._left_at = self._departures + 1, now
+        if self._departures > 1:
+            self.slack = min(max(2 * self.slack, LEAST_SLACK), MOST_SLACK)
+
+    def answered(self) -> None:
+        """The node has answered a ping or an operation."""
+        self._departures = 0
 
     def dialled(self, failures: int, now: float) -> None:
         """A dial counts like an operation and the ping after it."""
@@ -71,6 +89,7 @@ class Liveness:
             self.dial_abandoned(now)
         self._unanswered_pings = self._pongs_until_proof = 0
         self._moved_at = self._heard_at = now
+        self.left(now)
         self.has_spare = False
         self.reset(now)
 
@@ -78,6 +97,7 @@ class Liveness:
         self._proof_due_at, self._pongs_until_proof = now + WELCOME_WITHIN, 0
 
     def ponged(self) -> None:
+        self.answered()
         if self._pongs_until_proof == 1:
             self._proof_due_at = math.inf
         self._unanswered_pings = max(0, self._unanswered_pings - 1)
@@ -110,8 +130,10 @@ class Liveness:
             return "hang_up"
         if self._pinged_at is None:
             is_overdue = now >= self._heard_at + (self.heartbeat or 0)
-            self._hang_up_at = now + (URGENT_PONG_WITHIN if is_overdue else PONG_WITHIN)
-            self._pinged_at, self._spare_due_at = now, now + self._patience
+            if now > self._left_at + self.slack + SLACK_LASTS:
+                self.slack, self._departures = 0.0, 0
+            self._hang_up_at = now + (URGENT_PONG_WITHIN if is_overdue else PONG_WITHIN) + self.slack
+            self._pinged_at, self._spare_due_at = now, now + self._patience + self.slack
             self._unanswered_pings += 1
             if now >= self._proof_due_at and self._pongs_until_proof == 0:
                 self._pongs_until_proof = self._unanswered_pings

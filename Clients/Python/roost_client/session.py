@@ -71,8 +71,12 @@ class Session:
         silent_at = self._liveness.due_at(self.outbox.waiting_since)
         if self._phase != "online":
             return min(self._until, silent_at if self._phase == "dialing" else math.inf)
-        times = silent_at, self.inbox.due_at, self.outbox.release_at, self.outbox.answer_due_at
+        times = silent_at, self.inbox.due_at, self.outbox.release_at, self._answer_due_at
         return min(*times, self.renewal.due_at, *self._kept_due.values())
+
+    @property
+    def _answer_due_at(self) -> float:
+        return self.outbox.answer_due_at + self._liveness.slack
 
     def act(self, now: float) -> list[Action]:
         """What to do now."""
@@ -188,10 +192,10 @@ class Session:
             return
         if self._phase == "waiting":
             self._authorize(refused=False)
-        elif (self._phase == "dialing" and now >= self._until) or now >= self.outbox.answer_due_at:
+        elif self._phase == "dialing" and now >= self._until:
             self._hang_up(now)
         else:
-            match self._liveness.step(self.outbox.waiting_since, now):
+            match "hang_up" if now >= self._answer_due_at else self._liveness.step(self.outbox.waiting_since, now):
                 case "ping":
                     self.tell({"op": "ping"})
                 case "dial_spare":
@@ -199,6 +203,7 @@ class Session:
                 case "drop_spare":
                     self._actions.append(DropSpare())
                 case "hang_up":
+                    self._liveness.left(now)
                     self._hang_up(now)
 
     def spare_failed(self, now: float) -> None:
@@ -279,6 +284,8 @@ class Session:
             case "error" if "id" not in frame and not frame.get("retryable") and self.outbox.suspect(frame, now):
                 pass
             case op:
+                if op == "accepted":
+                    self._liveness.answered()
                 if op == "accepted" and "conversation_id" in frame and "seq" in frame:
                     self.inbox.note(frame["conversation_id"], frame["seq"])
                 if op in ("accepted", "error") and "id" in frame:

@@ -399,6 +399,7 @@ package struct ConnectionMachine: Sendable {
                 answers.halt(MessagePlace(message.conversation, change.target), .deleted, into: &actions)
             }
         case .accepted(let accepted):
+            liveness.answered()
             if let send = outbox.accepted(accepted, into: &actions) {
                 inbox.accepted(send, as: accepted)
                 known.note(accepted.seq, in: accepted.conversation, alias: send.target)

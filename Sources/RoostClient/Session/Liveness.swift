@@ -18,6 +18,8 @@ struct Liveness: Sendable {
     private static let heartbeatMargin: UInt64 = 2_000
     /// A second move within this time suggests that the line is slow, rather than the nodes.
     private static let calmAfter: UInt64 = 15_000
+    /// The extra time for a long frame. It ends if no connection has been left for `lasts` beyond that time.
+    private static let slackTimes: (least: UInt64, most: UInt64, lasts: UInt64) = (15_000, 120_000, 60_000)
     private static let maxFailures: Int = 4
     private static let maxDialTime: UInt64 = 10_000
 
@@ -35,6 +37,11 @@ struct Liveness: Sendable {
     /// How many spares were dialled since the connection fell silent.
     private(set) var spares: Int = 0
     private var movedAt: UInt64?
+    /// How many silent connections were left since the last answer.
+    private var departures: Int = 0
+    private var leftAt: UInt64 = 0
+    /// When one connection after another falls silent, a long frame is probably in the way, and gets this extra time.
+    private var slack: UInt64 = 0
     /// The pong of a ping that is written from this time on proves that no abandoned dial has replaced the session.
     private var proofDueAt: UInt64 = .max
     private var unansweredPings: Int = 0
@@ -42,6 +49,15 @@ struct Liveness: Sendable {
     private var pongsUntilProof: Int = 0
 
     init(pingInterval: UInt64?) { self.pingInterval = pingInterval }
+
+    /// The node has answered a ping or an operation.
+    mutating func answered() { departures = 0 }
+
+    private mutating func left(now: UInt64) {
+        guard heartbeat != nil else { return }
+        (departures, leftAt) = (departures + 1, now)
+        if departures > 1 { slack = min(max(2 * slack, Self.slackTimes.least), Self.slackTimes.most) }
+    }
 
     /// A dial counts like an operation and the ping after it. After many failures in a row, a spare would only add load.
     mutating func dialled(afterFailures failures: Int, now: UInt64) {
@@ -69,6 +85,7 @@ struct Liveness: Sendable {
     mutating func moved(now: UInt64) {
         if let movedAt, now < movedAt + Self.calmAfter { setPatience(2 * patience) }
         if heartbeat == nil { dialAbandoned(now: now) }
+        left(now: now)
         (movedAt, hasSpare, unansweredPings, pongsUntilProof) = (now, false, 0, 0)
         _ = reset(now: now)
     }
@@ -81,6 +98,7 @@ struct Liveness: Sendable {
     private mutating func dialAbandoned(now: UInt64) { (proofDueAt, pongsUntilProof) = (now + Self.maxDialTime, 0) }
 
     mutating func ponged() {
+        answered()
         if pongsUntilProof == 1 { proofDueAt = .max }
         (unansweredPings, pongsUntilProof) = (max(0, unansweredPings - 1), max(0, pongsUntilProof - 1))
     }
@@ -96,9 +114,10 @@ struct Liveness: Sendable {
 
     /// Returns whether a ping must be written.
     mutating func ping(isUrgent: Bool, now: UInt64) -> Bool {
-        hangUpAt = min(hangUpAt, now + (isUrgent ? Self.pongWithin.urgent : Self.pongWithin.usual))
+        if now > leftAt + slack + Self.slackTimes.lasts { (slack, departures) = (0, 0) }
+        hangUpAt = min(hangUpAt, now + (isUrgent ? Self.pongWithin.urgent : Self.pongWithin.usual) + slack)
         guard pingedAt == nil else { return false }
-        (pingedAt, spareDueAt) = (now, now + patience)
+        (pingedAt, spareDueAt) = (now, now + patience + slack)
         unansweredPings += 1
         if now >= proofDueAt, pongsUntilProof == 0 { pongsUntilProof = unansweredPings }
         return true
@@ -114,7 +133,10 @@ struct Liveness: Sendable {
 
     mutating func step(waitingSince: UInt64?, now: UInt64) -> Step? {
         guard now >= deadline(waitingSince: waitingSince) else { return nil }
-        if now >= hangUpAt { return .hangUp }
+        if now >= hangUpAt {
+            left(now: now)
+            return .hangUp
+        }
         if pingedAt == nil, ping(isUrgent: now >= heardAt + (heartbeat ?? 0), now: now) { return .ping }
         guard hasSpare else {
             (hasSpare, spares) = (true, spares + 1)
