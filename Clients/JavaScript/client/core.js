@@ -117,7 +117,9 @@ export class Core {
     // Without a connection there may be no token now: what is stored is shown all the same.
     const token = await this.account.token().catch(() => undefined)
     if (token === null) throw new RoostError('unauthorized', 'nobody is signed in')
-    if (token) this.apply([{ op: 'me', user: await this.account.recognise(this.http, token) }])
+    const user = token && await this.account.recognise(this.http, token)
+    // If this user is shown already, their profile may be newer than what was just read from the store.
+    if (user && user.user_id !== this.state.me) this.apply([{ op: 'me', user }])
     await restore(this)
     if (!this.isWanted) throw new RoostError('closed', 'the client was closed')
     await this.join()

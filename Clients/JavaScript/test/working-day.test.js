@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { memoryStore } from '../client.js'
 import { signUp, until } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
 
@@ -26,6 +27,28 @@ describe('a working day, with real nodes', { skip, timeout: 600_000 }, () => {
   after(async () => {
     await Promise.all(clients.map(client => client.close()))
     await cluster?.stop()
+  })
+
+  test('a second connect() that reads the store slowly does not bring back an older profile', async () => {
+    const store = memoryStore()
+    let hold = null
+    async function read(table, from, to) {
+      const records = await store.read(table, from, to)
+      if (from === 'user') await hold?.()
+      return records
+    }
+    const client = await signUp(cluster.urls, 'dora', { store: { ...store, read } })
+    clients.push(client)
+    const reached = new Promise(reach => { hold = () => new Promise(reach) })
+    const slow = client.connect()
+    const release = await reached
+    hold = null
+    await client.connect()
+    await until(client, () => client.me.maxFileBytes)
+    await client.settings()
+    release()
+    await slow
+    assert.ok(client.me.maxFileBytes)
   })
 
   test('others see a status and a pause come and end by themselves, and so does a second device', async () => {
