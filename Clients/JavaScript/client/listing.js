@@ -35,13 +35,14 @@ export class Listing {
 
   /**
    * Brings all that this device has stored up to date.
+   * @param {string[]} stored the ids of its conversations
    * @param {() => boolean} isCurrent whether the session that it was begun for still lasts
    */
-  async refresh(isCurrent) {
+  async refresh(stored, isCurrent) {
     const { catalog, people, state } = this.#core
     const since = state.cursor === undefined ? undefined : state.since
-    const { first, cursor, removed, isWhole } = await this.#loadPages(since)
-      .catch(error => (since && error.status === 400 ? this.#loadPages() : Promise.reject(error)))
+    const { first, cursor, removed, isWhole } = await this.#loadPages(stored, since)
+      .catch(error => (since && error.status === 400 ? this.#loadPages(stored) : Promise.reject(error)))
     for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
     const listed = [...state.conversations.values()].filter(({ left }) => !left)
     const named = listed.filter(({ name }) => !name || !this.#core.isLean)
@@ -91,12 +92,12 @@ export class Listing {
 
   /**
    * Loads all changes, or as much of the whole list as this device knows.
-   * @param {string} [since] @returns {Promise<Listed>}
+   * @param {string[]} stored @param {string} [since] @returns {Promise<Listed>}
    */
-  async #loadPages(since) {
+  async #loadPages(stored, since) {
     const { conversations, cursor: known } = this.#core.state
     const hasLeft = (/** @type {string} */ id) => Number(conversations.get(id)?.left ?? false)
-    const unseen = new Set(conversations.keys())
+    const unseen = new Set(stored)
     const first = await this.#loadPage(null, known === undefined, since)
     const isWhole = !hasOnlyChanges(first, since)
     const gone = new Set()
@@ -105,7 +106,7 @@ export class Listing {
       for (const { id } of page.conversations) unseen.delete(id)
       for (const id of page.removed ?? []) if (conversations.has(id)) gone.add(id)
       if (!page.next_cursor || (isWhole && (pages === MAX_PAGES || [...unseen].every(hasLeft)))) break
-      if (pages === MAX_PAGES) return this.#loadPages()
+      if (pages === MAX_PAGES) return this.#loadPages(stored)
       page = await this.#loadPage(page.next_cursor, known === undefined, isWhole ? undefined : since)
     }
     const removed = isWhole ? [...unseen].sort((a, b) => hasLeft(a) - hasLeft(b)).slice(0, MAX_UNLISTED) : [...gone]

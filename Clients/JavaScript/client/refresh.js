@@ -13,12 +13,14 @@ const RETRY_WITHIN = 5_000
 export async function refresh(core, isCurrent, isAgain) {
   const { environment, state } = core
   for (let delay = isAgain && state.cursor !== undefined ? REFRESH_WITHIN : 0; ; delay = RETRY_WITHIN) {
-    await environment.pause(environment.random() * delay)
+    if (delay) await environment.pause(environment.random() * delay)
     if (!isCurrent()) return
+    // Conversations that the session brings from now on are up to date, so no page is loaded to find them.
+    const stored = [...state.conversations.keys()]
     try {
       await core.account.renewDaily(core.http)
       const forgetMarks = repeatMarks(core)
-      await Promise.all([core.listing.refresh(isCurrent), core.blocks.load(), loadProfile(core)])
+      await Promise.all([core.listing.refresh(stored, isCurrent), core.blocks.load(), loadProfile(core)])
       if (isCurrent()) forgetMarks()
       return
     } catch {

@@ -154,3 +154,26 @@ suite('a device that returns', () => {
     assert.deepEqual(frames.filter(({ op }) => op === 'subscribe').map(({ presence }) => presence.length), [3])
   })
 })
+
+test('a new device loads no further page to find a conversation that its session has brought', async context => {
+  const cluster = new FakeCluster()
+  const [ann, bob] = [cluster.user('ann'), cluster.user('bob')]
+  const { log } = cluster.conversations.get(cluster.conversation('a', [ann.id, bob.id]))
+  log.push({ op: 'message', id: 'm1', conversation_id: 'a', seq: 1, sender_id: ann.id, content: 'hi', sent_at: 1 })
+  const brought = () => until(roost.conversations(), list => list.get('a'))
+  const pages = []
+  const fetch = async (url, options) => {
+    if (!url.includes('/conversations?')) return cluster.fetch(url, options)
+    if (url.includes('pinned')) return Response.json({ conversations: [], next_cursor: null })
+    pages.push(url)
+    await brought()
+    return Response.json({ conversations: [], next_cursor: 'on', state: 's1' })
+  }
+  const store = memoryStore()
+  // The device is busy, so its timers are later than the session's frames.
+  const roost = new Roost({ ...bob.options, store }, cluster.world({ fetch, pause: brought }))
+  context.after(() => roost.close())
+  await roost.connect()
+  await eventually(async () => (await store.read('account', 'list', 'list'))[0]?.[1].since === 's1')
+  assert.equal(pages.length, 1)
+})
