@@ -19,6 +19,18 @@ extension KeptNode {
         await #expect(throws: HarnessError.self) { try await greetUna() }
         try await call("DELETE", "/admin/users/ria/link")
         try await greetUna()
+        try await checkQuietHours()
+    }
+
+    /// Sam is quiet from Monday 18:00 to Tuesday 08:00 in Tokyo, which is from 09:00 to 23:00 on Monday in UTC.
+    private func checkQuietHours() async throws {
+        let before = Date.now
+        let quiet = try await call("GET", "/api/me", as: "sam").json["quiet"]
+        let expected: [JSON] = [before, .now].map {
+            let time = Calendar(identifier: .gregorian).dateComponents(in: .gmt, from: $0)
+            return .bool(time.weekday == 2 && (9..<23).contains(time.hour ?? 0))
+        }
+        #expect(expected.contains(quiet))
     }
 
     /// Returns what `carryOnWithPrograms` needs, as JSON.
