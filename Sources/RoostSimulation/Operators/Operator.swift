@@ -94,13 +94,16 @@ final class Operator: @unchecked Sendable {
         }
     }
 
+    /// A node that has left and then lost its disk waits for a cluster, so the operator has to switch it off.
+    private func isBlank(_ node: NodeID) -> Bool { cluster.onNode(node) { $0.knownRing == nil } == true }
+
     /// Acts on what the ring says. Returns true when the last change has just ended.
     func follow() -> Bool {
         guard !named.isEmpty else { return false }
         let rings: [Ring] = cluster.nodeIDs.compactMap { id in cluster.onNode(id) { $0.knownRing } ?? nil }
         guard let ring = rings.max(by: { $0.version < $1.version }) else { return false }
         cluster.wantedReplication = ring.replication.map(Int.init) ?? cluster.configuration.replication
-        for node in ring.removed where removed.remove(node) != nil {
+        for node in ring.removed where removed.remove(node) != nil || isBlank(node) {
             cluster.kill(node)
             cluster.gone(node)
         }
