@@ -21,7 +21,7 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
   const messages = page.messages.flatMap(({ excerpt, ...found }) => core.state.upToDate([found], asked)
     .filter(message => !message.deleted && core.views.isThere(message))
     // An edit may have overtaken the answer.
-    .map(message => ({ ...core.views.message(message), ...(message.content === found.content && { excerpt }) })))
+    .map(message => ({ ...core.views.handOut(message), ...(message.content === found.content && { excerpt }) })))
   return { messages, cursor: page.next_cursor ?? null, incomplete: page.incomplete }
 }
 
@@ -34,7 +34,7 @@ export async function selected({ catalog, state, views }, id, which, { cursor, l
   const size = Math.min(limit, 100)
   const page = await catalog.messages(id, { [which]: 'true', before: cursor ?? null, size })
   // A change may have overtaken the answer, and a node of version 1.0 answers with all messages.
-  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.message(each))
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.handOut(each))
     .filter(({ pinned, attachments }) => (which === 'pinned' ? pinned : attachments.length > 0))
   return { messages, cursor: page[size - 1]?.seq ?? null }
 }
@@ -51,7 +51,7 @@ export async function fetchMessages({ catalog, state, views }, id, seqs) {
   while (wanted.length) found.push(...await catalog.messages(id, { seqs: wanted.splice(0, SEQS_PER_REQUEST).join() }))
   if (found.length) await catalog.know(id)
   return state.upToDate(found, asked).filter(each => !each.deleted && views.isThere(each))
-    .sort((one, other) => one.seq - other.seq).map(each => views.message(each))
+    .sort((one, other) => one.seq - other.seq).map(each => views.handOut(each))
 }
 
 /** So many of a conversation's latest messages are searched for replies whose root is missing. */
@@ -69,7 +69,7 @@ export async function repliesWithoutRoot({ catalog, state, views }, id) {
   const shown = views.timeline(id)
   const unsure = latest.filter(({ thread }) => !shown.some(({ seq }) => seq === thread)).slice(0, MAX_THREADS)
   const roots = unsure.length ? await catalog.messages(id, { seqs: unsure.map(({ thread }) => thread).join() }) : []
-  return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => views.message(reply))
+  return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => views.handOut(reply))
 }
 
 /**
@@ -83,7 +83,7 @@ export async function mentioning({ catalog, state, views }, id, thread, { after,
   const line = { thread: thread ?? null, main: state.hasThreads && !thread ? 'true' : null }
   const page = await catalog.messages(id, { mentions: 'true', ...place, ...line, size })
   // A change may have overtaken the answer, and nodes before version 1.2 answer with all messages.
-  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.message(each))
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.handOut(each))
   return { messages: messages.filter(each => each.mentionsMe && !each.mine), cursor: page[size - 1]?.seq ?? null }
 }
 

@@ -180,3 +180,41 @@ test('a copy from before the end of a stream, which comes with its acceptance, d
   assert.deepEqual(texts(chat), ['Once'])
   assert.deepEqual((await store.read('messages', '', '~')).map(([, { content }]) => content), ['Once'])
 })
+
+suite('a copy that the application got before the session brought its message', () => {
+  /** Bob has fetched the first of two messages. `deliver` brings one with these fields, and waits until it is heard. */
+  async function fetched(context) {
+    const { roost, id, log, cluster } = await scene(context, 2)
+    const events = []
+    roost.on('edited', ({ seq, text, editedAt }) => events.push(['edited', seq, text, editedAt]))
+    roost.on('gone', ({ from, to }) => events.push(['gone', from, to]))
+    await roost.fetchMessages(id, [1])
+    const deliver = async (...changes) => {
+      const heard = new Promise(resolve => roost.on('message', ({ seq }) => seq === 2 && resolve()))
+      for (const session of cluster.sessions) {
+        for (const index of [0, 1]) session.tell({ ...log[index], ...changes[index], n: index + 1 })
+      }
+      await heard
+    }
+    return { events, deliver }
+  }
+  const edit = { revision: 3, content: 'public', edited_at: 5 }
+
+  test('is told of an edit, and a message of which it has no copy is not', async context => {
+    const { events, deliver } = await fetched(context)
+    await deliver(edit, edit)
+    assert.deepEqual(events, [['edited', 1, 'public', 5_000]])
+  })
+
+  test('is told of a deletion', async context => {
+    const { events, deliver } = await fetched(context)
+    await deliver({ revision: 3, content: null, deleted: true })
+    assert.deepEqual(events, [['gone', 1, 1]])
+  })
+
+  test('is told nothing if it is up to date', async context => {
+    const { events, deliver } = await fetched(context)
+    await deliver()
+    assert.deepEqual(events, [])
+  })
+})
