@@ -51,7 +51,7 @@ package enum UsernameRules {
             if scalar == "\u{307}", seen.last?.properties.isSoftDotted == true { continue }
             seen.append(scalar)
         }
-        let mapped = String(seen).precomposedStringWithCompatibilityMapping
+        let mapped = UsernameSigns.replaced(in: String(seen)).precomposedStringWithCompatibilityMapping
         return mapped.utf8.count <= maxBytes ? mapped : nil
     }
 
