@@ -214,6 +214,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/handed-out.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/handed-out.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/hearing.js"
         };
         return (struct web_file){"Clients/JavaScript/client/hearing.js", bytes, sizeof bytes};

@@ -6,6 +6,7 @@ import { inBackground } from './environment.js'
 import { RoostError } from './errors.js'
 import { Expiry } from './expiry.js'
 import { Files } from './files.js'
+import { HandedOut } from './handed-out.js'
 import { Http } from './http.js'
 import { Leader } from './leader.js'
 import { Listing } from './listing.js'
@@ -80,10 +81,9 @@ export class Core {
     this.http = new Http(this.nodes, this.account, environment)
     this.clock = new Clock(this)
     /** @type {State} */
-    this.state = new State(this.clock.date, gone => {
-      this.files.forget()
-      owner.outdated('gone', gone)
-    }, edit => owner.outdated('edited', this.views.edit(edit)), pinned => owner.outdated('pinned', pinned))
+    this.state = new State(this.clock.date, gone => this.handedOut.gone(gone), edit => this.handedOut.edited(edit),
+      pinned => owner.outdated('pinned', pinned))
+    this.handedOut = new HandedOut(this)
     this.state.hasEvents = options.events ?? false
     this.state.hasThreads = options.threads ?? false
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed(), user => this.#keepPerson(user))
@@ -211,6 +211,7 @@ export class Core {
       if (conversation) this.expiry.watch(conversation)
       for (const hear of this.listeners) hear(frame)
       this.rosters.hear(frame)
+      this.handedOut.hear(frame)
       if (frame.op === 'welcome') this.maxFrame = frame.max_frame ?? Infinity
       if (frame.op === 'clock') this.expiry.plan()
       if (frame.op === 'cleared') this.owner.cleared()

@@ -18,11 +18,9 @@ export class Recent {
   #parts = new Map()
   /** @type {Map<string, Change>} changes whose `updated` frames have yet to come, by their own seqs */
   #changes = new Map()
-  /** @type {Map<string, number>} when each copy that a request has given to the application was last edited, or 0 */
-  #handedOut = new Map()
 
   clear() {
-    for (const map of [this.#messages, this.#parts, this.#changes, this.#handedOut]) map.clear()
+    for (const map of [this.#messages, this.#parts, this.#changes]) map.clear()
   }
 
   /** @param {MessageRecord} message @param {boolean} isNew it came as a message, and not as an update */
@@ -85,30 +83,8 @@ export class Recent {
   takeChanges(id, seq) {
     const due = [...this.#changes].filter(([, { conversation_id, target }]) =>
       conversation_id === id && target === (seq ?? target))
-    for (const [key, { target }] of due) {
-      this.#changes.delete(key)
-      this.#handedOut.delete(`${id}/${target}`)
-    }
+    for (const [key] of due) this.#changes.delete(key)
     return due.map(([, change]) => change)
-  }
-
-  /** @param {MessageRecord} message */
-  addHandedOut(message) {
-    keep(this.#handedOut, keyOf(message), message.edited_at ?? 0)
-  }
-
-  /**
-   * A session that catches up brings a message as it is by then, and no `changed` frame follows. This returns the
-   * change that has outdated the application's copy, if any, and forgets that copy.
-   * @param {MessageRecord} message @returns {Change | undefined}
-   */
-  takeMissedChange(message) {
-    const { conversation_id, seq: target, deleted, type, content, edited_at = 0, done } = message
-    const editedAt = this.#handedOut.get(keyOf(message))
-    if (editedAt === undefined) return
-    this.#handedOut.delete(keyOf(message))
-    if (deleted) return { kind: 'delete', conversation_id, target }
-    if (edited_at > editedAt) return { kind: 'edit', conversation_id, target, type, content, sent_at: edited_at, done }
   }
 
   /** @param {ConversationRecord} part a copy without members */

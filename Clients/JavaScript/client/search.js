@@ -21,7 +21,7 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
   const messages = page.messages.flatMap(({ excerpt, ...found }) => core.state.upToDate([found], asked)
     .filter(message => !message.deleted && core.views.isThere(message))
     // An edit may have overtaken the answer.
-    .map(message => ({ ...core.views.handOut(message), ...(message.content === found.content && { excerpt }) })))
+    .map(message => ({ ...core.handedOut.add(message), ...(message.content === found.content && { excerpt }) })))
   return { messages, cursor: page.next_cursor ?? null, incomplete: page.incomplete }
 }
 
@@ -30,11 +30,11 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
  * @param {import('./core.js').Core} core @param {string} id @param {'pinned' | 'files'} which
  * @param {import('../client').PageOptions} options @returns {Promise<import('../client').MessagePage>}
  */
-export async function selected({ catalog, state, views }, id, which, { cursor, limit = 50 } = {}) {
+export async function selected({ catalog, handedOut, state, views }, id, which, { cursor, limit = 50 } = {}) {
   const size = Math.min(limit, 100)
   const page = await catalog.messages(id, { [which]: 'true', before: cursor ?? null, size })
   // A change may have overtaken the answer, and a node of version 1.0 answers with all messages.
-  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.handOut(each))
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => handedOut.add(each))
     .filter(({ pinned, attachments }) => (which === 'pinned' ? pinned : attachments.length > 0))
   return { messages, cursor: page[size - 1]?.seq ?? null }
 }
@@ -45,13 +45,13 @@ const SEQS_PER_REQUEST = 50
  * The messages with these seqs that are still there, oldest first.
  * @param {import('./core.js').Core} core @param {string} id @param {number[]} seqs
  */
-export async function fetchMessages({ catalog, state, views }, id, seqs) {
+export async function fetchMessages({ catalog, handedOut, state, views }, id, seqs) {
   const [wanted, asked] = [[...new Set(seqs)], state.recent.heard]
   const found = []
   while (wanted.length) found.push(...await catalog.messages(id, { seqs: wanted.splice(0, SEQS_PER_REQUEST).join() }))
   if (found.length) await catalog.know(id)
   return state.upToDate(found, asked).filter(each => !each.deleted && views.isThere(each))
-    .sort((one, other) => one.seq - other.seq).map(each => views.handOut(each))
+    .sort((one, other) => one.seq - other.seq).map(each => handedOut.add(each))
 }
 
 /** So many of a conversation's latest messages are searched for replies whose root is missing. */
@@ -62,14 +62,14 @@ const MAX_THREADS = 20
  * The latest reply of each thread that the main line does not lead to, newest first.
  * @param {import('./core.js').Core} core @param {string} id @returns {Promise<import('../client').Message[]>}
  */
-export async function repliesWithoutRoot({ catalog, state, views }, id) {
+export async function repliesWithoutRoot({ catalog, handedOut, state, views }, id) {
   const replies = state.upToDate(await catalog.messages(id, { size: LATEST }))
     .filter(each => each.thread && !each.deleted && views.isThere(each)).sort((one, other) => other.seq - one.seq)
   const latest = replies.filter((reply, index) => replies.findIndex(({ thread }) => thread === reply.thread) === index)
   const shown = views.timeline(id)
   const unsure = latest.filter(({ thread }) => !shown.some(({ seq }) => seq === thread)).slice(0, MAX_THREADS)
   const roots = unsure.length ? await catalog.messages(id, { seqs: unsure.map(({ thread }) => thread).join() }) : []
-  return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => views.handOut(reply))
+  return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => handedOut.add(reply))
 }
 
 /**
@@ -77,13 +77,13 @@ export async function repliesWithoutRoot({ catalog, state, views }, id) {
  * @param {import('./core.js').Core} core @param {string} id @param {number | undefined} thread
  * @param {import('../client').MentionOptions} options @returns {Promise<import('../client').MessagePage>}
  */
-export async function mentioning({ catalog, state, views }, id, thread, { after, cursor, limit = 50 } = {}) {
+export async function mentioning({ catalog, handedOut, state, views }, id, thread, { after, cursor, limit = 50 } = {}) {
   const size = Math.min(limit, 100)
   const place = { [after === undefined ? 'before' : 'after']: cursor ?? after ?? null }
   const line = { thread: thread ?? null, main: state.hasThreads && !thread ? 'true' : null }
   const page = await catalog.messages(id, { mentions: 'true', ...place, ...line, size })
   // A change may have overtaken the answer, and nodes before version 1.2 answer with all messages.
-  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.handOut(each))
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => handedOut.add(each))
   return { messages: messages.filter(each => each.mentionsMe && !each.mine), cursor: page[size - 1]?.seq ?? null }
 }
 

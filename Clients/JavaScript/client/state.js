@@ -165,8 +165,6 @@ export class State {
     // A session that catches up brings a message already pinned, and no change follows.
     if (message.pinned) this.onPinned({ conversationId: id, seq: message.seq, pinned: true })
     this.timelines.get(id)?.add(message)
-    const missed = this.recent.takeMissedChange(message)
-    if (missed) this.#announce(missed)
     if (this.typing.has(id)) this.typing.set(id, (this.typing.get(id) ?? []).filter(user => user !== sender))
     return this.#update(id, known => watching(conversations.withMessage(known, message, this.me), message, this.me))
   }

@@ -150,15 +150,6 @@ export class Views {
       messageOf(record, sender, this.state, { state: 'sent', mentioned }))
   }
 
-  /**
-   * Returns a message that no live object keeps up to date. The application is told when its copy becomes outdated.
-   * @param {import('./wire').MessageRecord} record @returns {Message}
-   */
-  handOut(record) {
-    this.state.recent.addHandedOut(record)
-    return this.message(record)
-  }
-
   /** @param {import('./wire').Change} change @returns {import('../client').Edited} */
   edit({ conversation_id: conversationId, target: seq, type, content, sent_at, done }) {
     const editedAt = milliseconds(sent_at) ?? 0

@@ -196,7 +196,7 @@ suite('a copy that the application got before the session brought its message', 
       }
       await heard
     }
-    return { events, deliver }
+    return { roost, id, log, cluster, events, deliver }
   }
   const edit = { revision: 3, content: 'public', edited_at: 5 }
 
@@ -210,6 +210,27 @@ suite('a copy that the application got before the session brought its message', 
     const { events, deliver } = await fetched(context)
     await deliver({ revision: 3, content: null, deleted: true })
     assert.deepEqual(events, [['gone', 1, 1]])
+  })
+
+  test('is told of an edit even if a later request has returned the new text', async context => {
+    const { roost, id, log, events, deliver } = await fetched(context)
+    Object.assign(log[0], edit)
+    assert.equal((await roost.fetchMessages(id, [1]))[0].text, 'public')
+    await deliver()
+    assert.deepEqual(events, [['edited', 1, 'public', 5_000]])
+  })
+
+  test('is told once of the changes that a reload has replaced', async context => {
+    const { roost, id, log, cluster, events } = await fetched(context)
+    await roost.fetchMessages(id, [2])
+    Object.assign(log[0], edit)
+    log.push({ op: 'changed', kind: 'delete', conversation_id: id, seq: 3, target: 2 })
+    for (const session of cluster.sessions) {
+      for (const n of [1, 2]) session.tell({ op: 'reload', conversation_id: id, epoch: n, n })
+    }
+    await eventually(() => events.length >= 2)
+    await roost.fetchMessages(id, [1])
+    assert.deepEqual(events, [['edited', 1, 'public', 5_000], ['gone', 2, 2]])
   })
 
   test('is told nothing if it is up to date', async context => {
