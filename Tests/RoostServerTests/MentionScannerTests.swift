@@ -44,6 +44,17 @@ import Testing
         #expect(found == [4, 3])
     }
 
+    @Test(arguments: [
+        ("@ジョン スミス", [2]), ("@ジョン・スミスさん", [2]), ("@ジョンさん", [1]), ("@ジョン・レノン", []), ("@علیرضا", [4]),
+        ("@علی\u{200c}رضا", [4]), ("@علی\u{200c}اکبر", []), ("@Marcel.la", [5]), ("@ג'ון", [6]),
+    ])
+    func aSignInANameMayBeWrittenEitherWay(text: String, expected: [Int]) {
+        let scanner = MentionScanner(text)
+        let names = [("ジョン", 1), ("ジョン・スミス", 2), ("علی", 3), ("علی\u{200c}رضا", 4), ("Marcel·la", 5), ("ג׳ון", 6)]
+        let outsiders = scanner.fullNames.filter { $0 == "ジョン・レノン" }
+        #expect(scanner.mentioned(usernames: names, displayNames: [], outsiders: outsiders) == expected)
+    }
+
     @Test func aWordEndsWhereAUsernameCould() {
         #expect(MentionScanner("@Ann.Lee's (@bo)").words == ["ann.lee", "bo"])
     }

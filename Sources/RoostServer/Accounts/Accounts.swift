@@ -29,7 +29,7 @@ package struct Accounts: Sendable {
             throw Problem.invalid(
                 "username must be 1 to \(UsernameRules.maxLength) characters, at most \(UsernameRules.maxBytes) bytes: "
                     + "visible letters and digits of one script, ASCII punctuation except ':', "
-                    + "single spaces in between; not a UUID. "
+                    + "single spaces or the script's own separators in between; not a UUID. "
                     + "A right-to-left name must begin with a letter, and end with a letter or digit"
             )
         }

@@ -97,6 +97,7 @@ package enum UsernameRules {
         let oneKindOfDigits = #"(?!.*\p{bc=EN}.*\p{bc=AN}|.*\p{bc=AN}.*\p{bc=EN})"#
         let rightToLeft =
             #"\#(oneKindOfDigits)[\#(letter)](?:\#(inner)[\#(letter)\p{bc=EN}\p{bc=AN}])?\p{bc=NSM}*"#
-        return #"[^\#(letter)\p{bc=AN}]*|\#(rightToLeft)"#
+        // An apostrophe after a Hebrew letter is a geresh, which is part of that letter.
+        return #"[^\#(letter)\p{bc=AN}]*|\#(rightToLeft)(?:(?<=\p{sc=Hebr})')?"#
     }()
 }

@@ -15,12 +15,12 @@ enum UsernameSigns {
         // Joiners choose the shapes of Persian letters, and of Indic ones beside a virama (RFC 5892, appendix A).
         (#"(?<=[\p{scx=Arab}\p{ccc=9}])[\x{200C}\x{200D}]|\x{200D}(?=\p{ccc=9})"#, ""),
         // Japanese and Chinese separate the parts of a name with a dot, and Tibetan its syllables.
-        (between(#"[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\x{30FC}]"#, #"[\x{30FB}\x{B7}]"#), " "),
-        (between(#"\p{sc=Tibt}"#, #"\x{F0B}"#), " "),
+        (#"(?<=\p{sc=Tibt})\x{F0B}(?= |\z)"#, ""),
+        (#"[\x{30FB}\x{2027}\x{F0B}]|(?<=\p{sc=Han})\x{B7}|\x{B7}(?=\p{sc=Han})"#, " "),
         // Catalan has a dot between two l.
         (between("l", #"\x{B7}"#), "."),
         // Phones write a curly apostrophe, and Hebrew has its own apostrophe, quotation mark and hyphen.
-        (#"\x{2019}|(?<=\p{sc=Hebr})\x{5F3}"#, "'"),
+        (#"[\x{2018}\x{2019}]|(?<=\p{sc=Hebr})\x{5F3}"#, "'"),
         (between(#"\p{sc=Hebr}"#, #"\x{5F4}"#), "\""),
         (between(#"\p{sc=Hebr}"#, #"\x{5BE}"#), "-"),
     ].compactMap { pattern, standIn in (try? NSRegularExpression(pattern: pattern)).map { ($0, standIn) } }

@@ -64,21 +64,19 @@ struct MentionScanner: Sendable {
     }
 
     private static func fullName(at text: Text) -> String? {
-        let words = text.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
+        let words = text.split(maxSplits: 1, omittingEmptySubsequences: false) { " ・‧·".unicodeScalars.contains($0) }
         let initials = words.compactMap(\.first?.properties).filter { $0.isAlphabetic && !$0.isLowercase }
         guard initials.count == 2 else { return nil }
         let end = words[1].prefix { $0.isLetterOrDigit || $0.isCombining }.endIndex
         return String(String.UnicodeScalarView(text[..<end]))
     }
 
-    /// Neither case, width nor the shape of an apostrophe makes a difference between names.
+    /// Neither case, width nor the shape of a sign such as an apostrophe makes a difference between names.
     private static func folded(_ name: String) -> Text {
         if name.utf8.allSatisfy({ $0 < 0x80 }) { return Text(name.lowercased().unicodeScalars) }
         let lowercased = name.precomposedStringWithCompatibilityMapping.uppercased().lowercased()
-        return Text(
-            lowercased.precomposedStringWithCompatibilityMapping.unicodeScalars.map { scalar -> Unicode.Scalar in
-                scalar == "’" || scalar == "ʼ" ? "'" : scalar
-            })
+        let plain = UsernameSigns.replaced(in: lowercased).precomposedStringWithCompatibilityMapping
+        return Text(plain.unicodeScalars.map { $0 == "ʼ" ? "'" : $0 })
     }
 
     /// An @ within a word or a path is part of that, as in an e-mail address.

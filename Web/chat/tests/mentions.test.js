@@ -24,6 +24,18 @@ test('a typed name mentions, in any script, case and width', () => {
   assert.deepEqual(mentioned('@ann/@bob @ann\n@all'), ['ann', 'bob', 'all'])
 })
 
+test('a sign in a name may be written either way', () => {
+  const names = ['ジョン', 'ジョン・スミス', 'علی', 'علی\u200cرضا', 'Marcel·la', 'ג׳ון']
+  for (const [text, ...expected] of [
+    ['@ジョン スミス', 1], ['@ジョン・スミスさん', 1], ['@ジョンさん', 0], ['@علیرضا', 3], ['@علی\u200cرضا', 3],
+    ['@علی\u200cاکبر'], ['@Marcel.la', 4], ["@ג'ון", 5],
+  ]) assert.deepEqual(mentionsIn(text, names.map(name => person(name))), expected.map(index => names[index]), text)
+  for (const name of ['Marcel·la', 'בן־דוד', 'علی\u200cاکبر']) {
+    const shorter = ['Marcel', 'בן', 'علی'].map(each => person(each))
+    assert.deepEqual(unreachedIn(`@${name} hi`, shorter), [{ word: name, start: 0 }])
+  }
+})
+
 test('longer words, code, links and e-mail addresses mention nobody', () => {
   for (const text of [
     '@bobby', '@allen', '@bob.jones', '@bob_2', '@Иванов', 'ann@bob', 'иван@bob', '田中@bob.jp',

@@ -8,18 +8,30 @@ const LONGEST_NAME = 512
 const SIGN = new RegExp(String.raw`(?<![\p{L}\p{M}\p{N}@＠](?<!${UNSPACED})|\w[_+-]|\w\.\w+/)[@＠]`, 'gu')
 /** `@ann` is meant in `@ann.` and `@annさん`, but not in `@anna`, `@ann.lee`, `@ann/app` or `@ann@example.org`. */
 const GOES_ON = new RegExp(String.raw`^(?:\p{M}|[._@/-]?(?!${UNSPACED})[\p{L}\p{N}])`, 'u')
+const WORD = /^\p{L}(?:[._@/·・‧\u05be\u05f3\u05f4\u0f0b\u200c\u200d-]?[\p{L}\p{M}\p{N}])*/u
 /** @type {Record<string, string>} Letters that do not decompose, and what people type for them. */
 const STAND_INS = {
   ł: 'l', đ: 'd', ð: 'd', ø: 'o', ħ: 'h', æ: 'ae', œ: 'oe', þ: 'th', '\u06cc': '\u064a', '\u06a9': '\u0643',
 }
 const ENDS_UNSPACED = new RegExp(`${UNSPACED}$`, 'u')
+/** The signs that languages need in names, and what people type for them. Nodes have the same in `UsernameSigns`. */
+const SIGNS_IN_NAMES = /** @type {const} */ ([
+  [/(?<=[\p{scx=Arab}\p{M}])[\u200c\u200d]|\u200d(?=\p{M})|\u0f0b(?= |$)/gu, ''],
+  [/[・‧\u0f0b]|(?<=\p{sc=Han})·|·(?=\p{sc=Han})/gu, ' '],
+  [/(?<=l)·/g, '.'],
+  [/[‘’ʼ\u05f3]/g, "'"],
+  [/\u05f4/g, '"'],
+  [/\u05be/g, '-'],
+])
 
 /**
- * A name as it is compared: neither case, width nor the shape of an apostrophe makes a difference.
+ * A name as it is compared: neither case, width nor the shape of a sign such as an apostrophe makes a difference.
  * @param {string} name
  */
-export const fold = name => name.normalize('NFKC').toUpperCase().toLowerCase().replace(/ς/g, 'σ')
-  .replace(/[’ʼ]/g, "'").normalize('NFKC')
+export function fold(name) {
+  const lowercased = name.normalize('NFKC').toUpperCase().toLowerCase().replace(/ς/g, 'σ')
+  return SIGNS_IN_NAMES.reduce((text, [sign, standIn]) => text.replace(sign, standIn), lowercased).normalize('NFKC')
+}
 
 /**
  * A name as it is searched: accents and vowel marks make no difference either, nor does an @ in front.
@@ -43,7 +55,7 @@ export function beginsNameOf(text, { name, username }) {
  * @param {string} text
  */
 export const wordsBehindSigns = text => [...text.matchAll(SIGN)].slice(0, MAX_SIGNS).flatMap(({ index: start = 0 }) => {
-  const [word] = /^\p{L}(?:[._@/-]?[\p{L}\p{M}\p{N}])*/u.exec(text.slice(start + 1, start + LONGEST_NAME)) ?? []
+  const [word] = WORD.exec(text.slice(start + 1, start + LONGEST_NAME)) ?? []
   return word && !/[@/]/.test(word) ? { word, start } : []
 })
 
@@ -80,7 +92,7 @@ function nameAtStart(text, names) {
     // Folding changes lengths: ß becomes ss.
     let length = fold(text.slice(0, name.length)) === name ? name.length : 1
     while (length < text.length && fold(text.slice(0, length)) !== name) length++
-    const rest = text.slice(length)
+    const rest = folded.slice(name.length)
     if (!GOES_ON.test(rest) || (ENDS_UNSPACED.test(name) && /^\p{L}/u.test(rest))) return length
   }
   return 0
