@@ -24,4 +24,20 @@ import Testing
         #expect(world.run(30_000) { administrator.follow() })
         #expect(world.cluster.nodeIDs == ["node-1", "node-2", "node-3"])
     }
+
+    @Test func aChangeIsNotOverWhileAPartitionWithoutALeaderLacksCopies() throws {
+        let world = try World(seed: 1, nodes: 4, partitions: 1)
+        let administrator = Operator(cluster: world.cluster, seed: 1)
+        var damage = DamageBook(cluster: world.cluster)
+        try #require(try administrator.give(.join, "node-1", damage: &damage))
+        try #require(world.run(60_000) { world.cluster.isSettled })
+        world.run(1_000)
+
+        let holders = try #require(world.cluster.disks().values.first).wanted
+        for node in holders { world.cluster.kill(node) }
+        try world.cluster.wipe(holders[0])
+        for node in holders { try world.cluster.start(node) }
+        let isOver = world.run(60_000) { administrator.follow() }
+        #expect(isOver && world.cluster.disks().values.first?.lost == [])
+    }
 }

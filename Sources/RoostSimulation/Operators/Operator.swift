@@ -97,6 +97,9 @@ final class Operator: @unchecked Sendable {
     /// A node that has left and then lost its disk waits for a cluster, so the operator has to switch it off.
     private func isBlank(_ node: NodeID) -> Bool { cluster.onNode(node) { $0.knownRing == nil } == true }
 
+    /// Only a leader reports replicas that are still to be filled, so a partition without one looks settled.
+    private var hasAllCopies: Bool { cluster.disks().values.allSatisfy(\.lost.isEmpty) }
+
     /// Acts on what the ring says. Returns true when the last change has just ended.
     func follow() -> Bool {
         guard !named.isEmpty else { return false }
@@ -108,7 +111,9 @@ final class Operator: @unchecked Sendable {
             cluster.gone(node)
         }
         doubts = doubts.filter { $0.value > cluster.executor.now }
-        guard doubts.isEmpty, ring.active == cluster.nodeIDs.sorted(), cluster.isSettled else { return false }
+        guard doubts.isEmpty, ring.active == cluster.nodeIDs.sorted(), cluster.isSettled, hasAllCopies else {
+            return false
+        }
         cluster.note("over: all commands")
         (named, removed, cluster.isChanging) = ([], [], false)
         let copies: Int = min(cluster.wantedReplication, cluster.nodeIDs.count)
