@@ -85,19 +85,26 @@ enum RingProgress {
     }
 
     private static func look(at node: String, _ options: AdminOptions) async throws -> (String, Bool) {
-        var states: [String] = []
-        var awaited: Set<String> = []
-        var moving = 0
-        var replicas = 0
+        var answers: [(cluster: JSONValue, partitions: JSONValue)] = []
         // Each leader knows of its own partitions only; the node that goes may be gone.
         for url in try options.urls() {
-            guard
-                let (cluster, partitions) = try? await options.with(
-                    urls: [url],
-                    { client in
-                        (try await client.get("/admin/cluster"), try await client.get("/admin/partitions"))
-                    })
-            else { continue }
+            let answer = try? await options.with(urls: [url]) { client in
+                (try await client.get("/admin/cluster"), try await client.get("/admin/partitions"))
+            }
+            if let answer { answers.append(answer) }
+        }
+        return progress(of: node, in: answers)
+    }
+
+    static func progress(of node: String, in answers: [(cluster: JSONValue, partitions: JSONValue)]) -> (
+        line: String, isDone: Bool
+    ) {
+        var states: [String] = []
+        var awaited: Set<String> = []
+        // Nobody reports on a partition without a leader. The node that goes may know no leaders at all.
+        var moving = answers.map { $0.cluster["leaderless_partitions"]?.arrayValue?.count ?? 0 }.min() ?? 0
+        var replicas = 0
+        for (cluster, partitions) in answers {
             let members = cluster["ring"]?["members"]?.arrayValue ?? []
             let own = members.first { $0["id"]?.stringValue == node }
             states.append(own?["state"]?.stringValue ?? "removed")
