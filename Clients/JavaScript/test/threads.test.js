@@ -147,6 +147,8 @@ suite('threads and polls on a node', { skip }, () => {
     const thread = await hers.thread(root.seq)
     await thread.send('Two and two?')
     await until(thread, ({ messages }) => messages[1]?.text === 'Four' && !messages[1].streaming)
+    // The root's count comes in a frame of its own, which may follow the reply.
+    await until(thread, ({ replies }) => replies?.count >= 2)
     assert.deepEqual([texts(hers), thread.replies.count], [['root'], 2])
   })
 
