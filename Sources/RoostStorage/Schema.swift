@@ -54,6 +54,9 @@ enum Schema {
             for part in [messagesAboveMarks, choiceTimes, frozenTotals, teams, scheduledMessages] {
                 try db.execute(sql: part)
             }
+            // `names` lacks the parts of names after a non-joiner.
+            try db.execute(
+                sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
         return migrator
     }

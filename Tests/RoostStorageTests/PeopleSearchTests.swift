@@ -26,7 +26,8 @@ import Testing
         ("trinidad", "Pablo Diego José Francisco de Trinidad"), ("@bob", "bob"), ("o’brien", "Pat O'Brien"),
         ("soren", "Søren"), ("ışık", "Işık"), ("lukasz", "Łukasz"), ("dang", "Đặng"), ("דוד", "דָּוִד"),
         ("smith john", "John F. Smith"), ("j.", "j.smith"), ("--", "---"), ("حسن", "أحمد الحسن"),
-        ("أحمد حسن", "أحمد الحسن"), ("לוי", "דוד הלוי"),
+        ("أحمد حسن", "أحمد الحسن"), ("לוי", "דוד הלוי"), ("رضا", "علی\u{200c}رضا"), ("علی رضا", "علی\u{200c}رضا"),
+        ("علیرضا", "علی\u{200c}رضا"), ("علی\u{200c}رضا", "علیرضا"), ("علی\u{200c}رضا", "علی رضا"),
     ])
     func byAnyPartOfEitherName(query: String, name: String) throws {
         let store = try store([(name, nil), ("other", "Some Body"), ("u2", name)])

@@ -12,12 +12,18 @@ enum SearchKey {
 
     static func keys(of account: AccountRecord) -> Set<String> {
         guard !account.isDeleted else { return [] }
-        let keys = [account.username, account.profile.name].compactMap(\.self).flatMap(keys(of:))
+        let keys = [account.username, account.profile.name].compactMap(\.self).flatMap(spellings).flatMap(keys(of:))
         return Set(keys.map { shelf(disabled: account.disabled) + $0 } + [listKey(of: account)].compactMap(\.self))
     }
 
     /// What stands before each key. Disabled accounts are filed apart, so that they crowd nobody out of a search.
     static func shelf(disabled: Bool) -> String { disabled ? "\u{1}" : "" }
+
+    /// Persian has a non-joiner between the parts of a name, where people also type a space or nothing.
+    static func spellings(of name: String) -> [String] {
+        let parts = name.unicodeScalars.split(separator: "\u{200c}").map(String.init)
+        return parts.count > 1 ? [name, parts.joined(separator: " ")] : [name]
+    }
 
     private static func keys(of name: String) -> [String] {
         let words = SearchWords.of(name)
@@ -80,13 +86,23 @@ extension SQLiteStore {
     package func users(
         partition: PartitionID, named text: String, disabled: Bool = false, limit: Int
     ) throws(StoreError) -> [UserID] {
+        var found: [UserID] = []
+        for spelling in SearchKey.spellings(of: text) {
+            found = try users(partition: partition, spelled: spelling, disabled: disabled, after: found, limit: limit)
+        }
+        return found
+    }
+
+    private func users(
+        partition: PartitionID, spelled text: String, disabled: Bool, after found: [UserID], limit: Int
+    ) throws(StoreError) -> [UserID] {
         let (terms, shelf) = (SearchPattern(text).terms, SearchKey.shelf(disabled: disabled))
         let inARow = shelf + (terms.isEmpty ? SearchKey.shortened(text) : SearchKey.beginning(Array(terms.joined())))
         // The longest is likely the rarest.
         let apart: [[String]] = terms.map { SearchKey.beginnings(ofTerm: $0).map { shelf + $0 } }
             .sorted { $0[0].utf8.count > $1[0].utf8.count }
         return try readSnapshot { db in
-            var users: [UserID] = []
+            var users = found
             func find(_ key: String, with others: ArraySlice<[String]>) throws {
                 let rows = try db.rows(
                     "SELECT user FROM names WHERE partition = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?",

@@ -47,7 +47,9 @@ export const searchable = name => fold(name).normalize('NFD')
  */
 export function beginsNameOf(text, { name, username }) {
   const spaced = (/** @type {string} */ words) => ` ${searchable(words).replace(/[\s._:-]/g, ' ')}`
-  return [name, username].some(each => spaced(each).includes(spaced(text)))
+  // Persian has a non-joiner between the parts of a name, where people also type a space or nothing.
+  const spellings = (/** @type {string} */ words) => [words, words.replaceAll('\u200c', ' ')].map(spaced)
+  return [name, username].flatMap(spellings).some(each => spellings(text).some(begun => each.includes(begun)))
 }
 
 /**
