@@ -67,8 +67,8 @@ class Team(contextlib.ExitStack):
         assert any(line.startswith("cluster test ready") for line in process.stdout), (directory / "log").read_text()
         self.key = succeed("POST", self.admin + "/apikeys", {"name": "tests", "scope": "write"})["key"]
 
-    def user(self, name):
-        username = f"u{uuid.uuid4().hex[:8]}"
+    def user(self, name, username=None):
+        username = username or f"u{uuid.uuid4().hex[:8]}"
         succeed("POST", self.urls[0] + "/api/register", {"username": username, "password": PASSWORD})
         user = User(self, username)
         user.call("PUT", "/me", {"name": name})

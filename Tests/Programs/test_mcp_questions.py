@@ -154,6 +154,13 @@ def test_the_name_of_an_outsider_mentions_no_member(team, ann, bob, group):
     assert "Others have such a name" in agent.use("search_messages", **{"from": bob.username})["left_out"]
 
 
+def test_the_username_of_an_outsider_mentions_no_member(team, ann, bob, group):
+    name, agent = f"{bob.username.title()} Park", Agent(ann, scope="write")
+    team.user("Somebody Else", username=name)
+    until(lambda: agent.use("find_people", query=name)["people"])
+    assert not agent.use("send_message", conversation=group, text=f"Tell @{name}")["mentioned"]
+
+
 def test_it_writes_to_a_person_by_name(team, ann, bob):
     name, agent = f"Ольга {bob.username}", Agent(ann, scope="write")
     olga, _ = team.user(name), team.user(bob.username)

@@ -46,12 +46,12 @@ import Testing
 
     @Test(arguments: [
         ("@ジョン スミス", [2]), ("@ジョン・スミスさん", [2]), ("@ジョンさん", [1]), ("@ジョン・レノン", []), ("@علیرضا", [4]),
-        ("@علی\u{200c}رضا", [4]), ("@علی\u{200c}اکبر", []), ("@Marcel.la", [5]), ("@ג'ון", [6]),
+        ("@ジョン・レノンさん", []), ("@علی\u{200c}رضا", [4]), ("@علی\u{200c}اکبر", []), ("@Marcel.la", [5]), ("@ג'ון", [6]),
     ])
     func aSignInANameMayBeWrittenEitherWay(text: String, expected: [Int]) {
         let scanner = MentionScanner(text)
         let names = [("ジョン", 1), ("ジョン・スミス", 2), ("علی", 3), ("علی\u{200c}رضا", 4), ("Marcel·la", 5), ("ג׳ון", 6)]
-        let outsiders = scanner.fullNames.filter { $0 == "ジョン・レノン" }
+        let outsiders = ["ジョン・レノン"].filter { scanner.fullNames.contains(where: $0.hasPrefix) }
         #expect(scanner.mentioned(usernames: names, displayNames: [], outsiders: outsiders) == expected)
     }
 

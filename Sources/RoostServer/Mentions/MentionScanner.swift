@@ -67,7 +67,9 @@ struct MentionScanner: Sendable {
         let words = text.split(maxSplits: 1, omittingEmptySubsequences: false) { " ・‧·".unicodeScalars.contains($0) }
         let initials = words.compactMap(\.first?.properties).filter { $0.isAlphabetic && !$0.isLowercase }
         guard initials.count == 2 else { return nil }
-        let end = words[1].prefix { $0.isLetterOrDigit || $0.isCombining }.endIndex
+        // Nothing shows where a name ends in `ジョン・スミスさん`, so only the first letter of such a word is taken.
+        let word = words[1].prefix { $0.isLetterOrDigit || $0.isCombining }
+        let end = word.first?.isUnspaced == true ? word.startIndex + 1 : word.endIndex
         return String(String.UnicodeScalarView(text[..<end]))
     }
 

@@ -54,7 +54,7 @@ extension NodeService {
     /// Errors are ignored, because an alert must not be lost for a partition that it does not need.
     private func outsiders(named names: [String], besides members: [Person], for sender: UserID?) async -> [String] {
         guard !names.isEmpty else { return [] }
-        let taken = Set(members.compactMap(\.name))
+        let taken = Set(members.flatMap(\.names))
         let unknown = names.filter { !taken.contains($0) }.prefix(maxOutsiders)
         guard !unknown.isEmpty else { return [] }
         let found: [[Person]]? = try? await within(milliseconds: outsiderMilliseconds) {
@@ -64,7 +64,7 @@ extension NodeService {
                 (try? await self.people(named: $0, as: "name", for: viewer, isGuest: isGuest, limit: 20)) ?? []
             }
         }
-        return (found ?? []).joined().compactMap(\.name)
+        return (found ?? []).joined().flatMap(\.names)
     }
 
     private func memberPage(of conversation: ConversationID, after: UserID?, for viewer: UserID?) async throws
@@ -76,6 +76,10 @@ extension NodeService {
         return try await ask(MembersRead(of: conversation, for: viewer, after: after, limit: UInt32(membersPerPage)))
             ?? []
     }
+}
+
+extension Person {
+    fileprivate var names: [String] { [username, name].compactMap(\.self) }
 }
 
 extension MentionScanner {
