@@ -16,8 +16,14 @@ export async function logged(lines, opened, people) {
     at,
     key: `log-${shown.length - index}`,
     isGood: level === 'notice',
-    ...(message === 'audit' ? audited(fields, names) : { text: message }),
+    ...(message === 'audit' ? audited(fields, names) : { text: worded(message) }),
   }))
   // An import makes the same call many times.
   return changes.filter(({ text }, index) => !text.includes('imported') || text !== changes[index + 1]?.text)
 }
+
+/**
+ * A new link is in this log only if the node was known before, so it gets the words that an open page has for that.
+ * @param {string} message
+ */
+const worded = (message) => message.replace(/^(\S+): (?:link up|alive again)$/, '$1 is back')

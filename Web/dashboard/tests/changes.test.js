@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { changes } from '../model/changes.js'
+import { logged } from '../model/log.js'
 import { lookAt } from '../model/look.js'
 import { overview, says } from './samples.js'
 
@@ -14,6 +15,20 @@ test('a killed node is told with who took over from it', () => {
     'node-1 is down',
     'node-2 now leads 2 more partitions',
   ])
+})
+
+test('a page that is opened after a restart tells that the node is back', async () => {
+  const lines = ['node-1: link lost: closed', 'node-1: link up'].map((message) => ({
+    at: 1,
+    level: 'notice',
+    message,
+    fields: {},
+  }))
+  const told = await logged(lines, 2, /** @type {any} */ ({ names: async () => new Map() }))
+  assert.deepEqual(
+    told.map(({ text }) => text),
+    ['node-1 is back', 'node-1: link lost: closed'],
+  )
 })
 
 test('a node that was restarted between two looks is told', () => {
