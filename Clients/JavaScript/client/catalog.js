@@ -154,6 +154,16 @@ export class Catalog {
 }
 
 /**
+ * Returns each message as it is now. One that the node no longer has counts as deleted.
+ * @param {import('./core.js').Core} core @param {string} id @param {number[]} seqs
+ * @returns {Promise<(Partial<import('./wire').MessageRecord> & { conversation_id: string, seq: number })[]>}
+ */
+export async function lookUp(core, id, seqs) {
+  const found = await fetchMessages(core, id, seqs)
+  return seqs.map(seq => found.find(each => each.seq === seq) ?? { conversation_id: id, seq, deleted: true })
+}
+
+/**
  * Asks until a node answers or refuses for good.
  * @param {import('./core.js').Core} core @param {string} id @param {number[]} seqs
  * @returns {Promise<import('./wire').MessageRecord[]>}

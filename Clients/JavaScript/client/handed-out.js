@@ -1,9 +1,7 @@
-import { fetchMessages } from './catalog.js'
+import { lookUp } from './catalog.js'
+import { keep, keyOf } from './recent.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
-
-/** The most copies that are remembered. When there are more, the oldest is forgotten. */
-const MAX_COPIES = 1_024
 
 /**
  * Remembers the messages that requests such as a search have given to the application, and tells it of changes for
@@ -23,12 +21,10 @@ export class HandedOut {
   /** @param {MessageRecord} record @returns {import('../client').Message} */
   add(record) {
     const { conversation_id: id, seq, edited_at: editedAt = 0 } = record
-    const key = `${id}/${seq}`
+    const key = keyOf(record)
     // The application may still hold an earlier copy, so that one counts.
     const earliest = Math.min(editedAt, this.#copies.get(key)?.editedAt ?? editedAt)
-    this.#copies.delete(key)
-    this.#copies.set(key, { id, seq, editedAt: earliest })
-    if (this.#copies.size > MAX_COPIES) this.#copies.delete(this.#copies.keys().next().value ?? '')
+    keep(this.#copies, key, { id, seq, editedAt: earliest })
     return this.#core.views.message(record)
   }
 
@@ -62,16 +58,12 @@ export class HandedOut {
 
   /** @param {string} id of a conversation */
   async #lookUp(id) {
-    const seqs = this.#of(id).map(({ seq }) => seq)
-    const found = await fetchMessages(this.#core, id, seqs)
-    for (const seq of seqs) {
-      this.#compare(found.find(each => each.seq === seq) ?? { conversation_id: id, seq, deleted: true })
-    }
+    for (const present of await lookUp(this.#core, id, this.#of(id).map(({ seq }) => seq))) this.#compare(present)
   }
 
   /** @param {Partial<MessageRecord> & { conversation_id: string, seq: number }} present */
   #compare({ conversation_id, seq, deleted, expires_at, type, content, edited_at = 0, done }) {
-    const copy = this.#copies.get(`${conversation_id}/${seq}`)
+    const copy = this.#copies.get(keyOf({ conversation_id, seq }))
     if (!copy || copy.isGone) return
     // Expiry needs no event, because each message tells when it ends.
     if (deleted && expires_at) return

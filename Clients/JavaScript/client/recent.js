@@ -100,12 +100,15 @@ export class Recent {
   }
 }
 
-/** @template T @param {Map<string, T>} map @param {string} key @param {T} value */
-function keep(map, key, value) {
+/**
+ * Sets an entry as the newest. When the map has more than `MAX_COPIES`, the oldest is forgotten.
+ * @template T @param {Map<string, T>} map @param {string} key @param {T} value
+ */
+export function keep(map, key, value) {
   map.delete(key)
   map.set(key, value)
   if (map.size > MAX_COPIES) map.delete(map.keys().next().value ?? '')
 }
 
-/** @param {MessageRecord} message */
-const keyOf = ({ conversation_id, seq }) => `${conversation_id}/${seq}`
+/** @param {{ conversation_id: string, seq: number }} message */
+export const keyOf = ({ conversation_id, seq }) => `${conversation_id}/${seq}`

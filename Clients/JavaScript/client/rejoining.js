@@ -1,4 +1,4 @@
-import { fetchMessages } from './catalog.js'
+import { lookUp } from './catalog.js'
 
 /** The most conversations whose dropped messages are remembered. When there are more, the oldest is forgotten. */
 const MAX_CONVERSATIONS = 100
@@ -34,9 +34,9 @@ export class Rejoining {
 
   /** @param {string} id @param {Set<number>} seqs */
   async #lookUp(id, seqs) {
-    const found = await fetchMessages(this.#core, id, [...seqs])
+    const present = await lookUp(this.#core, id, [...seqs])
     // Expiry needs no event, because each message tells when it ends.
-    const gone = [...seqs].filter(seq => !found.some(each => each.seq === seq && (!each.deleted || each.expires_at)))
+    const gone = present.filter(each => each.deleted && !each.expires_at).map(({ seq }) => seq)
     for (const seq of gone) this.#dropped.get(id)?.delete(seq)
     this.#core.tell(gone.map(target => ({ op: 'gone', conversation_id: id, target })))
   }
