@@ -1354,6 +1354,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/outsiders.js"
+        };
+        return (struct web_file){"Web/chat/mentions/outsiders.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/mentions/search-delay.js"
         };
         return (struct web_file){"Web/chat/mentions/search-delay.js", bytes, sizeof bytes};

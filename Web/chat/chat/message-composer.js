@@ -3,6 +3,7 @@ import { show, withModule } from '../dialogs/show.js'
 import { Follower, listen, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
+import { learnOutsiders, withOutsiders } from '../mentions/outsiders.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { unreachedIn } from '../text/mentions.js'
@@ -165,6 +166,8 @@ export class MessageComposer extends Follower {
     this.#parts.send.hidden = isEmpty && !this.#about.editing
     this.#parts.record.hidden = !this.#parts.send.hidden
     this.#previewLink()
+    const { value } = this.#parts.input
+    if (this.#chat && /[@＠]/.test(value)) learnOutsiders(value, peopleIn(this.#chat))
   }
 
   /** The code for previews is loaded with the first link that is typed. */
@@ -271,12 +274,13 @@ export class MessageComposer extends Follower {
     const { hint, input } = this.#parts
     const { conversation: { type, memberCount }, members } = this.#chat
     if (!hint.hidden || type === 'direct' || type === 'self' || members.length < memberCount) return false
-    const [unreached] = unreachedIn(input.value, peopleIn(this.#chat))
+    const people = withOutsiders(input.value, peopleIn(this.#chat))
+    const [unreached] = unreachedIn(input.value, people)
     if (!unreached) return false
     this.#resume = resume
     hint.hidden = false
     hint.replaceChildren(t('{name} reaches nobody.', { name: `@${unreached.word}` }))
-    withModule('../mentions/hint', ({ show }) => show(hint, input, this.#chat, peopleIn(this.#chat)))
+    withModule('../mentions/hint', ({ show }) => show(hint, input, this.#chat, people))
     return true
   }
 

@@ -3,6 +3,7 @@ import { forSending } from '../attachments/photo.js'
 import { load } from '../dialogs/show.js'
 import { attempt, tooLarge } from '../errors.js'
 import { t } from '../language.js'
+import { withOutsiders } from '../mentions/outsiders.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { isOpen } from '../route.js'
@@ -58,6 +59,15 @@ export async function learnPeople(chat, text, patienceMs) {
 }
 
 /**
+ * Returns everybody whom a text may name, in the chat and outside it.
+ * @param {Chat} chat @param {string} text
+ */
+export async function peopleFor(chat, text) {
+  await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
+  return withOutsiders(text, peopleIn(chat))
+}
+
+/**
  * Whether the server would refuse a file for its size. If so, the user is told.
  * @param {{ name: string, size: number }} file
  */
@@ -83,11 +93,11 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
   const outgoing = await prepareFiles({ files, asFiles })
   if (!outgoing) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
-  await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
+  const mentions = mentionsIn(text, await peopleFor(chat, text))
   // A caption stands below its files, so it goes with the last of them.
   while (outgoing.length > MAX_FILES) chat.send({ alsoInMain, files: outgoing.splice(0, MAX_FILES) })
   const sent = chat.send({
-    text, poll, preview, alsoInMain, files: outgoing, mentions: mentionsIn(text, peopleIn(chat)),
+    text, poll, preview, alsoInMain, files: outgoing, mentions,
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
   if (!preview && !poll && mayHaveLink(text)) {
@@ -131,8 +141,8 @@ export const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve
  * @param {Chat} chat @param {Message} message @param {string} text
  */
 export async function edit(chat, message, text) {
-  await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
-  await chat.edit(message, { text: await withEmoji(text), mentions: mentionsAfterEdit(message, text, peopleIn(chat)) })
+  const mentions = mentionsAfterEdit(message, text, await peopleFor(chat, text))
+  await chat.edit(message, { text: await withEmoji(text), mentions })
   // Another refusal stands at the message itself.
   if (current(chat, message).state === 'failed') chat.retry(message).catch(() => {})
 }

@@ -21,15 +21,18 @@ export async function show(place, field, chat, people) {
   const [unreached] = unreachedIn(text, people)
   if (!unreached) return
   const { word, start } = unreached
-  /** @param {User} person @returns {number | undefined} where their whole name ends, if that is what was written */
+  /** @param {import('../text/mentions.js').Named} person @returns {number | undefined} where their whole name ends, if that is what was written */
   const endOf = ({ name, username }) => findNames(text, [name, username]).find(each => each.start === start)?.end
-  const members = chat.members.filter(each => !each.disabled && each.id !== roost.me?.id && beginsNameOf(word, each))
+  const named = /** @type {User[]} */ (people.filter(each => each.isOutsider && endOf(each)))
+  const members = chat.members
+    .filter(each => !each.disabled && each.id !== roost.me?.id && (named.length ? endOf(each) : beginsNameOf(word, each)))
   const sentence = element('span', {}, t('{name} reaches nobody.', { name: `@${word}` }))
   const anyway = element('button', { className: 'link' }, t('Send anyway'))
   const offers = buttons(members, name => t('Mention {name}', { name }), mention)
   place.replaceChildren(sentence, ...offers, anyway)
 
-  const found = (await roost.findPeople(word).catch(() => [])).filter(({ id }) => !people.some(each => each.id === id))
+  const found = named.length ? named
+    : (await roost.findPeople(word).catch(() => [])).filter(({ id }) => !chat.members.some(each => each.id === id))
   const outsiders = found.some(endOf) ? found.filter(endOf) : members.length ? [] : found
   if (!outsiders.length) return
   if (outsiders.length === 1) sentence.textContent = t('{name} is not in this group.', { name: outsiders[0].name })
@@ -41,8 +44,12 @@ export async function show(place, field, chat, people) {
   /** @param {User} person */
   function mention(person) {
     if (field.value !== text) return
-    const name = spelling(person, [...people.filter(({ id }) => id !== person.id), person])
+    const known = [...people.filter(({ id }) => id !== person.id), { ...person, isOutsider: false }]
+    const name = spelling(person, known)
     field.setRangeText(name, start + 1, endOf(person) ?? start + 1 + word.length)
+    // A comma ends the name where it would otherwise form somebody else's with the next word.
+    const end = start + 1 + name.length
+    if (unreachedIn(field.value, known).some(each => each.start === start)) field.setRangeText(',', end, end)
     if (field.value.endsWith(name)) field.value += ' '
     field.dispatchEvent(new Event('input', { bubbles: true }))
     field.focus()

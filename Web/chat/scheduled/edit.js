@@ -3,6 +3,7 @@ import { release } from '../chat/unstarted-chat.js'
 import { needStyles } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { t } from '../language.js'
+import { learnOutsiders, withOutsiders } from '../mentions/outsiders.js'
 import { roost } from '../roost.js'
 import { SavedCard } from '../saved/card.js'
 import { commentIn, linkIn, savedIn } from '../saved/note.js'
@@ -44,7 +45,8 @@ async function changesFor(item, text) {
   const content = await withEmoji(text)
   const chat = await roost.open(item.conversationId, { history: 0 })
   await learnPeople(chat, `${item.text} ${text}`, MEMBERS_PATIENCE_MS)
-  const mentions = mentionsAfterEdit(item, text, peopleIn(chat))
+  await learnOutsiders(text, peopleIn(chat))
+  const mentions = mentionsAfterEdit(item, text, withOutsiders(text, peopleIn(chat)))
   release(chat)
   return { content, mentions }
 }

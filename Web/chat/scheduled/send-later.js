@@ -1,5 +1,5 @@
 import { draftOf, dropDraft, keepDraft } from '../chat/drafts.js'
-import { MAX_FILES, MEMBERS_PATIENCE_MS, learnPeople, peopleIn, prepareFiles, withEmoji } from '../chat/outgoing.js'
+import { MAX_FILES, peopleFor, prepareFiles, withEmoji } from '../chat/outgoing.js'
 import { UnstartedChat, release } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
 import { t } from '../language.js'
@@ -42,10 +42,9 @@ export function show(shown, draft, composer) {
 async function schedule(chat, draft, files, at) {
   const { replyTo, preview, alsoInMain } = draft
   const text = await withEmoji(draft.text)
-  await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
+  const mentions = mentionsIn(text, await peopleFor(chat, text))
   await roost.schedule(chat.conversation.id, text, {
-    at, id: messageId(chat.id, draft), files, preview, alsoInMain, thread: chat.rootSeq,
-    mentions: mentionsIn(text, peopleIn(chat)),
+    at, id: messageId(chat.id, draft), files, preview, alsoInMain, thread: chat.rootSeq, mentions,
     replyTo: /** @type {import('/client.js').Message | null} */ (replyTo) ?? undefined,
   })
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { EVERYBODY, mentionsAfterEdit, mentionsIn, spelling, unreachedIn } from '../text/mentions.js'
-import { searchable } from '../text/names.js'
+import { EVERYBODY, longerNamesIn, mentionsAfterEdit, mentionsIn, spelling, unreachedIn } from '../text/mentions.js'
+import { beginsNameOf, searchable } from '../text/names.js'
 
 const person = (username, name = username) => ({ id: username, username, name })
 const people = [
@@ -50,6 +50,30 @@ test('nobody gets the mentions of others by choosing their name', () => {
   assert.deepEqual(mentionsIn('@Bob @all @Kim', group), ['bob', 'all'])
   assert.deepEqual(group.map(each => spelling(each, group)), ['bob', 'eve', 'max', 'a', 'b', 'all'])
   assert.equal(spelling(people[0], people), 'Robert Stone')
+})
+
+test('the name of an outsider does not reach a member whose name is its beginning', () => {
+  const outsiders = [person('kim', 'Ann Kim'), person('田中太郎'), person('bob 2', 'Robert Stone'), person('x', 'bob')]
+  const known = [...people, ...outsiders.map(each => ({ ...each, isOutsider: true }))]
+  assert.deepEqual(mentionsIn('@ann kim, @田中太郎さん, @Robert Stone', known), ['bob'])
+  assert.deepEqual(mentionsIn('@ann Kimchi? @田中さん @bob', known), ['ann', '田中', 'bob'])
+  assert.deepEqual(unreachedIn('@bob @Ann Kim', known), [{ word: 'Ann', start: 5 }])
+  assert.deepEqual(mentionsAfterEdit({ text: '@Ann Kim hi', mentions: ['ann'] }, '@Ann Kim hello', known), [])
+})
+
+test('only a mention that the text may continue is looked up', () => {
+  assert.deepEqual(longerNamesIn('@Ann Kim @田中太郎 @bob, hi @all hi @nobody hi @bob\nhi', people), ['Ann K', '田中太'])
+  assert.deepEqual(longerNamesIn('@Ann Kim', [person('ann'), person('bob')]), [], 'a direct chat has no outsiders')
+})
+
+test('a name that two members share needs a hint, although it begins with that of a third', () => {
+  const group = [person('ann'), person('a', 'Ann Twin'), person('b', 'Ann Twin')]
+  assert.deepEqual(unreachedIn('@Ann Twin', group), [{ word: 'Ann', start: 0 }])
+})
+
+test('each part of a Persian name finds it', () => {
+  for (const typed of ['رضا', 'علی رضا', 'علیرضا']) assert.ok(beginsNameOf(typed, person('علی\u200cرضا')), typed)
+  assert.ok(beginsNameOf('علی\u200cرضا', person('علی رضا')))
 })
 
 test('a message mentions no more than the server takes', () => {

@@ -102,6 +102,33 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     assert.deepEqual((await scene.say(chat, '')).mentions, [dora.id])
   })
 
+  test('the name of an outsider does not mention a member whose name is its beginning', async () => {
+    const outsider = await scene.join('berg')
+    await outsider.updateProfile({ name: 'Anna Karlsson Berg' })
+    const text = '@anna karlsson berg is right'
+    async function write() {
+      await page.until(async () => (await (await import('/roost.js')).roost.findPeople('karlsson berg')).length)
+      await page.type('textarea', text)
+      await page.until(async () => {
+        const [{ withOutsiders }, { EVERYBODY }] = await Promise.all([
+          import('/mentions/outsiders.js'), import('/text/mentions.js'),
+        ])
+        const people = [{ id: 'a', name: 'Anna Karlsson', username: 'a' }, EVERYBODY]
+        return withOutsiders($('textarea').value, people).length > people.length
+      })
+      await page.typeBlindly(Key.Enter)
+      await page.see('.hint', 'Anna Karlsson Berg is not in this group')
+    }
+    await write()
+    await page.click('.hint button', 'Send anyway')
+    await arrives(text)
+    assert.deepEqual(chat.messages.at(-1).mentions, [])
+    await write()
+    await page.click('.hint button', 'Mention Anna Karlsson')
+    const sent = await scene.say(chat, '')
+    assert.deepEqual([sent.text, sent.mentions], ['@Anna Karlsson, berg is right', [scene.bob.me.id]])
+  })
+
   test('a button is pressed, and a call goes to the meeting server', async () => {
     await chat.send({ text: 'Deploy?', buttons: { once: true, items: [{ id: 'y', label: '<b>Go', style: 'primary' }] } })
     await page.click('[data-part=buttons] button', '<b>Go')

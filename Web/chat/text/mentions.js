@@ -2,7 +2,10 @@ import { format } from './format.js'
 import { findNames, fold, wordsBehindSigns } from './names.js'
 import { parse } from './parse.js'
 
-/** @typedef {{ id: string, name: string, username: string }} Named */
+/**
+ * An outsider is not in the chat. Their names mention nobody, not even a member whose name is the beginning of one.
+ * @typedef {{ id: string, name: string, username: string, isOutsider?: boolean }} Named
+ */
 
 /** The server takes no more. */
 const MAX_MENTIONS = 50
@@ -31,8 +34,7 @@ const unquoted = parts => parts.filter(({ kind }) => kind !== 'quote')
  * @param {string} text @param {Named[]} people
  */
 export function unreachedIn(text, people) {
-  const names = [...idsByName(people)].flatMap(([name, id]) => id ? name : [])
-  const reached = findNames(text, names).map(({ start }) => start)
+  const reached = reachedIn(text, people).map(({ start }) => start)
   const outsideCode = parse(text).flatMap(piece => piece.kind === 'text' ? wordsBehindSigns(piece.text) : [])
   return wordsBehindSigns(text)
     .filter(({ start }) => !text.startsWith('> ', text.lastIndexOf('\n', start) + 1))
@@ -40,11 +42,30 @@ export function unreachedIn(text, people) {
 }
 
 /**
+ * Each mention in a group that could be the beginning of somebody else's name, up to the first letter after it.
+ * @param {string} text @param {Named[]} people
+ */
+export function longerNamesIn(text, people) {
+  if (!/[@＠]/.test(text) || !people.includes(EVERYBODY)) return []
+  return reachedIn(text, people).flatMap(({ start, end, id }) => {
+    const [next] = /^[^\p{L},:\n]?\p{L}/u.exec(text.slice(end)) ?? []
+    return next && id !== EVERYBODY.id ? text.slice(start + 1, end) + next : []
+  })
+}
+
+/** @param {string} text @param {Named[]} people */
+function reachedIn(text, people) {
+  const ids = idsByName(people)
+  return findNames(text, [...ids.keys()])
+    .map(({ start, end }) => ({ start, end, id: ids.get(fold(text.slice(start + 1, end))) })).filter(({ id }) => id)
+}
+
+/**
  * Whom a message mentions after an edit. Those whom its text never named stay: a program or a rename did that.
  * @param {{ text: string, mentions: string[] }} message @param {string} text @param {Named[]} people
  */
 export function mentionsAfterEdit(message, text, people) {
-  const named = mentionsIn(message.text, people)
+  const named = mentionsIn(message.text, people.filter(({ isOutsider }) => !isOutsider))
   const unnamed = message.mentions.filter(id => !named.includes(id))
   return [...new Set([...mentionsIn(text, people), ...unnamed])].slice(0, MAX_MENTIONS)
 }
@@ -63,8 +84,11 @@ export const spelling = (person, people) =>
 function idsByName(people) {
   /** @type {Map<string, string | null>} */
   const ids = new Map()
-  for (const { id, name } of people) ids.set(fold(name), ids.has(fold(name)) ? null : id)
+  const members = people.filter(({ isOutsider }) => !isOutsider)
+  for (const { id, name } of members) ids.set(fold(name), ids.has(fold(name)) ? null : id)
   if (people.includes(EVERYBODY)) for (const word of ALSO_EVERYBODY) ids.set(word, EVERYBODY.id)
-  for (const { id, username } of people) ids.set(fold(username), id)
+  for (const { id, username } of members) ids.set(fold(username), id)
+  const others = people.flatMap(({ name, username, isOutsider }) => isOutsider ? [name, username].map(fold) : [])
+  for (const name of others) if (!ids.has(name)) ids.set(name, null)
   return ids
 }
