@@ -55,6 +55,18 @@ import Testing
         #expect(scanner.mentioned(usernames: names, displayNames: [], outsiders: outsiders) == expected)
     }
 
+    @Test(arguments: [
+        ("@محمد حسین کریمی سلام", [2]), ("@محمد سلام", [1]), ("@محمد علی سلام", []), ("@田中太郎さん Hi", []),
+        ("@田中様", [3]), ("@Ann\u{a0}Kim", []),
+    ])
+    func aLongerNameCountsHoweverItsPartsAreSeparated(text: String, expected: [Int]) {
+        let scanner = MentionScanner(text)
+        let names = [("محمد", 1), ("محمد\u{200c}حسین کریمی", 2), ("田中", 3), ("ann", 4)]
+        let directory = ["محمد علی": "محمد\u{200c}علی", "田中太": "田中太郎", "Ann\u{a0}Kim": "Ann Kim"]
+        let outsiders = scanner.fullNames.compactMap { directory[$0] }
+        #expect(scanner.mentioned(usernames: [], displayNames: names, outsiders: outsiders) == expected)
+    }
+
     @Test func aWordEndsWhereAUsernameCould() {
         #expect(MentionScanner("@Ann.Lee's (@bo)").words == ["ann.lee", "bo"])
     }

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostChat
 
 /// Finds the names behind the @ signs of a Markdown text. The web chat has the same rule in `text/names.js` and
 /// `text/mentions.js`.
@@ -12,7 +13,7 @@ struct MentionScanner: Sendable {
 
     /// The folded text behind each @ that may begin a mention, and how many @ signs of any kind come before it.
     private var candidates: [(text: Text, ordinal: Int)] = []
-    /// The first two words behind each @ where they look like a full name, because neither begins in lower case.
+    /// The beginning of each name that may be a full one: three ideographs, or two words that do not begin in lower case.
     private(set) var fullNames: [String] = []
 
     init(_ markdown: String) {
@@ -48,9 +49,14 @@ struct MentionScanner: Sendable {
         -> [ID]
     {
         var owners: [Text: [ID]] = [:]
-        for name in outsiders { owners[Self.folded(name)] = [] }
+        for name in outsiders.flatMap(NameSpellings.of) { owners[Self.folded(name)] = [] }
         for (name, id) in displayNames { owners[Self.folded(name), default: []].append(id) }
         for (name, id) in usernames { owners[Self.folded(name)] = [id] }
+        for (name, _) in usernames + displayNames {
+            for other in NameSpellings.of(name).dropFirst().map(Self.folded) where owners[other, default: []].isEmpty {
+                owners[other] = owners[Self.folded(name)]
+            }
+        }
         let lengths = Set(owners.keys.map(\.count)).subtracting([0]).sorted(by: >)
         var (found, nextOrdinal): ([ID], Int) = ([], 0)
         for (text, ordinal) in candidates where ordinal >= nextOrdinal {
@@ -64,7 +70,10 @@ struct MentionScanner: Sendable {
     }
 
     private static func fullName(at text: Text) -> String? {
-        let words = text.split(maxSplits: 1, omittingEmptySubsequences: false) { " ・‧·".unicodeScalars.contains($0) }
+        let ideographs = text.prefix(3).filter(\.properties.isIdeographic)
+        if ideographs.count == 3 { return String(String.UnicodeScalarView(ideographs)) }
+        let separators = " \u{a0}\u{3000}・‧·".unicodeScalars
+        let words = text.split(maxSplits: 1, omittingEmptySubsequences: false, whereSeparator: separators.contains)
         let initials = words.compactMap(\.first?.properties).filter { $0.isAlphabetic && !$0.isLowercase }
         guard initials.count == 2 else { return nil }
         // Nothing shows where a name ends in `ジョン・スミスさん`, so only the first letter of such a word is taken.

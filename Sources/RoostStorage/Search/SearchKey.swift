@@ -12,18 +12,13 @@ enum SearchKey {
 
     static func keys(of account: AccountRecord) -> Set<String> {
         guard !account.isDeleted else { return [] }
-        let keys = [account.username, account.profile.name].compactMap(\.self).flatMap(spellings).flatMap(keys(of:))
+        let keys = [account.username, account.profile.name].compactMap(\.self).flatMap(NameSpellings.of)
+            .flatMap(keys(of:))
         return Set(keys.map { shelf(disabled: account.disabled) + $0 } + [listKey(of: account)].compactMap(\.self))
     }
 
     /// What stands before each key. Disabled accounts are filed apart, so that they crowd nobody out of a search.
     static func shelf(disabled: Bool) -> String { disabled ? "\u{1}" : "" }
-
-    /// Persian has a non-joiner between the parts of a name, where people also type a space or nothing.
-    static func spellings(of name: String) -> [String] {
-        let parts = name.unicodeScalars.split(separator: "\u{200c}").map(String.init)
-        return parts.count > 1 ? [name, parts.joined(separator: " ")] : [name]
-    }
 
     private static func keys(of name: String) -> [String] {
         let words = SearchWords.of(name)
@@ -87,7 +82,7 @@ extension SQLiteStore {
         partition: PartitionID, named text: String, disabled: Bool = false, limit: Int
     ) throws(StoreError) -> [UserID] {
         var found: [UserID] = []
-        for spelling in SearchKey.spellings(of: text) {
+        for spelling in NameSpellings.of(text) {
             found = try users(partition: partition, spelled: spelling, disabled: disabled, after: found, limit: limit)
         }
         return found
