@@ -3,7 +3,7 @@ import { element } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { ALSO_EVERYBODY, EVERYBODY, spelling } from '../text/mentions.js'
-import { beginsNameOf, fold, lastSign } from '../text/names.js'
+import { beginsNameOf, fold, lastSign, spellingsOf } from '../text/names.js'
 import { lastShortcode } from '../text/parse.js'
 import { handleOf } from '../text/summary.js'
 import { isInCodeBlock } from './formatting.js'
@@ -101,7 +101,8 @@ export class MentionList {
   #find(begun) {
     const people = this.#people().filter(({ id }) => id !== roost.me.id)
     if (people.length < 2 || begun.length > 64 || /^\s|\n/.test(begun)) return []
-    const isComplete = ({ name, username }) => [name, username].some(each => fold(each) === fold(begun.trim()))
+    const isComplete = ({ name, username }) =>
+      [name, username].flatMap(spellingsOf).some(each => fold(each) === fold(begun.trim()))
     if (/\s/.test(begun) && people.some(isComplete)) return []
     const others = begun && people.includes(EVERYBODY) ? ALSO_EVERYBODY : []
     return [...people, ...others.map(name => ({ ...EVERYBODY, name, username: name }))]

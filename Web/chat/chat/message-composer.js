@@ -31,7 +31,7 @@ export class MessageComposer extends Follower {
   #chat
   /** The edit that the user has last left unfinished for another chat. */
   #leftEdit
-  /** What "Send anyway" in the hint does: it sends now, or asks for a time. */
+  /** What Enter and "Send anyway" do after a hint: it sends now, or asks for a time. */
   #resume
 
   connectedCallback() {
@@ -208,7 +208,8 @@ export class MessageComposer extends Follower {
     const isSending = () => event.ctrlKey || event.metaKey || !(typesOnGlass.matches || isInCodeBlock(event.target))
     if (event.key === 'Enter' && !event.shiftKey && isSending()) {
       event.preventDefault()
-      this.#send()
+      if (this.#parts.hint.hidden) this.#send()
+      else this.#resume()
     } else if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
       event.preventDefault()
       this.#sendLater()
@@ -259,8 +260,8 @@ export class MessageComposer extends Follower {
   #send() {
     const { text } = this.#draft
     if (!text && !this.#files.length) return
+    if (this.#hint(this.#send)) return
     const { editing } = this.#about
-    if (!editing && this.#hint(this.#send)) return
     this.#about.editing = null
     if (editing) this.#sendEdit(this.#chat, current(this.#chat, editing), text)
     else this.#sendNew(this.#chat, this.#draft)
@@ -275,12 +276,14 @@ export class MessageComposer extends Follower {
     const { conversation: { type, memberCount }, members } = this.#chat
     if (!hint.hidden || type === 'direct' || type === 'self' || members.length < memberCount) return false
     const people = withOutsiders(input.value, peopleIn(this.#chat))
-    const [unreached] = unreachedIn(input.value, people)
+    // An edit is not held back for a name that the message has had all along.
+    const former = unreachedIn(this.#about.editing?.text ?? '', people).map(({ word }) => word)
+    const unreached = unreachedIn(input.value, people).find(({ word }) => !former.includes(word))
     if (!unreached) return false
     this.#resume = resume
     hint.hidden = false
     hint.replaceChildren(t('{name} reaches nobody.', { name: `@${unreached.word}` }))
-    withModule('../mentions/hint', ({ show }) => show(hint, input, this.#chat, people))
+    withModule('../mentions/hint', ({ show }) => show(hint, input, this.#chat, people, unreached))
     return true
   }
 

@@ -14,18 +14,18 @@ const SHOWN = 3
 /**
  * Says that a name in the field reaches nobody, and offers those whom it may mean.
  * @param {HTMLElement} place @param {HTMLTextAreaElement} field @param {import('/client.js').Chat} chat
- * @param {import('../text/mentions.js').Named[]} people
+ * @param {import('../text/mentions.js').Named[]} people @param {{ word: string, start: number }} unreached
  */
-export async function show(place, field, chat, people) {
+export async function show(place, field, chat, people, { word, start }) {
+  if (place.hidden) return
   const text = field.value
-  const [unreached] = unreachedIn(text, people)
-  if (!unreached) return
-  const { word, start } = unreached
   /** @param {import('../text/mentions.js').Named} person @returns {number | undefined} where their whole name ends, if that is what was written */
   const endOf = ({ name, username }) => findNames(text, [name, username]).find(each => each.start === start)?.end
   const named = /** @type {User[]} */ (people.filter(each => each.isOutsider && endOf(each)))
-  const members = chat.members
-    .filter(each => !each.disabled && each.id !== roost.me?.id && (named.length ? endOf(each) : beginsNameOf(word, each)))
+  // A member may be meant in "@ann will you come", although there is an Ann Will, but hardly in "@Ann Will".
+  const mayBeMeant = (/** @type {User} */ member) =>
+    named.length ? /^ \p{Ll}/u.test(text.slice(endOf(member) ?? text.length)) : beginsNameOf(word, member)
+  const members = chat.members.filter(each => !each.disabled && each.id !== roost.me?.id && mayBeMeant(each))
   const sentence = element('span', {}, t('{name} reaches nobody.', { name: `@${word}` }))
   const anyway = element('button', { className: 'link' }, t('Send anyway'))
   const offers = buttons(members, name => t('Mention {name}', { name }), mention)

@@ -5,6 +5,7 @@ import { longerNamesIn } from '../text/mentions.js'
 
 /** Only this many mentions of a text are checked. */
 const MAX_SEARCHES = 5
+const MAX_FOUND = 50
 const REMEMBERED_MS = 300_000
 /** A search that has failed is not repeated sooner than this. */
 const RETRY_MS = 5000
@@ -41,7 +42,7 @@ function search(query) {
     /** @type {Named[]} */
     const found = []
     const forgetAfter = (/** @type {number} */ ms) => setTimeout(() => searches.delete(key), ms)
-    const ended = roost.findPeople(query).then(people => {
+    const ended = roost.findPeople(query, { limit: MAX_FOUND }).then(people => {
       found.push(...people)
       forgetAfter(REMEMBERED_MS)
     }, () => forgetAfter(RETRY_MS))

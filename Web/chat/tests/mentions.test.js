@@ -76,6 +76,12 @@ test('each part of a Persian name finds it', () => {
   assert.ok(beginsNameOf('علی\u200cرضا', person('علی رضا')))
 })
 
+test('a space may stand for the non-joiner in a mention', () => {
+  const group = [person('محمد'), person('k', 'محمد\u200cحسین کریمی'), { ...person('محمد\u200cعلی'), isOutsider: true }]
+  assert.deepEqual(mentionsIn('@محمد حسین کریمی و @محمد علی', group), ['k'])
+  assert.deepEqual(mentionsIn('@علی رضا', [person('علی\u200cرضا'), person('x', 'علی رضا')]), ['x'])
+})
+
 test('a message mentions no more than the server takes', () => {
   const crowd = Array.from({ length: 60 }, (_, index) => person(`user${index}`))
   assert.equal(mentionsIn(crowd.map(({ name }) => `@${name}`).join(' '), crowd).length, 50)

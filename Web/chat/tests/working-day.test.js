@@ -127,6 +127,12 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await page.click('.hint button', 'Mention Anna Karlsson')
     const sent = await scene.say(chat, '')
     assert.deepEqual([sent.text, sent.mentions], ['@Anna Karlsson, berg is right', [scene.bob.me.id]])
+    await page.typeBlindly(Key.ArrowUp)
+    await page.until(() => $('textarea').value)
+    await page.typeBlindly(` @nobody${Key.Enter}`)
+    await page.see('.hint', '@nobody reaches nobody')
+    await page.typeBlindly(Key.Enter)
+    await arrives(`${sent.text} @nobody`)
   })
 
   test('a button is pressed, and a call goes to the meeting server', async () => {

@@ -1,5 +1,5 @@
 import { format } from './format.js'
-import { findNames, fold, wordsBehindSigns } from './names.js'
+import { findNames, fold, spellingsOf, wordsBehindSigns } from './names.js'
 import { parse } from './parse.js'
 
 /**
@@ -77,6 +77,9 @@ export function mentionsAfterEdit(message, text, people) {
 export const spelling = (person, people) =>
   mentionsIn(`@${person.name}`, people).join() === person.id ? person.name : person.username
 
+/** @param {Named} person */
+const namesOf = ({ username, name }) => [username, name]
+
 /**
  * Anybody can choose any name, so a username goes first, and a name that two have means neither.
  * @param {Named[]} people
@@ -88,7 +91,11 @@ function idsByName(people) {
   for (const { id, name } of members) ids.set(fold(name), ids.has(fold(name)) ? null : id)
   if (people.includes(EVERYBODY)) for (const word of ALSO_EVERYBODY) ids.set(word, EVERYBODY.id)
   for (const { id, username } of members) ids.set(fold(username), id)
-  const others = people.flatMap(({ name, username, isOutsider }) => isOutsider ? [name, username].map(fold) : [])
-  for (const name of others) if (!ids.has(name)) ids.set(name, null)
+  /** @param {string} name @param {string | null} id */
+  const addIfFree = (name, id = null) => ids.has(fold(name)) || ids.set(fold(name), id)
+  for (const name of members.flatMap(namesOf)) {
+    for (const other of spellingsOf(name).slice(1)) addIfFree(other, ids.get(fold(name)))
+  }
+  for (const name of people.filter(({ isOutsider }) => isOutsider).flatMap(namesOf).flatMap(spellingsOf)) addIfFree(name)
   return ids
 }

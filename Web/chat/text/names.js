@@ -34,6 +34,12 @@ export function fold(name) {
 }
 
 /**
+ * Persian has a zero-width non-joiner between the parts of a name, where people also type a space.
+ * @param {string} name
+ */
+export const spellingsOf = name => name.includes('\u200c') ? [name, name.replaceAll('\u200c', ' ')] : [name]
+
+/**
  * A name as it is searched: accents and vowel marks make no difference either, nor does an @ in front.
  * @param {string} name
  */
@@ -47,9 +53,8 @@ export const searchable = name => fold(name).normalize('NFD')
  */
 export function beginsNameOf(text, { name, username }) {
   const spaced = (/** @type {string} */ words) => ` ${searchable(words).replace(/[\s._:-]/g, ' ')}`
-  // Persian has a non-joiner between the parts of a name, where people also type a space or nothing.
-  const spellings = (/** @type {string} */ words) => [words, words.replaceAll('\u200c', ' ')].map(spaced)
-  return [name, username].flatMap(spellings).some(each => spellings(text).some(begun => each.includes(begun)))
+  const beginnings = spellingsOf(text).map(spaced)
+  return [name, username].flatMap(spellingsOf).map(spaced).some(each => beginnings.some(begun => each.includes(begun)))
 }
 
 /**
@@ -73,7 +78,8 @@ export const lastSign = text => [...text.matchAll(SIGN)].at(-1)?.index ?? -1
  */
 export function findNames(text, names) {
   const signs = names.length ? [...text.matchAll(SIGN)].slice(0, MAX_SIGNS) : []
-  const longestFirst = signs.length ? names.filter(Boolean).map(fold).sort((a, b) => b.length - a.length) : []
+  const longestFirst = (signs.length ? names : []).filter(Boolean).flatMap(spellingsOf).map(fold)
+    .sort((a, b) => b.length - a.length)
   /** @type {{ start: number, end: number }[]} */
   const found = []
   for (const { index: start = 0 } of signs) {
