@@ -33,6 +33,7 @@ export class MessageComposer extends Follower {
   #leftEdit
   /** What Enter and "Send anyway" do after a hint: it sends now, or asks for a time. */
   #resume
+  #checkedNames
 
   connectedCallback() {
     const { input, cancel, emoji, attach, record, tray, also } = this.#parts
@@ -166,8 +167,15 @@ export class MessageComposer extends Follower {
     this.#parts.send.hidden = isEmpty && !this.#about.editing
     this.#parts.record.hidden = !this.#parts.send.hidden
     this.#previewLink()
+    this.#learnOutsiders()
+  }
+
+  /** This takes a while in a large group, so it is skipped while the user types far from any @. */
+  #learnOutsiders() {
     const { value } = this.#parts.input
-    if (this.#chat && /[@＠]/.test(value)) learnOutsiders(value, peopleIn(this.#chat))
+    const names = value.match(/[@＠].{0,64}/g)?.join()
+    if (this.#chat && names && names !== this.#checkedNames) learnOutsiders(value, peopleIn(this.#chat))
+    this.#checkedNames = names
   }
 
   /** The code for previews is loaded with the first link that is typed. */

@@ -7,19 +7,22 @@ import { spelling, unreachedIn } from '../text/mentions.js'
 import { beginsNameOf, findNames } from '../text/names.js'
 import { handleOf } from '../text/summary.js'
 
-/** @typedef {import('/client.js').User} User */
+/**
+ * @typedef {import('/client.js').User} User
+ * @typedef {import('../text/mentions.js').Named} Named
+ */
 
 const SHOWN = 3
 
 /**
  * Says that a name in the field reaches nobody, and offers those whom it may mean.
  * @param {HTMLElement} place @param {HTMLTextAreaElement} field @param {import('/client.js').Chat} chat
- * @param {import('../text/mentions.js').Named[]} people @param {{ word: string, start: number }} unreached
+ * @param {Named[]} people @param {{ word: string, start: number }} unreached
  */
 export async function show(place, field, chat, people, { word, start }) {
   if (place.hidden) return
   const text = field.value
-  /** @param {import('../text/mentions.js').Named} person @returns {number | undefined} where their whole name ends, if that is what was written */
+  /** @param {Named} person @returns {number | undefined} where their whole name ends, if that is what was written */
   const endOf = ({ name, username }) => findNames(text, [name, username]).find(each => each.start === start)?.end
   const named = /** @type {User[]} */ (people.filter(each => each.isOutsider && endOf(each)))
   // A member may be meant in "@ann will you come", although there is an Ann Will, but hardly in "@Ann Will".
