@@ -285,7 +285,8 @@ export class MessageComposer extends Follower {
     if (!hint.hidden || type === 'direct' || type === 'self' || members.length < memberCount) return false
     const people = withOutsiders(input.value, peopleIn(this.#chat))
     // An edit is not held back for a name that the message has had all along.
-    const former = unreachedIn(this.#about.editing?.text ?? '', people).map(({ word }) => word)
+    const { editing } = this.#about
+    const former = editing ? unreachedIn(editing.text, people).map(({ word }) => word) : []
     const unreached = unreachedIn(input.value, people).find(({ word }) => !former.includes(word))
     if (!unreached) return false
     this.#resume = resume
