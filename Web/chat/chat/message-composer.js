@@ -33,6 +33,7 @@ export class MessageComposer extends Follower {
   #leftEdit
   /** What Enter and "Send anyway" do after a hint: it sends now, or asks for a time. */
   #resume
+  /** The text behind the @ signs for which outsiders were last searched. */
   #checkedNames
 
   connectedCallback() {
@@ -194,7 +195,12 @@ export class MessageComposer extends Follower {
     const { value } = this.#parts.input
     this.#grow()
     this.#suggest()
-    learnPeople(this.#chat, value).then(isNew => isNew && this.#suggest())
+    learnPeople(this.#chat, value).then(isNew => {
+      if (!isNew) return
+      this.#suggest()
+      this.#checkedNames = undefined
+      this.#learnOutsiders()
+    })
     if (this.#about.editing) return
     keepDraft(this.#chat.id, { text: value })
     if (value) this.#chat.keystroke?.()

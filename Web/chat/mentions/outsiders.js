@@ -6,11 +6,13 @@ import { longerNamesIn } from '../text/mentions.js'
 /** Only this many mentions of a text are checked. */
 const MAX_SEARCHES = 5
 const MAX_FOUND = 50
-const REMEMBERED_MS = 300_000
+/** The most searches that are remembered. When there are more, the one that was needed longest ago is forgotten. */
+const MAX_REMEMBERED = 100
+const FRESH_MS = 300_000
 /** A search that has failed is not repeated sooner than this. */
 const RETRY_MS = 5000
 
-/** @type {Map<string, { found: Named[], ended: Promise<unknown> }>} */
+/** @type {Map<string, { found: Named[], repeatAt: number, ended?: Promise<unknown> }>} */
 const searches = new Map()
 
 /** @param {string} query */
@@ -35,18 +37,21 @@ export function withOutsiders(text, people) {
   return [...people, ...outsiders.values()]
 }
 
-/** @param {string} query */
+/**
+ * Results do not expire, because a draft may take long. Old ones are replaced when the name is typed again.
+ * @param {string} query
+ */
 function search(query) {
   const key = keyOf(query)
-  if (!searches.has(key)) {
-    /** @type {Named[]} */
-    const found = []
-    const forgetAfter = (/** @type {number} */ ms) => setTimeout(() => searches.delete(key), ms)
-    const ended = roost.findPeople(query, { limit: MAX_FOUND }).then(people => {
-      found.push(...people)
-      forgetAfter(REMEMBERED_MS)
-    }, () => forgetAfter(RETRY_MS))
-    searches.set(key, { found, ended })
+  const entry = searches.get(key) ?? { found: [], repeatAt: 0 }
+  searches.delete(key)
+  searches.set(key, entry)
+  if (searches.size > MAX_REMEMBERED) searches.delete(searches.keys().next().value ?? '')
+  if (performance.now() >= entry.repeatAt) {
+    entry.repeatAt = Infinity
+    entry.ended = roost.findPeople(query, { limit: MAX_FOUND }).then(
+      found => Object.assign(entry, { found, repeatAt: performance.now() + FRESH_MS }),
+      () => { entry.repeatAt = performance.now() + RETRY_MS })
   }
-  return searches.get(key)?.ended
+  return entry.ended
 }
