@@ -60,14 +60,21 @@ class Api:
     async def _call(
         self, method: str, path: str, body: Frame | None, query: dict[str, str] | None, repeatable: bool
     ) -> Any:
+        async def ask(token: str) -> Any:
+            try:
+                return await self._http.call(method, path, body, query=query, token=token, repeatable=repeatable)
+            except RoostError as error:
+                if error.reason:
+                    raise self._sign_in.end(error.reason) from error
+                raise
+
         token = await self._sign_in.token()
         try:
-            return await self._http.call(method, path, body, query=query, token=token, repeatable=repeatable)
+            return await ask(token)
         except RoostError as error:
             if error.status != 401:
                 raise
-        token = await self._sign_in.token(refused=token)
-        return await self._http.call(method, path, body, query=query, token=token, repeatable=repeatable)
+        return await ask(await self._sign_in.token(refused=token))
 
     async def pages(
         self, path: str, items: str, *, cursor: str = "cursor", **query: str | int | None

@@ -25,7 +25,7 @@ from .actions import (
     Write,
 )
 from .cluster_time import Bookmark
-from .errors import RoostError, SignedOut
+from .errors import RoostError, SignedOut, account_end_in
 from .frames import Frame
 from .session import Session
 from .sign_in import SignIn
@@ -86,6 +86,13 @@ class Connection:
         for socket in filter(None, (self._socket, self._spare)):
             await socket.ended()
 
+    def sign_out(self, why: SignedOut) -> None:
+        """Ends the session for good, whatever it is doing."""
+        self._why = why
+        self._token = self._offered = ""
+        self.session.stop("signed_out")
+        self.act()
+
     def _perform(self, action: Action) -> None:
         match action:
             case Write(frame) if self._socket:
@@ -119,7 +126,9 @@ class Connection:
 
     def _dial(self, node: str) -> Socket:
         def received(frame: Frame) -> None:
-            if socket is self._socket:
+            if frame.get("op") in ("signed_out", "error") and (reason := account_end_in(frame)):
+                self._sign_in.end(reason)
+            elif socket is self._socket:
                 self._received(frame)
             elif frame.get("op") == "welcome":
                 self.session.spare_welcomed(frame, self._loop.time())

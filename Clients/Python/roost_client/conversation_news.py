@@ -1,27 +1,91 @@
-"""Which `conversation` frames the application is told of."""
+"""Which frames about conversations and people the application is told of. Nodes may send each more than once."""
 
+from dataclasses import replace
+
+from .events import Change, ConversationChanged, ConversationLeft, Receipts, Signal, UserChanged
 from .inbox import MAX_CONVERSATIONS
-from .records import Conversation
+from .records import Conversation, ConversationSettings
+
+MAX_REMEMBERED = 8 * MAX_CONVERSATIONS
+DESCRIPTION = (
+    *("name", "avatar", "description", "ttl", "visibility", "history", "slow_seconds", "members_add", "member_count"),
+    *("silenced_until", "muted_until", "archived", "pinned", "cleared_to", "notify", "thread_unread", "scheduled"),
+)
+"""A change of one of these fields is news. The other counts change with every message."""
 
 
 class ConversationNews:
-    """Passes over frames about counts, unless another device has read something or a watched count has changed."""
+    """Passes over a frame that says nothing new, so that each change gives one event."""
 
     def __init__(self) -> None:
-        self._known: dict[str, tuple[int, object]] = {}
-        """`read_seq`, and the pair of `thread_unread` and `scheduled`, by conversation."""
+        self._known: dict[tuple[str, ...], int] = {}
+        """A number or a hash for each thing that was told. The one without a frame for longest is forgotten first."""
 
-    def is_news(self, told: Conversation) -> bool:
-        read_seq, watched = self._known.get(told.id, (0, None))
-        self._keep(told.id, max(read_seq, told.read_seq), (told.thread_unread, told.scheduled))
-        return bool(told.members) or told.read_seq > read_seq or (told.thread_unread, told.scheduled) != watched
+    def is_news(self, signal: Signal, me: str) -> bool:
+        """Each current copy of the user's own profile passes, and `is_account_news` decides about it."""
+        match signal:
+            case ConversationChanged(told):
+                return self._is_current("conversation", told.id, told.revision) and self._has_changed(told)
+            case ConversationLeft(id, settings):
+                settings = settings or ConversationSettings(id=id, left=True)
+                is_current = not settings.revision or self._is_current("conversation", id, settings.revision)
+                return is_current and self._differs(("left", id), replace(settings, revision=0))
+            case UserChanged(user):
+                profile = replace(user, revision=0)
+                is_current = self._is_current("user", user.user_id, user.revision)
+                return is_current and (user.user_id == me or self._differs(("profile", user.user_id), profile))
+            case Receipts(conversation_id=id, marks=[]):
+                return self._differs(("counts", id), (signal.seq, signal.delivered, signal.read))
+            case Receipts(conversation_id=id, marks=marks):
+                moved = [mark for mark in marks if self._differs(("mark", id, mark["user_id"]), mark)]
+                return bool(moved)
+        return True
+
+    def is_account_news(self, account: object) -> bool:
+        """Whether the user's own account differs from what it was when this was last asked."""
+        return self._differs(("account",), account)
 
     def read(self, id: str, seq: int) -> None:
         """This device has moved the read mark."""
-        read_seq, watched = self._known.get(id, (0, None))
-        self._keep(id, max(read_seq, seq), watched)
+        self._rises(("read", id), seq)
 
-    def _keep(self, id: str, read_seq: int, watched: object) -> None:
-        self._known[id] = read_seq, watched
-        if len(self._known) > MAX_CONVERSATIONS:
+    def changed(self, change: Change, me: str) -> None:
+        """After a return, leaving is news again, even if this device has missed the frame about the return."""
+        id = change.conversation_id
+        if me in change.removed:
+            self._keep(("removed", id), change.seq)
+        elif me in change.added and change.seq > self._known.pop(("removed", id), change.seq):
+            self._known.pop(("left", id), None)
+
+    def focused(self, id: str) -> None:
+        """The application has put the conversation on screen, and needs its counts even if they are the same."""
+        self._known.pop(("counts", id), None)
+
+    def _has_changed(self, told: Conversation) -> bool:
+        is_read = self._rises(("read", told.id), told.read_seq)
+        is_described = self._differs(("description", told.id), [getattr(told, name) for name in DESCRIPTION])
+        roles = sorted((member.user_id, member.role) for member in told.members)
+        has_other_members = bool(roles) and self._differs(("members", told.id), roles)
+        has_returned = self._known.pop(("left", told.id), None) is not None
+        return has_returned or is_read or is_described or has_other_members
+
+    def _is_current(self, kind: str, id: str, revision: int) -> bool:
+        """Whether no later copy has come. A copy without a revision has revision 0."""
+        self._rises((kind, id), revision)
+        return revision == self._known[kind, id]
+
+    def _rises(self, key: tuple[str, ...], number: int) -> bool:
+        known = self._known.get(key, 0)
+        self._keep(key, max(known, number))
+        return number > known
+
+    def _differs(self, key: tuple[str, ...], value: object) -> bool:
+        known = self._known.get(key)
+        self._keep(key, hash(repr(value)))
+        return self._known[key] != known
+
+    def _keep(self, key: tuple[str, ...], number: int) -> None:
+        self._known.pop(key, None)
+        self._known[key] = number
+        if len(self._known) > MAX_REMEMBERED:
             del self._known[next(iter(self._known))]

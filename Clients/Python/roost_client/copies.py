@@ -48,6 +48,10 @@ class Copies:
         self._restored_at = -math.inf
         """When this client has learned of a restore. Older messages may be lost, and others have their seqs."""
 
+    def forget_all(self) -> None:
+        self._copies.clear()
+        self._cleared.clear()
+
     def received(self, frame: Frame) -> None:
         match frame:
             case {"op": "welcome"}:

@@ -90,7 +90,11 @@ class Deliveries:
             delivery.is_forgotten = True
 
     def end(self, reason: Disconnected) -> None:
-        """Nothing more will come."""
+        """Nothing more will come. If the account has ended, nothing that waits is handed out either."""
+        if reason.reason:
+            self.forget()
+            self._signals.clear()
+            self._growing.clear()
         self._end = reason
         self._news.set()
 

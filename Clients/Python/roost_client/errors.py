@@ -1,5 +1,15 @@
 """What can go wrong."""
 
+from typing import Any, Literal, TypeAlias
+
+AccountEnd: TypeAlias = Literal["disabled", "deleted"]
+
+
+def account_end_in(refusal: dict[str, Any]) -> AccountEnd | None:
+    """The reason of a node's refusal, if it says that the account has ended and not merely the token."""
+    reason: AccountEnd | None = refusal.get("reason")
+    return reason if reason in ("disabled", "deleted") else None
+
 
 class RoostError(Exception):
     """What went wrong, with a `code` to compare: the server's codes are in docs/reference/client-protocol.md."""
@@ -12,6 +22,7 @@ class RoostError(Exception):
         status: int | None = None,
         retryable: bool = False,
         retry_after: float = 0,
+        reason: AccountEnd | None = None,
     ) -> None:
         super().__init__(f"{code}: {detail}" if detail else code)
         self.code = code
@@ -22,6 +33,8 @@ class RoostError(Exception):
         """Whether trying again later may help."""
         self.retry_after = retry_after
         """How many seconds to wait before that, at least."""
+        self.reason = reason
+        """Set if a token was refused because its account has ended."""
 
 
 class Unreachable(RoostError):
@@ -43,10 +56,10 @@ class Disconnected(RoostError):
 
 
 class SignedOut(Disconnected):
-    """There is no valid token."""
+    """There is no valid token. With a `reason`, the account has ended and its store was emptied."""
 
-    def __init__(self, detail: str = "there is no valid token") -> None:
-        super().__init__("signed_out", detail)
+    def __init__(self, detail: str = "there is no valid token", *, reason: AccountEnd | None = None) -> None:
+        super().__init__("signed_out", detail, reason=reason)
 
 
 class Replaced(Disconnected):

@@ -125,7 +125,10 @@ class ConversationLeft:
 
 @dataclass(frozen=True)
 class UserChanged:
-    """The user, or somebody who shares a conversation with them, has another profile. It may come twice."""
+    """The user, or somebody who shares a conversation with them, has another profile.
+
+    The user's own also comes when their role, settings or blocks have changed.
+    """
 
     user: User
 

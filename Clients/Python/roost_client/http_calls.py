@@ -8,7 +8,7 @@ from typing import Any
 
 import aiohttp
 
-from .errors import RoostError, Unreachable
+from .errors import RoostError, Unreachable, account_end_in
 from .frames import Frame, well_formed
 from .nodes import Nodes
 
@@ -133,4 +133,5 @@ async def _refusal(answer: aiohttp.ClientResponse) -> RoostError:
         status=answer.status,
         retryable=answer.status >= 500 or answer.status == 429,
         retry_after=float(retry_after) if retry_after.isdecimal() else 0,
+        reason=account_end_in(problem) if answer.status == 401 else None,
     )

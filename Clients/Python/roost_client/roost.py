@@ -27,7 +27,7 @@ from .deliveries import Deliveries, Delivery
 from .emoji import distinct
 from .endings import Endings
 from .errors import Closed, Replaced, RoostError, SignedOut
-from .events import Change, ConversationChanged, Event, Growing, StatusChanged, signal_of
+from .events import Change, ConversationChanged, Event, Growing, StatusChanged, UserChanged, signal_of
 from .extras import Extras as Extras
 from .extras import with_extras
 from .files import Files
@@ -39,7 +39,7 @@ from .ids import answer_id, new_id
 from .invites import Invites
 from .nodes import Nodes
 from .operations import Operations
-from .outbox import is_slow_mode, without_seqs
+from .outbox import Outbox, is_slow_mode, without_seqs
 from .people import People
 from .previews import preview_of
 from .read_marks import ReadMarks
@@ -88,8 +88,10 @@ async def connect(
     - `code`: for an account with a second factor, a one-time code, or a function that returns one when it is needed.
     - `enroll`: a function that confirms an `Enrollment`, if the team requires a second factor and the account has none.
     - `get_token`: instead of a password, a function that returns an access token, or None if there is no valid one.
+      A call that takes more than 30 s is cancelled, and repeated.
     - `store`: a file that remembers what was handled and what is still to be sent. Without it, a program that was
-      restarted only gets what arrives from then on.
+      restarted only gets what arrives from then on. It belongs to one user, and is emptied when a node says that their
+      account is disabled or deleted.
     - `device`: which client of the user this is. By default it is chosen once and kept in the store. If you name
       it, a program without a store gets what arrived while it was away, too.
     - `start`: whether a new device gets what is sent from `now` on, or `all` that the user can read.
@@ -101,7 +103,7 @@ async def connect(
         raise ValueError("backlog must be a whole number of events, 0 or more")
     with closing(Store(store)) as memory:
         if get_token is not None:
-            source: Function | Password = Function(get_token)
+            source: Function | Password = Function(get_token, memory)
         elif username is not None and password is not None:
             source = Password(username, password, register, memory, invite, SecondStep(code, enroll))
         else:
@@ -165,6 +167,7 @@ class Roost:
         session.cluster = store.get("cluster")
         for conversation, seq in store.handled:
             session.stored(conversation, seq)
+        sign_in.on_end = self._account_ended
         self._operations.resume()
         session.start()
         self._connection.act()
@@ -228,8 +231,18 @@ class Roost:
             elif isinstance(event, ConversationChanged):
                 if conversation := await self._whole(event.conversation):
                     yield ConversationChanged(conversation.of_client(self.stream))
-            else:
+            elif not isinstance(event, UserChanged) or await self._is_no_repetition(event):
                 yield event
+
+    async def _is_no_repetition(self, event: UserChanged) -> bool:
+        """The user's own profile also comes after changes that it does not show, so a node is asked about those."""
+        if event.user.user_id != self.user_id:
+            return True
+        try:
+            me, settings, blocks = await asyncio.gather(*map(self.api.get, ("/me", "/settings", "/blocks")))
+        except RoostError:
+            return True
+        return self._news.is_account_news((event, me, settings, sorted(user["user_id"] for user in blocks)))
 
     async def _whole(self, told: Conversation) -> Conversation | None:
         """A frame about counts has no members, and the last message may have changed while the frame waited."""
@@ -471,6 +484,7 @@ class Roost:
 
     def focus(self, conversation_id: str | None) -> None:
         """Which conversation is on screen. For those with more than 100 members, only this one gets `Receipts`."""
+        self._news.focused(conversation_id or "")
         self._keep_telling("focus", {"op": "focus", "conversation_id": conversation_id})
 
     def watch(self, *user_ids: str) -> None:
@@ -508,7 +522,8 @@ class Roost:
                     self._refused = []
                     asyncio.get_running_loop().call_soon(self.watch, *self._watched)
             case "changed":
-                self._deliveries.add(Change.of(frame), again)
+                self._deliveries.add(change := Change.of(frame), again)
+                self._news.changed(change, self.user_id)
             case "error" if is_slow_mode(frame):
                 log.info("a message waits: %s", frame["detail"])
             case "accepted" | "error":
@@ -529,7 +544,7 @@ class Roost:
                 self._refused = frame.get("refused", [])
             case _:
                 signal = signal_of(frame)
-                if signal and (not isinstance(signal, ConversationChanged) or self._news.is_news(signal.conversation)):
+                if signal and self._news.is_news(signal, self.user_id):
                     self._deliveries.add_signal(signal)
 
     def _handled(self, event: Message | Change) -> None:
@@ -544,6 +559,13 @@ class Roost:
         for name, value in ("since", self._bookmark.since), ("newest", self._bookmark.newest):
             if value is not None:
                 self._store.set(name, str(value))
+
+    def _account_ended(self, why: SignedOut) -> None:
+        self._connection.sign_out(why)
+        self._connection.session.outbox = Outbox()
+        self._copies.forget_all()
+        self._growing = GrowingTexts()
+        self._store.forget_all()
 
     def _status_changed(self, status: Status, why: SignedOut | None) -> None:
         self.status = status

@@ -92,13 +92,13 @@ class Session:
         if self._phase == "idle":
             self._authorize(refused=False)
 
-    def stop(self) -> None:
+    def stop(self, status: Status = "idle") -> None:
         if self._phase == "online":
             self._acknowledge(math.inf)
         if self._phase in ("online", "dialing"):
             self._actions.append(HangUp())
         self._disconnected(0)
-        self._end("idle")
+        self._end(status)
 
     def authorized(self, now: float) -> None:
         """There is a token."""

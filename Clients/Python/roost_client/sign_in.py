@@ -1,11 +1,13 @@
 """Who is signed in, and as which device."""
 
 import asyncio
+import base64
+import json
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
-from .errors import RoostError, SignedOut
+from .errors import AccountEnd, RoostError, SignedOut, Unreachable
 from .frames import Frame
 from .http_calls import Http
 from .ids import new_id
@@ -13,6 +15,10 @@ from .second_factor import SecondStep
 from .store import Store
 
 GetToken: TypeAlias = Callable[[], Awaitable[str | None]]
+
+GET_TOKEN_WITHIN = 30.0
+"""A call of `get_token` that has not returned after so many seconds is cancelled, and counts as failed."""
+ANOTHER_USERS = "the store belongs to another user: each user needs a file of their own"
 
 
 @dataclass(frozen=True)
@@ -27,14 +33,26 @@ class Source(Protocol):
     """Where tokens come from."""
 
     async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
-        """Raises `SignedOut` if there is no other token than the refused one."""
+        """Raises `SignedOut` if there is no other token than the refused one.
+
+        That error has a `reason` only if the account that has ended is the store's.
+        """
 
 
 def _claim(store: Store, user_id: str) -> None:
     """Nothing of a user may be written to a store before this."""
     if store.get("user") not in (None, user_id):
-        raise SignedOut("the store belongs to another user: each user needs a file of their own")
+        raise SignedOut(ANOTHER_USERS)
     store.set("user", user_id)
+
+
+def _subject(token: str) -> str:
+    """Whom a token says that it is for. It is empty if the token is no JWT, or names its user in another claim."""
+    try:
+        claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+        return json.dumps([claims.get("iss"), claims["sub"]])
+    except (ValueError, LookupError, AttributeError):
+        return ""
 
 
 async def _renew(http: Http, token: str) -> Frame | None:
@@ -64,15 +82,20 @@ class Password:
         self._may_register = register
         self._invite = {"invite": invite} if invite else {}
         self._store = store
+        # Until a first login the store has no user, but it may have messages that somebody has written offline.
+        if store.get("user") is None and not store.outbox:
+            store.set("writer", username.lower())
 
     async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
         token, user_id = self._store.get("token"), self._store.get("user")
+        if user_id is None and self._store.get("writer") not in (None, self._account["username"].lower()):
+            raise SignedOut(ANOTHER_USERS)
         if token and user_id and token != refused and self._store.get("username") == self._account["username"]:
             return Grant(token, user_id)
         try:
             answer = await self._login(http, device, refused)
-        except SignedOut:
-            if not self._may_register:
+        except SignedOut as error:
+            if error.reason or not self._may_register:
                 raise
             await self._register(http)
             answer = await self._login(http, device, refused)
@@ -96,7 +119,8 @@ class Password:
                 renewed = await _renew(http, old_token) if old_token else None
                 return renewed or await self._second_step.log_in(http, login)
             if error.status == 401:
-                raise SignedOut(error.detail) from error
+                is_own = self._store.get("username") == self._account["username"]
+                raise SignedOut(error.detail, reason=error.reason if is_own else None) from error
             raise
         return answer
 
@@ -114,19 +138,28 @@ class Password:
 class Function:
     """Asks a function of the application."""
 
-    def __init__(self, get_token: GetToken) -> None:
+    def __init__(self, get_token: GetToken, store: Store) -> None:
         self._get_token = get_token
+        self._store = store
 
     async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
-        token = await self._get_token()
+        try:
+            async with asyncio.timeout(GET_TOKEN_WITHIN):
+                token = await self._get_token()
+        except TimeoutError as error:
+            raise Unreachable("get_token has not returned in time") from error
         if token is None or token == refused:
             raise SignedOut
         try:
-            return Grant(token, (await http.call("GET", "/me", token=token))["user_id"])
+            user_id = (await http.call("GET", "/me", token=token))["user_id"]
         except RoostError as error:
             if error.status == 401:
-                raise SignedOut(error.detail) from error
+                is_own = _subject(token) != "" and _subject(token) == self._store.get("subject")
+                raise SignedOut(error.detail, reason=error.reason if is_own else None) from error
             raise
+        _claim(self._store, user_id)
+        self._store.set("subject", _subject(token))
+        return Grant(token, user_id)
 
 
 class SignIn:
@@ -138,6 +171,9 @@ class SignIn:
         self._http = http
         self._lock = asyncio.Lock()
         self._token: str | None = None
+        self._end: SignedOut | None = None
+        self.on_end: Callable[[SignedOut], None] = lambda _: None
+        """It is called once, when a node has said that the account is disabled or deleted."""
         self.user_id = ""
         """Empty before there was a token."""
         self.device = device or store.get("device") or new_id()
@@ -147,12 +183,30 @@ class SignIn:
     async def token(self, refused: str | None = None) -> str:
         """Another one than the `refused`. Raises `SignedOut` if there is none."""
         async with self._lock:
-            if self._token is None or self._token == refused:
-                grant = await self._source.grant(self._http, self.device, refused)
-                _claim(self._store, grant.user_id)
-                self.user_id = grant.user_id
-                self._token = grant.token
+            if not self._end and (self._token is None or self._token == refused):
+                await self._ask(refused)
+            if self._end or self._token is None:
+                raise self._end or SignedOut()
             return self._token
+
+    async def _ask(self, refused: str | None) -> None:
+        try:
+            grant = await self._source.grant(self._http, self.device, refused)
+        except SignedOut as error:
+            if error.reason:
+                self.end(error.reason)
+            raise
+        _claim(self._store, grant.user_id)
+        self.user_id = grant.user_id
+        self._token = grant.token
+
+    def end(self, reason: AccountEnd) -> SignedOut:
+        """The account has ended, so no token is given from now on. Returns the error that says so."""
+        if not self._end:
+            self._end = SignedOut(f"the account is {reason}", reason=reason)
+            self._token = None
+            self.on_end(self._end)
+        return self._end
 
     async def change_password(self, old: str, new: str) -> None:
         """Ends all tokens of the user. Whoever needs one meanwhile waits for the answer, which has a new one."""

@@ -37,6 +37,9 @@ class Store:
         if path is not None:
             # It contains a token, which is nobody else's business.
             os.close(os.open(path, os.O_CREAT | os.O_RDWR, 0o600))
+        self._open(path)
+
+    def _open(self, path: str | Path | None) -> None:
         self._database = sqlite3.connect(path or ":memory:", isolation_level=None)
         self._database.execute("PRAGMA journal_mode = WAL")
         self._database.execute("PRAGMA synchronous = NORMAL")
@@ -55,6 +58,14 @@ class Store:
     def close(self) -> None:
         self.erase()
         self._database.close()
+
+    def forget_all(self) -> None:
+        """Empties the file and lets go of it. Whatever is still written afterwards stays in memory."""
+        self._owed.clear()
+        for table in ("facts", "outbox", "handled", "awaited"):
+            self._write(table, f"DELETE FROM {table}")
+        self.close()
+        self._open(None)
 
     def erase(self) -> None:
         """Empties SQLite's log, which still has the texts of removed operations. This waits for the disk."""

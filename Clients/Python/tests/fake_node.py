@@ -48,6 +48,8 @@ class FakeNode:
         self.url = ""
         self.answers: dict[str, Any] = {"/api/me": {"user_id": "ann"}}
         """What `GET` gives, by path."""
+        self.refusal: dict[str, Any] | None = None
+        """If it is set, these paths get it with the status 401 instead."""
         self.asked: list[str] = []
         """The paths that it has answered."""
         self._sessions: asyncio.Queue[FakeSession] = asyncio.Queue()
@@ -60,6 +62,8 @@ class FakeNode:
 
     async def serve(self, request: web.Request) -> web.StreamResponse:
         if request.path in self.answers:
+            if self.refusal:
+                return web.json_response(self.refusal, status=401)
             self.asked.append(request.path)
             return web.json_response(self.answers[request.path])
         if not request.path.startswith("/api/ws/"):
