@@ -57,6 +57,8 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
     public let retryAfterMilliseconds: Int?
     /// The HTTP status, where an HTTP answer said so.
     public let status: Int?
+    /// It is set if a node has refused a token because the account itself has ended.
+    var accountEnd: AccountEnd?
 
     public init(
         _ code: Code, _ detail: String, retryable: Bool = false, retryAfterMilliseconds: Int? = nil, status: Int? = nil

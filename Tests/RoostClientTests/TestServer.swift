@@ -17,10 +17,12 @@ final class TestServer: Sendable {
 
     /// - Parameter status: of the answer to an upgrade that is refused; nil accepts.
     /// - Parameter body: answers each HTTP call; nil refuses them.
+    /// - Parameter bodyStatus: the status of the responses that have `body`.
     /// - Parameter first: answers the first call instead.
     /// - Parameter route: answers a call by its address, unless it gives nil.
     init(
         refusingWith status: HTTPResponseStatus? = nil, answering body: String? = nil,
+        status bodyStatus: HTTPResponseStatus = .ok,
         first: (@MainActor () -> String)? = nil, route: @escaping @Sendable (String) -> String? = { _ in nil }
     ) async throws {
         let first = Mutex(first)
@@ -43,7 +45,8 @@ final class TestServer: Sendable {
                         }
                     })
                 return channel.eventLoop.makeCompletedFuture {
-                    let handler = CallHandler(status: body == nil ? status ?? .badRequest : .ok, calls: callSink) {
+                    let handler = CallHandler(status: body == nil ? status ?? .badRequest : bodyStatus, calls: callSink)
+                    {
                         uri in
                         let answer = channel.eventLoop.makePromise(of: String.self)
                         if let first = first.withLock({ $0.take() }) {

@@ -70,7 +70,13 @@ extension Messenger {
     {
         let before = (account.user, account.cluster)
         let value: Value
-        do { value = try await body(client, token()) } catch {
+        let used: String = try await token()
+        do { value = try await body(client, used) } catch {
+            guard before.0 == account.user else { throw error }
+            if let end = error.accountEnd {
+                erase(after: end)
+                throw error
+            }
             guard error.code == .unauthorized, tokens.getToken != nil else { throw error }
             value = try await body(client, nextToken().token)
         }
@@ -140,7 +146,7 @@ extension Messenger {
             start(.people) { messenger in
                 while case let users = messenger.strangers, !users.isEmpty {
                     messenger.link.lookedUp.formUnion(users)
-                    try await messenger.lookUp(users)
+                    try await messenger.insist { () throws(RoostError) in try await messenger.lookUp(users) }
                 }
             }
         }

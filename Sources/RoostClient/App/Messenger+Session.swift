@@ -71,12 +71,12 @@ extension Messenger {
 
     /// For the calls of `client`.
     public func token() async throws(RoostError) -> String {
-        if let token = tokens.current { return token.token }
+        if let token = tokens.current, !tokens.isDoubted { return token.token }
         return try await nextToken().token
     }
 
     func nextToken() async throws(RoostError) -> AccessToken {
-        let token = try await tokens.next()
+        let token = try await confirm(tokens.ask())
         guard !Task.isCancelled, token.userID == account.user else {
             throw RoostError(.unauthorized, "the token is not of the user who is signed in: call resume")
         }
@@ -84,10 +84,33 @@ extension Messenger {
         return token
     }
 
+    private func confirm(_ given: String) async throws(RoostError) -> AccessToken {
+        do { return try await tokens.confirm(given) } catch {
+            let subject = TokenSubject(of: given)
+            let isOwn: Bool = given == tokens.current?.token || subject != nil && subject == account.subject
+            if let end = error.accountEnd, isOwn { erase(after: end) }
+            throw error
+        }
+    }
+
     private func keep(_ token: AccessToken) {
         tokens.current = token
-        if tokens.getToken == nil { (account.token, account.tokenAt) = (token.token, time) }
+        tokens.isDoubted = false
+        if tokens.getToken == nil {
+            account.token = token.token
+            account.tokenAt = time
+        } else {
+            account.subject = TokenSubject(of: token.token)
+        }
         save([.account(account)])
+    }
+
+    /// Removes everything of an account that is disabled or deleted.
+    func erase(after end: AccountEnd) {
+        disconnect(.signedOut)
+        tokens.current = nil
+        reset(for: nil)
+        lastError = RoostError(.unauthorized, "the account is \(end.rawValue)", status: 401)
     }
 
     // MARK: Foreground and background
@@ -124,6 +147,7 @@ extension Messenger {
             jobs[job] = nil
         }
         link = Link(cursor: link.cursor)
+        tokens.isDoubted = tokens.getToken != nil
         isLimited = false
         become(status)
     }
@@ -188,7 +212,11 @@ extension Messenger {
         guard tokens.getToken != nil else { return tokens.current }
         while !Task.isCancelled {
             do {
-                let token = try await tokens.next()
+                let given = try await tokens.ask()
+                if Task.isCancelled { break }
+                // The former user's chats must go even if no node can be reached.
+                if TokenSubject(of: given)?.isAnotherUser(than: account.subject) == true { reset(for: nil) }
+                let token = try await confirm(given)
                 if Task.isCancelled { break }
                 if token.userID != account.user { reset(for: token.userID) }
                 keep(token)
@@ -211,6 +239,7 @@ extension Messenger {
     }
 
     private func take(_ batch: SessionJournal.Batch) {
+        for case .accountEnded(let end) in batch.items { return erase(after: end) }
         let before = account
         var notices: [SessionNotice] = []
         if case .at(let since) = batch.resumePoint { account.since = since }
@@ -252,11 +281,11 @@ extension Messenger {
             start(.refresh, after: delay, replacing: true) { try await $0.refresh() }
         // The user's own profile also comes when they block or unblock somebody, or change their level.
         case .signal(.user(let frame)) where frame.user == state.me:
-            start(.notify, replacing: true) { try await $0.loadNotifyLevel() }
-            start(.blocks, replacing: true) { try await $0.loadBlocked() }
+            start(.notify, replacing: true) { try await $0.insist($0.loadNotifyLevel) }
+            start(.blocks, replacing: true) { try await $0.insist($0.loadBlocked) }
         // Nodes before version 1.2 send only the direct conversation again.
         case .conversation(let told) where told.type == "direct" && state.offersState != true:
-            start(.blocks, replacing: true) { try await $0.loadBlocked() }
+            start(.blocks, replacing: true) { try await $0.insist($0.loadBlocked) }
         case .presenceRefused(let users): link.unwatchable = Set(users)
         case .signal(.typing(let frame)):
             start(.typing(frame.conversation), after: .seconds(8), replacing: true) {
@@ -277,7 +306,7 @@ extension ChatState {
         // What can't be read belongs to a newer protocol.
         case .frame(let text): try? receive(frame: text)
         case .features(let names): offersState = names.contains("state")
-        case .notice: break
+        case .notice, .accountEnded: break
         case .presence(let news):
             presence[news.user] = news
             effects.changed.formUnion(

@@ -9,7 +9,8 @@ public final class Messenger {
     public enum Status: Equatable, Sendable {
         case suspended, connecting, online
         case offline(retryAt: Date)
-        /// There is no valid token. What is stored stays until somebody else signs in.
+        /// There is no valid token. What is stored stays until somebody else signs in, unless a node has said that the
+        /// account is disabled or deleted. Then everything is removed, and `me` is nil.
         case signedOut
         /// Another session of this device has taken over. `resume` takes it back.
         case replaced
@@ -68,7 +69,7 @@ public final class Messenger {
     ///   - events: whether each chat's `timeline` has who joined or changed what.
     ///   - threads: whether replies are left out of a chat's `messages`, because the app shows them in threads.
     ///   - getToken: for a sign-in of your own, in place of `logIn`. It gives a token, or nil if nobody is signed in.
-    ///     Its tokens are not stored.
+    ///     Its tokens are not stored. Each `resume` asks it again, and a call that takes over 30 s counts as failed.
     /// - Throws: `storage` if the file can't be used. It is never replaced by an empty one.
     public init(
         servers: [String], store path: String?, tls: ClientTLS? = nil, events: Bool = false, threads: Bool = false,
@@ -169,6 +170,7 @@ public final class Messenger {
         account = AccountRecord(device: account.device, user: user, clockOffset: account.clockOffset)
         state = ChatState(me: user ?? .everybody, hasEvents: state.hasEvents, hasThreads: state.hasThreads)
         saver.writes = []
+        link.cursor = nil
         change { [account] in $0.effects.writes = [.forgetAll, .account(account)] }
     }
 
@@ -180,6 +182,18 @@ public final class Messenger {
 
         /// The others end with the session.
         var isLocal: Bool { self == .save || self == .expiry }
+    }
+
+    /// Repeats a request until it succeeds, is refused for good, or the connection is lost.
+    func insist(_ request: () async throws(RoostError) -> Void) async throws {
+        var pause: Int = 250
+        while status == .online {
+            do throws(RoostError) { return try await request() } catch {
+                guard error.retryable || error.status ?? 0 >= 500 else { throw error }
+            }
+            pause = min(2 * pause, 4_000)
+            try await Task.sleep(for: .milliseconds(Int.random(in: pause / 2...pause)))
+        }
     }
 
     /// Runs one job of each name at a time.

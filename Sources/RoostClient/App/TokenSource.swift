@@ -1,3 +1,5 @@
+internal import NIOCore
+internal import NIOPosix
 internal import RoostModel
 
 /// Has the token of a `Messenger`, and gets the next one.
@@ -6,6 +8,10 @@ final class TokenSource {
     private let client: RoostClient
     let getToken: (@Sendable () async throws -> String?)?
     var current: AccessToken?
+    /// Another user may have signed in to the app since `current` was asked for.
+    var isDoubted: Bool = false
+    /// A call of `getToken` that has not returned after this time counts as failed.
+    var timeout: TimeAmount = .seconds(30)
 
     init(client: RoostClient, stored: AccountRecord, getToken: (@Sendable () async throws -> String?)?) {
         (self.client, self.getToken) = (client, getToken)
@@ -13,18 +19,41 @@ final class TokenSource {
         current = AccessToken(token: token, userID: user, expiresIn: 0)
     }
 
+    /// Returns the token that `getToken` gives, or without that function the current one.
     /// - Throws: `unauthorized` if there is none, and a retryable error if there may be one later.
-    func next() async throws(RoostError) -> AccessToken {
-        let nobody = RoostError(.unauthorized, "nobody is signed in")
-        guard let getToken else {
-            guard let current else { throw nobody }
-            return try await client.submit("POST", "/api/token", [:], current.token).decoded()
+    func ask() async throws(RoostError) -> String {
+        var given: String? = current?.token
+        if let getToken {
+            do { given = try await Self.call(getToken, within: timeout) } catch {
+                throw RoostError(.unreachable, "getToken has failed: \(error)", retryable: true)
+            }
         }
-        let given: String?
-        do { given = try await getToken() } catch {
-            throw RoostError(.unreachable, "getToken has failed: \(error)", retryable: true)
-        }
-        guard let given else { throw nobody }
+        guard let given else { throw RoostError(.unauthorized, "nobody is signed in") }
+        return given
+    }
+
+    /// Asks a node whose token it is, or without `getToken` for a new one in its place.
+    func confirm(_ given: String) async throws(RoostError) -> AccessToken {
+        guard getToken != nil else { return try await client.submit("POST", "/api/token", [:], given).decoded() }
         return AccessToken(token: given, userID: try await client.profile(token: given).user.userID, expiresIn: 0)
+    }
+
+    /// A task group would wait for a function that ignores its cancellation, so the result goes through a promise.
+    private nonisolated static func call(
+        _ getToken: @escaping @Sendable () async throws -> String?, within timeout: TimeAmount
+    ) async throws -> String? {
+        let eventLoop: any EventLoop = MultiThreadedEventLoopGroup.singleton.next()
+        let promise = eventLoop.makePromise(of: String?.self)
+        let asking = promise.completeWithTask { try await getToken() }
+        let timer = eventLoop.scheduleTask(in: timeout) { promise.fail(RoostError(.timeout, "it has not returned")) }
+        defer {
+            timer.cancel()
+            asking.cancel()
+        }
+        return try await withTaskCancellationHandler {
+            try await promise.futureResult.get()
+        } onCancel: {
+            promise.fail(CancellationError())
+        }
     }
 }

@@ -166,6 +166,7 @@ package enum APICoding {
         var title: String?
         var detail: String?
         var code: String?
+        var reason: String?
     }
 
     static func decode<Value: Decodable>(_ type: Value.Type, from answer: APIResponse) throws(RoostError) -> Value {
@@ -187,10 +188,12 @@ package enum APICoding {
             case (503, _): .unavailable
             default: .init(rawValue: "http_\(answer.status)")
             }
-        return RoostError(
+        var error = RoostError(
             code, problem?.detail ?? problem?.title ?? "HTTP status \(answer.status)",
             retryable: answer.status == 429 || answer.status == 503,
             retryAfterMilliseconds: answer.retryAfterMilliseconds, status: answer.status)
+        if answer.status == 401 { error.accountEnd = problem?.reason.flatMap(AccountEnd.init(rawValue:)) }
+        return error
     }
 
     /// Foundation takes scalars too.

@@ -11,6 +11,7 @@ struct SessionJournal: Sendable {
         case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
+        case accountEnded(AccountEnd)
         /// With the frame of the operation.
         case answer(MessageID, ByteBuffer?, Result<Accepted, RoostError>)
     }
@@ -41,11 +42,11 @@ struct SessionJournal: Sendable {
             nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
             items.append(.features(welcome.features))
         case .received(.presence(let news))?:
-            items.append(.presence(UserPresence(user: news.user, status: news.status)))
+            items.append(.presence(UserPresence(user: news.user, status: news.status, isQuiet: news.isQuiet)))
         case .received(.message)?, .received(.signal)?, .received(.conversation)?, .received(.skipped)?,
             .receivedState?:
             items.append(.frame(frame))
-        default: break
+        default: if let end = AccountEnd(frame: frame) { items.append(.accountEnded(end)) }
         }
     }
 

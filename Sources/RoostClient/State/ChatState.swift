@@ -242,7 +242,7 @@ struct ChatState: Sendable {
         }
     }
 
-    /// The cluster was restored, so known seqs may now belong to other messages.
+    /// The cluster was restored, so known seqs may now belong to other messages, and profiles may be older again.
     mutating func restored() {
         effects.changed.formUnion(conversations.keys)
         effects.toReload.formUnion(timelines.keys)
@@ -258,8 +258,8 @@ struct ChatState: Sendable {
             each.operation.readSeq = 0
             keep(each)
         }
-        for id in people.keys { people[id]?.revision = nil }
-        effects.writes += people.values.map(StoreWrite.person)
+        people = [:]
+        blocked = []
     }
 
     /// Changes of the conversation's messages were withheld. An open chat keeps its messages until it has new ones.

@@ -7,6 +7,8 @@ struct AccountRecord: Codable, Equatable, Sendable {
     var device = ClientIDs.uuid().description
     var user: UserID?
     var token: String?
+    /// What the user's last token from `getToken` has named them.
+    var subject: TokenSubject?
     /// When it was issued, by the cluster's time.
     var tokenAt: Double?
     var cluster: String?
@@ -181,7 +183,7 @@ struct ChatStore: Sendable {
                 arguments: ["\(id)", Int64(clamping: seqs.lowerBound), Int64(clamping: seqs.upperBound)])
         case .forgetConversations:
             try db.execute(sql: "DELETE FROM messages; DELETE FROM replies_from")
-            try db.execute(sql: "DELETE FROM records WHERE kind = 'conversation'")
+            try db.execute(sql: "DELETE FROM records WHERE kind IN ('conversation', 'person')")
         case .forgetAll: try db.execute(sql: "DELETE FROM messages; DELETE FROM replies_from; DELETE FROM records")
         }
     }

@@ -1,0 +1,17 @@
+internal import NIOCore
+internal import RoostProtocol
+
+/// Why an account has ended, as the `reason` of a node's refusal tells it. A token that has merely ended has none.
+enum AccountEnd: String, Sendable, Decodable {
+    case disabled, deleted
+
+    /// Nil unless the frame is a `signed_out` or an `error` with a known reason.
+    init?(frame: ByteBuffer) {
+        guard let reason = JSONBody.raw("reason", in: frame),
+            let end = try? APICoding.value(Self.self, of: reason),
+            let op = JSONBody.raw("op", in: frame).map({ String(buffer: $0) }),
+            op == #""signed_out""# || op == #""error""#
+        else { return nil }
+        self = end
+    }
+}

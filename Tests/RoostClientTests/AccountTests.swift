@@ -1,0 +1,158 @@
+import Foundation
+import NIOCore
+import NIOHTTP1
+import Observation
+import RoostModel
+import RoostProtocol
+import Synchronization
+import Testing
+
+@testable import RoostClient
+
+/// Whose data a messenger shows and keeps, when users change and accounts end.
+@Suite(.timeLimit(.minutes(1))) @MainActor struct AccountTests {
+    private nonisolated static let ann = UserID(.zero)
+    private let id: ConversationID = MachineHarness.conversation
+
+    /// The token that the app hands out. With nil, it never answers.
+    private final class App: Sendable {
+        let token = Mutex<String?>(AccountTests.token(of: "ann"))
+
+        func getToken() async throws -> String? {
+            if let token = token.withLock({ $0 }) { return token }
+            try await Task.sleep(for: .seconds(3_600))
+            return nil
+        }
+    }
+
+    private nonisolated static func token(of name: String) -> String {
+        "x.\(Data(#"{"iss":"shop","sub":"\#(name)"}"#.utf8).base64EncodedString().filter { $0 != "=" }).x"
+    }
+
+    /// Runs `body` with a messenger of Ann's that has one conversation and one unsent message.
+    private func withAnn(at server: TestServer, app: App? = nil, _ body: (Messenger) async throws -> Void) async throws
+    {
+        var getToken: (@Sendable () async throws -> String?)?
+        if let app { getToken = { try await app.getToken() } }
+        let messenger = try await Messenger(servers: [server.url], store: nil, getToken: getToken)
+        messenger.reset(for: Self.ann)
+        messenger.tokens.current = AccessToken(token: Self.token(of: "ann"), userID: Self.ann, expiresIn: 60)
+        messenger.account.subject = TokenSubject(of: Self.token(of: "ann"))
+        messenger.change { $0.receive(ConversationRecord(id: id, type: "group")) }
+        let send = #"{"op":"send","id":"\#(ClientIDs.uuid())","conversation_id":"\#(id)","content":"unsent"}"#
+        try messenger.perform(APICoding.value(OperationRecord.self, of: ByteBuffer(string: send)))
+        try await body(messenger)
+        await messenger.suspend()
+        await messenger.client.shutdown()
+        await server.close()
+    }
+
+    private func until(_ condition: @MainActor () -> Bool) async {
+        while !Task.isCancelled {
+            let (changes, sink) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+            if withObservationTracking(condition, onChange: { sink.finish() }) { return }
+            for await _ in changes {}
+        }
+    }
+
+    @Test(
+        arguments: [
+            (#"{"op":"signed_out","reason":"disabled"}"#, true),
+            (#"{"op":"error","code":"unauthorized","detail":"","retryable":false,"reason":"deleted"}"#, true),
+            (#"{"op":"error","code":"unauthorized","detail":"","retryable":false}"#, false),
+            (#"{"op":"signed_out","reason":"unheard_of"}"#, false),
+        ])
+    func onlyAnAccountThatHasEndedLeavesNothing(frame: String, isErased: Bool) async throws {
+        let server = try await TestServer(answering: #"{"code":"unauthorized"}"#, status: .unauthorized)
+        try await withAnn(at: server) { messenger in
+            await messenger.resume()
+            let connection = try await server.connection()
+            connection.write(ByteBuffer(string: #"{"op":"team"}"#))
+            connection.write(ByteBuffer(string: frame))
+            connection.close(code: 4401)
+            await until { messenger.status == .signedOut }
+            await messenger.saved()
+            let stored = try await messenger.store.contents()
+            #expect(stored.pending.isEmpty == isErased && stored.conversations.isEmpty == isErased)
+            #expect((stored.account.user == nil) == isErased && (messenger.me == nil) == isErased)
+        }
+    }
+
+    @Test(arguments: [("ann", true), ("bob", false)])
+    func aRefusedTokenErasesOnlyItsOwnAccount(name: String, isErased: Bool) async throws {
+        let server = try await TestServer(answering: #"{"reason":"disabled"}"#, status: .unauthorized)
+        let app = App()
+        app.token.withLock { $0 = Self.token(of: name) }
+        try await withAnn(at: server, app: app) { messenger in
+            messenger.tokens.current = nil
+            await #expect(throws: RoostError.self) { try await messenger.loadBlocked() }
+            #expect(messenger.conversations.isEmpty == isErased)
+        }
+    }
+
+    @Test func aRequestThatIsRefusedWithAReasonErasesTheAccount() async throws {
+        let server = try await TestServer(answering: #"{"reason":"deleted"}"#, status: .unauthorized)
+        try await withAnn(at: server) { messenger in
+            await #expect(throws: RoostError.self) { try await messenger.loadBlocked() }
+            #expect(messenger.status == .signedOut && messenger.pending == 0 && messenger.me == nil)
+        }
+    }
+
+    @Test func theNextUserSeesNothingOfTheFormerEvenWithoutANode() async throws {
+        let app = App()
+        app.token.withLock { $0 = Self.token(of: "bob") }
+        try await withAnn(at: TestServer(refusingWith: .serviceUnavailable), app: app) { messenger in
+            await messenger.resume()
+            await until { messenger.status != .connecting }
+            #expect(messenger.conversations.isEmpty && messenger.pending == 0)
+        }
+    }
+
+    @Test func aSuspendedMessengerAsksForTheTokenAgainAndGivesUpOnACallThatHangs() async throws {
+        let app = App()
+        app.token.withLock { $0 = nil }
+        try await withAnn(at: TestServer(), app: app) { messenger in
+            messenger.tokens.timeout = .milliseconds(1)
+            await messenger.resume()
+            await until { messenger.status != .connecting }
+            await messenger.suspend()
+            let error = await #expect(throws: RoostError.self) { try await messenger.token() }
+            #expect(error?.retryable == true && messenger.pending == 1)
+        }
+    }
+
+    @Test func aRequestIsRepeatedUntilItSucceeds() async throws {
+        try await withAnn(at: TestServer()) { messenger in
+            messenger.status = .online
+            var calls: Int = 0
+            try await messenger.insist { () throws(RoostError) in
+                calls += 1
+                if calls == 1 { throw RoostError(.unavailable, "there is no leader", retryable: true) }
+            }
+            #expect(calls == 2)
+        }
+    }
+
+    @Test func aRestoreTakesNamesAndBlocksBack() async throws {
+        try await withAnn(at: TestServer()) { messenger in
+            messenger.change {
+                $0.learn(PersonRecord(id: Self.ann, username: "ann", name: "Lost", revision: 9))
+                $0.receive(blocked: [Self.ann])
+                $0.restored()
+            }
+            await messenger.saved()
+            #expect(messenger.me?.name == "" && messenger.state.blocked.isEmpty)
+            let stored = try await messenger.store.contents()
+            #expect(stored.people.isEmpty)
+        }
+    }
+
+    @Test func aJournalTellsWhoIsQuiet() {
+        let frame = ByteBuffer(string: #"{"op":"presence","user_id":"\#(Self.ann)","status":"online","quiet":true}"#)
+        var journal = SessionJournal()
+        journal.add(frame, ConnectionMachine.Event.all(in: frame))
+        var state = ChatState(me: Self.ann)
+        for item in journal.items { _ = state.take(item) }
+        #expect(state.person(Self.ann).isQuiet)
+    }
+}
