@@ -46,7 +46,6 @@ struct FileRoutes: FeaturePart {
             $0.field("url", url)
             $0.field("expires_in", FileTicket.Purpose.download.seconds)
         }
-        response.headers.add(name: "cache-control", value: "no-store")
         if redirects {
             response.status = .found
             response.headers.add(name: "location", value: url)

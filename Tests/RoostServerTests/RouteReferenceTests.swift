@@ -1,5 +1,6 @@
 import Foundation
 import NIOHTTP1
+import RoostModel
 import Testing
 
 @testable import RoostOperations
@@ -40,6 +41,34 @@ import Testing
         #expect(code.count == routes.count + others.count, "a route is declared twice")
         for call in code.subtracting(described).sorted() { Issue.record("\(file) does not describe \(call)") }
         for call in described.subtracting(code).sorted() { Issue.record("\(file): there is no \(call)") }
+    }
+
+    /// A browser shares its cache among the people who use it, so no answer to a route may be stored by default.
+    @Test func noRouteLetsItsResponseBeCached() async throws {
+        try await TestServer.run { server in
+            let services = server.services
+            let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeProcess.adminParts)).routes
+            let token = try await server.user("ann", role: .admin).token
+            let ports = [
+                (ClientAPI(routes, services, web: .program).router, server.connect),
+                (AdminAPI(routes, services, web: .program).router, server.connectAdmin),
+            ]
+            for (router, connect) in ports {
+                let calls = router.routes.map { ($0.method.rawValue, $0.path.replacing(/:\w+/, with: "1")) }
+                // Signing out comes last, because it ends the token.
+                let ordered =
+                    calls.filter { $0.1 != "/api/logout" } + [("GET", "/api/nothing"), ("POST", "/api/logout")]
+                for (method, path) in ordered {
+                    for given in [nil, token] {
+                        let response = try await connect().call(method, path, token: given)
+                        #expect(response.headers["cache-control"] == "no-store", "\(method) \(path)")
+                    }
+                }
+                for page in ["/", "/openapi.json"] {
+                    #expect(try await connect().call("GET", page).headers["cache-control"] != nil, "\(page)")
+                }
+            }
+        }
     }
 
     @Test func everyRouteIsDescribed() async throws {

@@ -156,6 +156,7 @@ final class OverloadedHandler: ChannelInboundHandler {
     init(retryAfter: Int, origins: CrossOrigin?) {
         var headers: HTTPHeaders = [
             "retry-after": String(retryAfter), "content-length": "0", "connection": "close",
+            "cache-control": "no-store",
         ]
         origins?.add(to: &headers, for: nil)
         self.headers = headers

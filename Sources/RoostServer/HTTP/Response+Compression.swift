@@ -15,12 +15,8 @@ extension Response {
         return response
     }
 
-    /// A JSON object that holds a new secret, which no cache may keep.
-    package static func secret(_ fields: (inout JSONText) -> Void) -> Response {
-        var response = object(fields).withCredential()
-        response.headers.add(name: "cache-control", value: "no-store")
-        return response
-    }
+    /// A JSON object that holds a new secret.
+    package static func secret(_ fields: (inout JSONText) -> Void) -> Response { object(fields).withCredential() }
 
     /// Compresses large JSON off the event loop. Credentials are issued by other methods than GET, so those are left alone.
     func compressed(for request: HTTPRequestHead) async -> Response {

@@ -34,6 +34,8 @@ final class ResponseWriter {
     ) {
         var headers = reply.headers
         origins?.add(to: &headers, for: head)
+        // A browser may otherwise show one user's response to the next.
+        if !headers.contains(name: "cache-control") { headers.add(name: "cache-control", value: "no-store") }
         headers.add(name: "date", value: HTTPHeaders.date(time(nil)))
         let length = reply.body.readableBytes + (reply.rest?.range.count ?? 0)
         headers.replaceOrAdd(name: "content-length", value: String(length))
