@@ -41,7 +41,7 @@ package enum Features {
         ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self, ChangesFeature.self,
         RevisionsFeature.self, SignOnFeature.self, QuietFeature.self, IncomingHooksFeature.self, ButtonsFeature.self,
         AgentsFeature.self, AboveMarkFeature.self, TeamsFeature.self, SecurityFeature.self, DeletionFeature.self,
-        NotificationsFeature.self, ScheduledFeature.self,
+        NotificationsFeature.self, ScheduledFeature.self, NewsFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }

@@ -6,6 +6,8 @@ package final class NodeCounters: Sendable {
     let sessionsPutOff = Counter(
         "roost_sessions_put_off_total", "Sessions told to come back later, because too many came at once.")
     let sessionsRevoked = Counter("roost_sessions_revoked_total", "Sessions ended because their token was revoked.")
+    let sessionsOutdated = Counter(
+        "roost_sessions_outdated_total", "Sessions ended because they had missed more news than could be repeated.")
     let sendsLimited = Counter("roost_sends_limited_total", "Sends refused because a device or user was too fast.")
     let sessionsReplaced = Counter("roost_sessions_replaced_total", "Sessions ended by a newer one of their device.")
     let framesReceived = Counter("roost_frames_received_total", "Client frames received.")
@@ -45,7 +47,8 @@ package final class NodeCounters: Sendable {
 
     var families: [MetricsView.Family] {
         [
-            sessionsOpened.family, sessionsPutOff.family, sessionsRevoked.family, sendsLimited.family,
+            sessionsOpened.family, sessionsPutOff.family, sessionsRevoked.family, sessionsOutdated.family,
+            sendsLimited.family,
             sessionsReplaced.family, framesReceived.family, framesRejected.family, accepted.family, delivered.family,
             redelivered.family, acknowledged.family, presenceTold.family, unavailable.family, elections.family,
             failovers.family,

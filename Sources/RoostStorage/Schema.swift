@@ -58,6 +58,7 @@ enum Schema {
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
+        migrator.registerMigration("1.5") { db in try db.execute(sql: owedTouches) }
         return migrator
     }
 
@@ -252,6 +253,12 @@ enum Schema {
         CREATE TABLE group_erasures (
             partition INTEGER NOT NULL, conversation BLOB NOT NULL, seq INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, conversation)) WITHOUT ROWID;
+        """
+
+    private static let owedTouches: String = """
+        CREATE TABLE owed_touches (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, cause INTEGER NOT NULL, entry INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, user, cause)) WITHOUT ROWID;
         """
 
     private static let scheduledMessages: String = """

@@ -160,7 +160,7 @@ struct PeerFrameCodecTests {
 
     @Test("Types that nobody knows are named in the error")
     func unknownType() {
-        for type: UInt8 in [0, 1, 2, 3, 0x0f, 0x1c, 0x21, 0x35, 0x4e, 0xfe] {
+        for type: UInt8 in [0, 1, 2, 3, 0x0f, 0x1c, 0x21, 0x35, 0x4f, 0xfe] {
             var body = ByteBuffer(bytes: [type, 0])
             #expect(throws: PeerCodecError.unknownFrame(type)) { try PeerFrameCodec.decode(&body) }
         }

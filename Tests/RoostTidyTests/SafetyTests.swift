@@ -2,6 +2,13 @@ import Testing
 
 /// What ends a process, hides a race or grows without a bound needs a reason that stands here.
 @Suite struct SafetyTests {
+    /// `PartitionState.write` notes the change for the user's sessions, which a command that stores an account by itself would not.
+    @Test func accountsAreStoredInOnePlace() throws {
+        let writers = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostChat") }
+            .filter { try SourceTree.text($0.path).contains("append(.account(") }
+        #expect(writers.map(\.path) == ["Sources/RoostChat/News/NewsJournal.swift"])
+    }
+
     private func report(_ pattern: String, _ rule: String, in files: [SourceFile], except allowed: [Allowed] = [])
         throws
     {

@@ -45,22 +45,27 @@ package enum AccountChange: Sendable, Equatable {
     case notify(NotifyLevel)
     case addAgent(AgentToken)
     case removeAgent(InviteID)
+    /// Makes the profile's revision at least this high, so that it outranks the copies that clients have kept.
+    case raiseRevision(UInt64)
 }
 
 package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var user: UserID
     package var change: AccountChange
-    /// From revision 4 on, a change that others see raises the profile's revision.
-    package var revision: UInt16 = Revisions.since
+    /// From revision 4 on, a change that others see raises the profile's revision. From 6 on, it writes an `OwedTouch`.
+    package var revision: UInt16 = News.since
     package init(_ user: UserID, _ change: AccountChange) { (self.user, self.change) = (user, change) }
 
     package static let tag = CommandTag(3, "changeAccount")
-    static let revisions: [(version: UInt16, tag: CommandTag)] = [(Revisions.since, CommandTag(241, "changeAccount4"))]
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [
+        (Revisions.since, CommandTag(241, "changeAccount4")), (News.since, CommandTag(122, "changeAccount6")),
+    ]
     package static var needsIdentity: Bool { true }
     var oldestRevision: UInt16 { neededVersion }
     package var neededVersion: UInt16 {
         switch change {
         case .mayStream: 2
+        case .raiseRevision: News.since
         case .notify: NotifyLevel.since
         case .link, .replaced, .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent: 4
         case .profile(let change): change.neededVersion
@@ -106,6 +111,10 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             guard record.blocked.count < state.limits.blockedUsers else { return .rejected(.limitExceeded) }
             record.blocked.insert(other, at: place)
         case .unblock(let other): record.blocked.removeAll { $0 == other }
+        case .raiseRevision(let least):
+            record.profile.revision = max(record.profile.revision, least)
+            state.write(record, into: &output)
+            return .done
         case .cleanedUp: record.cleanup = nil
         case .mayStream(let may): record.mayStream = may
         case .quietUntil(let end): record.quiet.until = end
@@ -145,14 +154,16 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         if revision >= Revisions.since, looksDifferent { record.profile.revision += 1 }
         guard record != former else { return .done }
         if change == .cleanedUp { output.hasAccountsToErase = true }
-        state[user: user].record = record
+        state.write(record, into: &output)
         state.cleanups[user] = record.cleanup
         let person: Person = Person(record).spoken(in: revision).current(at: stamp)
         if looksDifferent || record.quiet != former.quiet { output.profiles.append(person) }
         if record.blocked != former.blocked || record.quiet.level != former.quiet.level, !record.isDeleted {
             output.ownSettings.append(person)
         }
-        output.changes.append(.account(record))
+        guard revision >= News.since else { return .done }
+        if looksDifferent { state.oweTouch(of: user, cause: .profile, into: &output) }
+        if record.blocked != former.blocked { state.oweTouch(of: user, cause: .blocks, into: &output) }
         return .done
     }
 
@@ -190,6 +201,7 @@ extension AccountChange: WireValue {
         case removeAgent = 17
         case replaced = 18
         case notify = 19
+        case raiseRevision = 20
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -213,6 +225,7 @@ extension AccountChange: WireValue {
         case .notify(let level): buffer.write(Kind.notify, level)
         case .addAgent(let token): buffer.write(Kind.addAgent, token)
         case .removeAgent(let id): buffer.write(Kind.removeAgent, id)
+        case .raiseRevision(let least): buffer.write(Kind.raiseRevision, least)
         }
     }
 
@@ -237,6 +250,7 @@ extension AccountChange: WireValue {
         case .notify: self = .notify(try buffer.read())
         case .addAgent: self = .addAgent(try buffer.read())
         case .removeAgent: self = .removeAgent(try buffer.read())
+        case .raiseRevision: self = .raiseRevision(try buffer.read())
         }
     }
 }

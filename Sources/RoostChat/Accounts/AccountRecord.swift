@@ -93,10 +93,9 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let answer = earlyAnswer(in: state, at: stamp) { return answer }
-        state[user: user].record = self
+        state.write(self, into: &output)
         state.accountCount += 1
         if isDeleted { output.hasAccountsToErase = true }
-        output.changes.append(.account(self))
         return .created(at: createdAt)
     }
 

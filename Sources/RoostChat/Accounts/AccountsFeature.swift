@@ -21,7 +21,6 @@ enum AccountsFeature: Feature {
         if record.profile.revision > 0 { record.profile.revision += 1 }
         // It forgets the names of removed devices.
         record.revocations.revokeAll()
-        state[user: user].record = record
-        output.changes.append(.account(record))
+        state.write(record, into: &output)
     }
 }

@@ -28,8 +28,7 @@ package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireReco
             let isSignedIn = record.tokens.recent.last.map { account.revocations.permits($0, on: record.device) }
             if revocation == .all || isSignedIn == false { record.signOut() }
         }
-        state[user: user].record = account
-        output.changes.append(.account(account))
+        state.write(account, into: &output)
         output.tokensRevoked.append(UserRevocations(user: user, revocations: account.revocations))
         return .done
     }

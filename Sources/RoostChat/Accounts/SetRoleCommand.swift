@@ -28,8 +28,7 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
             record.security.wasAdmin = role == .user
             if role == .admin { output.ownSettings.append(Person(record).current(at: stamp)) }
         }
-        state[user: user].record = record
-        output.changes.append(.account(record))
+        state.write(record, into: &output)
         guard role == .user, !state.limits.planted.contains(.demotedKeepsTokens) else { return .done }
         return RevokeTokensCommand(user: user, .all).apply(to: &state, stamp: stamp, into: &output)
     }

@@ -29,7 +29,7 @@ extension PartitionState {
         let mark: MemberMark = conversations.reading(position) { $0.shownMark(of: user) }
         let isShared: Bool = mark.delivered != former.delivered || mark.read != former.read && !hidesReceipts(user)
         if isShared, !limits.planted.contains(.receiptsNotJournaled) {
-            journal.note(conversations[position].id)
+            journal.noteMarks(in: conversations[position].id)
         } else if hasRead {
             journal.note(conversations[position].id, for: user)
         }

@@ -19,11 +19,14 @@ package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if isHidden != state.hidesReceipts(user) { state.touchConversations(of: user, cause: .profile) }
+        guard isHidden != state.hidesReceipts(user) else { return .done }
+        let conversations = state.touchConversations(of: user, cause: .profile)
         if isHidden {
             state.resident[ReceiptsHidden.self].write(ReceiptsHidden(user: user), into: &output)
         } else {
             state.resident[ReceiptsHidden.self].delete(ReceiptsHidden(user: user), into: &output)
+            for id in conversations { state.journal.noteMarks(in: id) }
+            state.news.note(MemberChange(user: user, part: .receipts), in: conversations, at: state.appliedIndex)
         }
         return .done
     }

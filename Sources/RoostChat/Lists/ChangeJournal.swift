@@ -30,10 +30,16 @@ extension ListMark: WireValue {
 /// Remembers which log entry last changed what a list shows of each conversation. Every replica keeps one in memory,
 /// and forgets the oldest changes first: see decision 0046. No entry's outcome depends on it.
 final class ChangeJournal {
-    /// The indexes of the last change that all members can see, and of the last change of any kind.
+    /// The indexes of the last changes.
     private struct Stamps {
+        /// All members can see this change.
         var shared: UInt64 = 0
+        /// This change is of any kind.
         var any: UInt64 = 0
+        /// Sessions were sent the whole conversation for this change.
+        var described: UInt64 = 0
+        /// This change has moved a member's marks.
+        var marks: UInt64 = 0
     }
 
     /// The most terms that are remembered.
@@ -92,20 +98,37 @@ final class ChangeJournal {
     }
 
     /// Records a change that all members can see.
-    func note(_ conversation: ConversationID) { set(Stamps(shared: index, any: index), for: Self.key(conversation)) }
+    func note(_ conversation: ConversationID) { update(Self.key(conversation)) { $0.shared = index } }
+
+    /// Records that all members can see other marks.
+    func noteMarks(in conversation: ConversationID) {
+        update(Self.key(conversation)) {
+            $0.shared = index
+            $0.marks = index
+        }
+    }
+
+    /// Records that the sessions of these users need the whole conversation. Several users stand for all members.
+    func noteDescription(of conversation: ConversationID, for users: [UserID]) {
+        let key = users.count == 1 ? Self.key(conversation, users[0]) : Self.key(conversation)
+        update(key) { $0.described = index }
+    }
 
     /// Records a change of a member's profile, which lean lists do not count as a change of the conversation.
     func noteProfile(in conversation: ConversationID) { note(conversation, for: .everybody) }
 
     /// Records a change that only this user can see.
     func note(_ conversation: ConversationID, for user: UserID) {
-        let key: UInt64 = Self.key(conversation)
-        set(Stamps(shared: (young[key] ?? old[key])?.shared ?? 0, any: index), for: key)
-        set(Stamps(any: index), for: Self.key(conversation, user))
+        update(Self.key(conversation)) { _ in }
+        update(Self.key(conversation, user)) { _ in }
     }
 
-    private func set(_ stamps: Stamps, for key: UInt64) {
-        (young[key], latest) = (stamps, index)
+    private func update(_ key: UInt64, _ change: (inout Stamps) -> Void) {
+        var stamps = young[key] ?? old[key] ?? Stamps()
+        stamps.any = index
+        change(&stamps)
+        young[key] = stamps
+        latest = index
         guard young.count >= capacity else { return }
         (old, young, floor, oldEnd) = (young, [:], max(floor, oldEnd), index)
     }
@@ -131,6 +154,19 @@ final class ChangeJournal {
 
     func hasProfileChange(in conversation: ConversationID, after index: UInt64) -> Bool {
         hasOwnChange(of: .everybody, in: conversation, after: index)
+    }
+
+    /// Whether the user's sessions were sent the whole conversation after the index. It says yes if that is forgotten.
+    func hasNewDescription(of conversation: ConversationID, for user: UserID, after index: UInt64) -> Bool {
+        index < floor
+            || [Self.key(conversation), Self.key(conversation, user)].contains {
+                stamps($0, after: index).described > index
+            }
+    }
+
+    /// Whether a member's marks have moved after the index. It says yes if that is forgotten.
+    func hasNewMarks(in conversation: ConversationID, after index: UInt64) -> Bool {
+        index < floor || stamps(Self.key(conversation), after: index).marks > index
     }
 
     func hasOwnChange(of user: UserID, in conversation: ConversationID, after index: UInt64) -> Bool {

@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostProtocol
 
 /// Tells a partition that its conversations look different because of a change in a member's account, which another
-/// partition holds. It changes nothing but the `ChangeJournal`.
+/// partition holds. It changes nothing but the journals.
 package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, WireRecord {
     package enum Cause: UInt8, Sendable, CaseIterable, WireTag {
         /// The user has a new public profile, or hides or shows their receipts. All members see that.
@@ -36,27 +36,34 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition, $0.cause) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        for id in state.touchConversations(of: user, cause: cause) { output.outdated.append((id, user, .counts)) }
-        if cause == .profile { state.journal.renamedAt = state.lastStamp }
+        let conversations = state.touchConversations(of: user, cause: cause)
+        switch cause {
+        case .profile:
+            state.news.note(MemberChange(user: user, part: .profile), in: conversations, at: state.appliedIndex)
+            state.journal.renamedAt = state.lastStamp
+        case .blocks: output.outdated += conversations.map { ($0, user, .counts) }
+        }
         return .done
     }
 }
 
 extension PartitionState {
-    /// Returns the conversations in which the user's own counts may have changed.
-    @discardableResult
+    /// Returns the conversations that look different: to all members for a profile, and to the user for their blocks.
     func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) -> [ConversationID] {
-        var recounted: [ConversationID] = []
+        var touched: [ConversationID] = []
         forEachConversation(of: user) { conversation in
-            guard conversation.members.isCurrent(user) else { return }
+            let isMember = conversation.members.isCurrent(user)
             switch cause {
-            case .profile: journal.noteProfile(in: conversation.id)
+            case .profile:
+                if isMember { journal.noteProfile(in: conversation.id) }
+                // The messages of a former member still show their name.
+                touched.append(conversation.id)
             case .blocks:
-                guard conversation.mayHaveUnread(for: user) else { return }
+                guard isMember, conversation.mayHaveUnread(for: user) else { return }
                 journal.note(conversation.id, for: user)
-                if !conversation.isHidden(from: user) { recounted.append(conversation.id) }
+                if !conversation.isHidden(from: user) { touched.append(conversation.id) }
             }
         }
-        return recounted
+        return touched
     }
 }

@@ -39,6 +39,7 @@ package enum PeerFrame: Sendable, Equatable {
     case acks([AckBatch])
     case signals([UserSignal])
     case news([SessionNews])
+    case newsBatches([NewsBatch])
     case profiles([Person])
     case voiceCalls([CallNews])
     case revoked(RevokedUsers)
@@ -53,7 +54,7 @@ package enum PeerFrame: Sendable, Equatable {
         ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
         DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
         UserRevocations.self, RelayedFrame.self, TracedMessage.self, Person.self, FootprintNews.self, LaterFrame.self,
-        WitnessedRead.self, WitnessedOpen.self, CallNews.self, LinkCheck.self, DetourRequest.self,
+        WitnessedRead.self, WitnessedOpen.self, CallNews.self, LinkCheck.self, DetourRequest.self, NewsBatch.self,
     ]
 
     func accept(_ visitor: inout some FrameVisitor) {
@@ -87,6 +88,7 @@ package enum PeerFrame: Sendable, Equatable {
         case .acks(let items): visitor.visit(items)
         case .signals(let items): visitor.visit(items)
         case .news(let items): visitor.visit(items)
+        case .newsBatches(let items): visitor.visit(items)
         case .profiles(let items): visitor.visit(items)
         case .voiceCalls(let items): visitor.visit(items)
         case .revoked(let body): visitor.visit(body)

@@ -3,7 +3,7 @@ package import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
-package struct ChangeSecurityCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package enum Change: Sendable, Equatable {
         /// It is refused as a `conflict` for an admin.
         case guest(Bool)
@@ -20,10 +20,13 @@ package struct ChangeSecurityCommand: Sendable, Equatable, StoredCommand, WireRe
 
     package var user: UserID
     package var change: Change
+    /// From revision 6 on, becoming a guest or a member writes an `OwedTouch`.
+    package var revision: UInt16 = News.since
 
     package init(_ user: UserID, _ change: Change) { (self.user, self.change) = (user, change) }
 
     package static let tag = CommandTag(113, "changeSecurity")
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(123, "changeSecurity6"))]
     package static var since: UInt16 { Team.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(user) }
@@ -34,8 +37,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, StoredCommand, WireRe
         var record = former
         if let refusal = apply(to: &record, at: stamp) { return .rejected(refusal) }
         guard record != former else { return .done }
-        state[user: user].record = record
-        output.changes.append(.account(record))
+        state.write(record, into: &output)
         if record.revocations != former.revocations {
             state.changeDevices(of: user, into: &output) { [spared = record.revocations.spared] device in
                 if spared.map(device.tokens.contains) != true { device.signOut() }
@@ -46,6 +48,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, StoredCommand, WireRe
         let person = Person(record).current(at: stamp)
         if record.isGuest != former.isGuest {
             output.profiles.append(person)
+            if revision >= News.since { state.oweTouch(of: user, cause: .profile, into: &output) }
         } else {
             output.ownSettings.append(person)
         }

@@ -65,8 +65,7 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
         factor.recoveryCodes.removeAll { $0 == hash }
         (factor.wrongTries, factor.lastTriedAt) = (isRight ? 0 : min(factor.wrongTries, .max - 1) + 1, stamp)
         record.security.factor = factor
-        state[user: user].record = record
-        output.changes.append(.account(record))
+        state.write(record, into: &output)
         return isRight ? .done : .rejected(.unknownKey)
     }
 

@@ -42,20 +42,26 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
         case lacks(seq: UInt64, offset: UInt32)
         /// For sessions with `features=state`: their copy of something is out of date, and no event will say so.
         case outdated(Outdated)
+        /// A member has a new profile. The session's node looks it up.
+        case profile(UserID, isFormerMember: Bool)
+        /// The session may lack some members' marks. Its node looks them up.
+        case receipts(needsFocus: Bool)
+        /// The leader cannot say what the session has missed, so the client must begin a new one.
+        case everything
     }
 
     /// Whether it may be dropped under load. The others are lost only with the stream, whose opening makes up for them.
     package var isDroppable: Bool {
         switch kind {
-        case .changed, .outdated: false
-        case .text, .typing, .piece, .aboutAnswer, .lacks: true
+        case .text, .changed, .outdated, .profile, .receipts, .everything: false
+        case .typing, .piece, .aboutAnswer, .lacks: true
         }
     }
 
     /// It is only for sessions that ask for streamed answers.
     package var isOfAnswer: Bool {
         switch kind {
-        case .text, .typing, .changed, .outdated: false
+        case .text, .typing, .changed, .outdated, .profile, .receipts, .everything: false
         case .piece, .aboutAnswer, .lacks: true
         }
     }
@@ -68,7 +74,16 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
     }
 
     static var tag: UInt8 { 0x4a }
-    var since: UInt16 { if case .outdated = kind { Revisions.since } else { isOfAnswer ? 2 : 1 } }
+
+    package var since: UInt16 {
+        switch kind {
+        case .text, .typing, .changed: 1
+        case .piece, .aboutAnswer, .lacks: 2
+        case .outdated: Revisions.since
+        case .profile, .receipts, .everything: News.since
+        }
+    }
+
     static func frame(_ items: [Self]) -> PeerFrame { .news(items) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -92,6 +107,9 @@ extension SessionNews.Kind: WireValue {
         case aboutAnswer = 5
         case lacks = 6
         case outdated = 7
+        case profile = 8
+        case receipts = 9
+        case everything = 10
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -103,6 +121,9 @@ extension SessionNews.Kind: WireValue {
         case .aboutAnswer(let text): buffer.write(Tag.aboutAnswer, text)
         case .lacks(let seq, let offset): buffer.write(Tag.lacks, seq, offset)
         case .outdated(let what): buffer.write(Tag.outdated, what)
+        case .profile(let user, let isFormerMember): buffer.write(Tag.profile, user, isFormerMember)
+        case .receipts(let needsFocus): buffer.write(Tag.receipts, needsFocus)
+        case .everything: buffer.write(Tag.everything)
         }
     }
 
@@ -115,6 +136,9 @@ extension SessionNews.Kind: WireValue {
         case .aboutAnswer: self = .aboutAnswer(try buffer.read())
         case .lacks: self = try .lacks(seq: buffer.read(), offset: buffer.read())
         case .outdated: self = .outdated(try buffer.read())
+        case .profile: self = try .profile(buffer.read(), isFormerMember: buffer.read())
+        case .receipts: self = .receipts(needsFocus: try buffer.read())
+        case .everything: self = .everything
         }
     }
 }

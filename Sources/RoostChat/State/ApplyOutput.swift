@@ -22,8 +22,8 @@ package struct ApplyOutput: Sendable {
     var outdated: [(conversation: ConversationID, user: UserID, what: Outdated)] = []
     /// Users whose name or avatar changed.
     package var profiles: [Person] = []
-    /// Users whose private settings have changed, such as their blocks. Only their own sessions are told.
-    var ownSettings: [Person] = []
+    /// Users whose private settings have changed, such as their blocks. It serves only clusters without `News`.
+    package var ownSettings: [Person] = []
     /// Users whose sessions and tokens end.
     package var revoked: [UserID] = []
     /// Users with newly revoked tokens.

@@ -54,6 +54,7 @@ package struct PartitionState {
     var sendOrders = SendOrderTable()
     var pending = PendingMessages()
     let journal: ChangeJournal
+    var news: NewsJournal
     let badges: BadgeCache
 
     /// With a `source`, the snapshot's accounts and conversations are not needed.
@@ -70,6 +71,7 @@ package struct PartitionState {
         lastStamp = snapshot.lastStamp
         resident = snapshot.resident
         journal = ChangeJournal(after: snapshot.appliedIndex, at: snapshot.lastStamp, capacity: limits.journalCapacity)
+        news = NewsJournal(after: snapshot.appliedIndex, capacity: limits.journalCapacity)
         badges = BadgeCache(capacity: limits.journalCapacity / 2)
         restore(snapshot)
     }
@@ -91,12 +93,16 @@ package struct PartitionState {
             return output.results.append((index, answer))
         }
         let firstChange: Int = output.changes.count
+        let firstNews = output.news.count
         let result =
             switch stamped.command {
             case .send(let command): send(command, index: index, stamp: stamped.stamp, known: known, into: &output)
             case .other(let command): command.apply(to: &self, stamp: stamped.stamp, into: &output)
             }
         journal.note(output.changes, from: firstChange, at: lastStamp)
+        for place in firstNews..<output.news.count {
+            journal.noteDescription(of: output.news[place].conversation, for: output.news[place].users)
+        }
         if let call = stamped.call { noteAnswer(result, to: call, index: index, into: &output) }
         output.results.append((index, result))
     }

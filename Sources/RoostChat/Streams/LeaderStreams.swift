@@ -50,7 +50,6 @@ package struct LeaderStreams: Sendable {
         if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
         output.tellChanged(after: applied, state)
         output.tellOutdated(after: applied, state)
-        for person in applied.ownSettings { output.tell([person.user], of: person) { _, _ in true } }
         pause(now: now, after: output)
     }
 
@@ -183,21 +182,14 @@ package struct LeaderStreams: Sendable {
                 continue
             }
             let members = state.members(of: conversation)
-            let isLarge = members.count > Self.receiptMembers
-            func tell(_ viewers: [UserID], as viewer: UserID?) {
-                let listeners = output.listeners(viewers)
-                guard listeners.count > 0 else { return }
-                let marks = state.marks(of: conversation, isLarge ? members : users.sorted(), for: viewer)
-                let frame = ReceiptsFrame(
-                    conversation: conversation, isLarge ? .count(ReceiptCount(of: marks)) : .marks(marks))
-                guard isLarge || members.count <= 2 else {
-                    return output.tell(viewers, receipts: frame.text, in: conversation, state)
+            let viewers = members.filter { output.subscriptions.subscribers(of: $0).contains(where: \.signals) }
+            for frame in state.receiptFrames(of: users.sorted(), in: conversation, for: viewers) {
+                if frame.needsFocus || members.count <= 2 {
+                    output.tell(frame.viewers, .text(frame.text, needsFocus: frame.needsFocus), in: conversation)
+                } else {
+                    output.tell(frame.viewers, receipts: frame.text, in: conversation, state)
                 }
-                output.tell(listeners, .text(frame.text, needsFocus: isLarge), in: conversation)
             }
-            tell(members.filter { !state.hidesReceipts($0) }, as: nil)
-            // Users who hide their receipts see only their own read mark.
-            if !isLarge { for user in members where state.hidesReceipts(user) { tell([user], as: user) } }
         }
     }
 

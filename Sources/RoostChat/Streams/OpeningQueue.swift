@@ -8,12 +8,24 @@ package import RoostModel
 package struct OpeningQueue: Sendable {
     /// The outcome of one slice.
     package struct Output {
+        /// The news that the sessions may have missed. It must go before the frames.
+        package fileprivate(set) var news: [(node: NodeID, news: [SessionNews])] = []
         package fileprivate(set) var frames: [(frame: PeerFrame, node: NodeID)] = []
         /// Users whose conversations are to be loaded on a reader thread. `loaded` must follow for each.
         package fileprivate(set) var coldUsers: [UserID] = []
         /// Answered users whose home this is. Their footprints must follow the frames.
         package fileprivate(set) var residents: [UserID] = []
         fileprivate var budget = conversationsATurn
+    }
+
+    /// The entries up to which the sessions of a request have had the news.
+    package struct ToldIndexes: Sendable {
+        /// This holds for the sessions that are resumed.
+        package var resumed: UInt64 = 0
+        /// This holds for the other sessions with `features=state`.
+        package var new: UInt64 = 0
+
+        package init() {}
     }
 
     private struct Opening {
@@ -23,8 +35,7 @@ package struct OpeningQueue: Sendable {
         var origin: NodeID
         /// Nil if the leader has proven its leadership by itself.
         var claim: RaftTestimony?
-        /// The sessions with `features=state` have had the news of the entries up to this one.
-        var toldIndex: UInt64
+        var told: ToldIndexes
         /// A reader thread has already been asked for their conversations.
         var hasWaited = false
     }
@@ -48,10 +59,10 @@ package struct OpeningQueue: Sendable {
 
     package mutating func add(
         request: UInt64, sessions: [SubscribedSession], from origin: NodeID, claim: RaftTestimony? = nil,
-        toldThrough index: UInt64 = 0
+        told: ToldIndexes = ToldIndexes()
     ) {
         openings.append(
-            Opening(request: request, sessions: sessions[...], origin: origin, claim: claim, toldIndex: index))
+            Opening(request: request, sessions: sessions[...], origin: origin, claim: claim, told: told))
     }
 
     /// Also after a failure, because an unanswered session would close its whole node's stream.
@@ -91,7 +102,7 @@ package struct OpeningQueue: Sendable {
                 cold[user, default: []].append(
                     Opening(
                         request: opening.request, sessions: [session], origin: opening.origin, claim: opening.claim,
-                        toldIndex: opening.toldIndex, hasWaited: true))
+                        told: opening.told, hasWaited: true))
                 continue
             }
             slots.append(session.slot)
@@ -106,7 +117,10 @@ package struct OpeningQueue: Sendable {
                 }
             }
             unread += state.unread(of: session, cursors)
-            if session.untoldMilliseconds != nil { news += state.missedNews(of: session, after: opening.toldIndex) }
+            if session.isResumed ? session.signals : session.untoldMilliseconds != nil {
+                news += state.missedNews(
+                    of: session, after: session.isResumed ? opening.told.resumed : opening.told.new)
+            }
             output.budget -= state.conversationCount(of: user)
         }
         guard !slots.isEmpty || !hasSessions else { return }
@@ -114,7 +128,7 @@ package struct OpeningQueue: Sendable {
             opening.claim.map { .claimed($0, position: position, unread: unread) }
             ?? .opened(term: term, position: position, index: state.appliedIndex, unread: unread)
         let reply = OpenReply(id: opening.request, partition: state.partition, slots: slots, outcome: outcome)
-        if !news.isEmpty { output.frames.append((.news(news), opening.origin)) }
+        if !news.isEmpty { output.news.append((opening.origin, news)) }
         output.frames.append((.opened([reply]), opening.origin))
         if !revoked.isEmpty { output.frames.append((.revoked(RevokedUsers(revoked)), opening.origin)) }
         if !tokens.isEmpty { output.frames.append((.tokensRevoked(tokens), opening.origin)) }

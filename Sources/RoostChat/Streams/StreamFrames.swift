@@ -17,6 +17,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
     package var untoldMilliseconds: UInt64?
     /// It has `features=lean`.
     package var isLean: Bool = false
+    /// It was subscribed before, and so has had the news that the request's `Resumption` names.
+    package var isResumed: Bool = false
     package init(
         slot: UInt32, session: SessionID, generation: Generation, user: UserID, device: DeviceID, startAt: Int64,
         signals: Bool = false
@@ -40,7 +42,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         buffer.writeID(user)
         buffer.writeDevice(device)
         startAt.encode(into: &buffer)
-        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2) | (isLean ? 4 : 0))
+        let resumedBit: UInt8 = isResumed ? 8 : 0
+        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2) | (isLean ? 4 : 0) | resumedBit)
         if let untoldMilliseconds { buffer.writeVarint(untoldMilliseconds) }
     }
 
@@ -49,8 +52,9 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         try self.init(
             slot: buffer.read(), session: buffer.read(), generation: buffer.read(), user: buffer.read(),
             device: buffer.read(), startAt: buffer.read())
-        let bits: UInt8 = try buffer.readBits("flag", below: 8)
+        let bits: UInt8 = try buffer.readBits("flag", below: 16)
         isLean = bits & 4 != 0
+        isResumed = bits & 8 != 0
         (signals, untoldMilliseconds) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : nil)
     }
 }
@@ -63,24 +67,30 @@ package struct OpenRequest: FrameBody, Sendable, Equatable {
     package var sessions: [SubscribedSession]
     /// The list of sessions is complete: all others are unsubscribed, and the stream restarts.
     package var reset: Bool
+    /// It is set in every request that opens the streams again.
+    package var resumption: Resumption?
     package init(id: UInt64, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool) {
         (self.id, self.partitions, self.sessions, self.reset) = (id, partitions, sessions, reset)
     }
 
     static var tag: UInt8 { 0x40 }
     static var mayBeRelayed: Bool { true }
+    var since: UInt16 { resumption != nil || sessions.contains(where: \.isResumed) ? News.since : 1 }
     var frame: PeerFrame { .open(self) }
 
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeVarint(id)
         buffer.writeArray(partitions)
         buffer.writeArray(sessions)
-        buffer.writeFlag(reset)
+        WidenedFlag(reset, resumption).encode(into: &buffer)
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        try self.init(id: buffer.read(), partitions: buffer.read(), sessions: buffer.read(), reset: buffer.read())
+        try self.init(id: buffer.read(), partitions: buffer.read(), sessions: buffer.read(), reset: false)
+        let last: WidenedFlag<Resumption> = try buffer.read()
+        reset = last.first
+        resumption = last.second
     }
 }
 
@@ -93,7 +103,7 @@ package struct WitnessedOpen: FrameBody, Sendable, Equatable {
 
     static var tag: UInt8 { 0x4d }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 { TestimoniesRead.since }
+    var since: UInt16 { max(TestimoniesRead.since, request.since) }
     var frame: PeerFrame { .witnessedOpen(self) }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -7,6 +7,8 @@ package struct SubscriptionTable: Sendable {
     package struct Stream: Sendable {
         package var position: UInt64 = 0
         package var digest: UInt64 = 0
+        /// The last `NewsBatch.toldIndex` that it has carried.
+        package var toldIndex: UInt64 = 0
     }
 
     /// A session as delivery needs it.
@@ -50,9 +52,11 @@ package struct SubscriptionTable: Sendable {
     package func stream(of partition: PartitionID, to node: NodeID) -> Stream? { streams[node]?[partition] }
 
     /// The next position of a stream.
-    package mutating func advance(_ partition: PartitionID, to node: NodeID) -> UInt64 {
+    /// - Parameter toldIndex: is given if a `NewsBatch` takes the position.
+    package mutating func advance(_ partition: PartitionID, to node: NodeID, toldIndex: UInt64? = nil) -> UInt64 {
         guard var stream = stream(of: partition, to: node) else { return 0 }
         stream.position += 1
+        stream.toldIndex = toldIndex ?? stream.toldIndex
         streams[node, default: [:]].updateValue(stream, forKey: partition)
         return stream.position
     }

@@ -23,6 +23,7 @@ package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord 
         var team = state.team ?? Team(name: name)
         (team.name, team.isRegistrationOpen) = (name, false)
         state.resident[Team.self].write(team, into: &output)
+        state.news.note(.team, at: state.appliedIndex)
         return .done
     }
 }
@@ -56,6 +57,7 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
             membersInvite: membersInvite ?? team.membersInvite, defaultGroups: defaultGroups ?? team.defaultGroups,
             requiresFactor: requiresFactor ?? team.requiresFactor)
         state.resident[Team.self].write(changed, into: &output)
+        state.news.note(.team, at: state.appliedIndex)
         return .done
     }
 }

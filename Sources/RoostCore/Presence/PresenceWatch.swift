@@ -54,10 +54,17 @@ package struct PresenceWatch: Sendable {
         /// When that was read.
         var readAt: UInt64?
         var isAsked = false
+        /// The time has changed since it was asked for, so the answer may be old.
+        var isAnswerOld = false
         var isQuiet: Bool = false
     }
 
-    enum Told: Sendable, Equatable { case nothing, online, offline }
+    enum Told: Sendable, Equatable {
+        case nothing, online
+        case offline(lastSeen: Int64?)
+
+        var isOnline: Bool? { self == .nothing ? nil : self == .online }
+    }
 
     struct Subscriber: Sendable {
         /// What was told last.
@@ -65,8 +72,8 @@ package struct PresenceWatch: Sendable {
         /// These users were in their quiet time when they were last reported.
         var quiet: Set<UserID> = []
         var waiting = UniqueQueue<UserID>()
-        /// Users last reported as online whom the session may no longer watch.
-        var endings: [UserID] = []
+        /// The session may no longer watch these users, and has yet to be told that they are offline.
+        var endings: [(user: UserID, told: Told)] = []
         var hasSomething: Bool { !waiting.isEmpty || !endings.isEmpty }
     }
 
@@ -85,33 +92,38 @@ package struct PresenceWatch: Sendable {
 
     /// Replaces what a session watches. Those that stay are not told again. False, and nothing changes, where there is
     /// no room for so many.
-    /// - Parameter isOnline: as the presence table has it; asked of those who were not watched before.
+    /// - Parameters:
+    ///   - refused: users whom the session wants to watch, and may not. They are revoked if it has watched them.
+    ///   - isOnline: as the presence table has it; asked of those who were not watched before.
     package mutating func subscribe(
-        _ slot: UInt32, to users: [UserID], now: UInt64, isOnline: (UserID) -> Bool
+        _ slot: UInt32, to users: [UserID], refusing refused: [UserID] = [], now: UInt64, isOnline: (UserID) -> Bool
     ) -> Bool {
         let wanted = Set(users)
         let former = subscribers[slot]
         guard subscriptions - (former?.told.count ?? 0) + wanted.count <= limits.subscriptions else { return false }
+        revoke(refused, from: slot)
         for user in former?.told.keys.sorted() ?? [] where !wanted.contains(user) { leave(user, slot) }
         var subscriber = subscribers[slot] ?? Subscriber()
-        let ended = Set(subscriber.endings)
-        subscriber.endings = []
+        let ended = Dictionary(subscriber.endings) { $1 }
+        subscriber.endings.removeAll { !refused.contains($0.user) }
         for user in wanted.sorted() where subscriber.told[user] == nil {
-            subscriber.told[user] = ended.contains(user) ? .online : .nothing
+            subscriber.told[user] = ended[user] ?? .nothing
             subscriptions += 1
             join(user, slot, isOnline: isOnline, now: now)
             subscriber.waiting.append(user)
         }
-        subscribers[slot] = subscriber.told.isEmpty ? nil : subscriber
+        subscribers[slot] = subscriber.told.isEmpty && !subscriber.hasSomething ? nil : subscriber
         if subscriber.hasSomething { ready.append(slot) } else { ready.remove(slot) }
         return true
     }
 
-    /// Stops watching these users. Those last reported as online are reported as offline once.
+    /// Stops watching these users. They are reported as offline, without a time, unless that was the last report.
     package mutating func revoke(_ users: [UserID], from slot: UInt32) {
         for user in users.sorted() {
             guard let told = subscribers[slot]?.told[user] else { continue }
-            if told == .online || isQuiet(user, for: slot) { subscribers[slot]?.endings.append(user) }
+            if told != .offline(lastSeen: nil) || isQuiet(user, for: slot) {
+                subscribers[slot]?.endings.append((user, told))
+            }
             leave(user, slot)
         }
         guard let subscriber = subscribers[slot] else { return }
@@ -176,6 +188,14 @@ package struct PresenceWatch: Sendable {
             watched[user] = state
             dues.append((due, user))
         }
+    }
+
+    /// Has the user's last-seen time read again, and reported if it differs.
+    package mutating func doubtLastSeen(of user: UserID) {
+        guard let state = watched[user] else { return }
+        watched[user]?.readAt = nil
+        watched[user]?.isAnswerOld = state.isAsked
+        if state.counts == false { tell(state.sessions, of: user) }
     }
 
     package mutating func changed(_ user: UserID, isQuiet: Bool) {
@@ -248,20 +268,13 @@ package struct PresenceWatch: Sendable {
         guard var subscriber = subscribers[slot] else { return [] }
         subscribers[slot] = nil  // So that it has one owner while it changes.
         var frames: [(user: UserID, status: PresenceStatus)] = []
-        while frames.count < limit, let user = subscriber.endings.popLast() {
+        while frames.count < limit, let user = subscriber.endings.popLast()?.user {
             frames.append((user, .offline(lastSeen: nil)))
         }
         var unread: [UserID] = []
         while frames.count < limit, unread.count < limit, let user = subscriber.waiting.popFirst() {
-            guard let state = watched[user], let counts = state.counts,
-                subscriber.told[user] != (counts ? .online : .offline)
-                    || subscriber.quiet.contains(user) != state.isQuiet
-            else { continue }
-            if counts {
-                frames.append((user, .online))
-            } else if let readAt = state.readAt, now < readAt + limits.seenLifetime {
-                frames.append((user, .offline(lastSeen: state.lastSeen)))
-            } else {
+            guard let state = watched[user], let counts = state.counts else { continue }
+            guard counts || state.readAt.map({ now < $0 + limits.seenLifetime }) == true else {
                 unread.append(user)
                 if !state.isAsked {
                     watched[user]?.isAsked = true
@@ -269,7 +282,10 @@ package struct PresenceWatch: Sendable {
                 }
                 continue
             }
-            subscriber.told[user] = counts ? .online : .offline
+            let told: Told = counts ? .online : .offline(lastSeen: state.lastSeen)
+            guard subscriber.told[user] != told || subscriber.quiet.contains(user) != state.isQuiet else { continue }
+            frames.append((user, counts ? .online : .offline(lastSeen: state.lastSeen)))
+            subscriber.told[user] = told
             if state.isQuiet { subscriber.quiet.insert(user) } else { subscriber.quiet.remove(user) }
         }
         for user in unread { subscriber.waiting.append(user) }
@@ -280,9 +296,10 @@ package struct PresenceWatch: Sendable {
 
     /// When a user was online last, as of `now`; nil if that is not known, or not for others.
     package mutating func seen(_ user: UserID, _ lastSeen: Int64?, now: UInt64) {
-        guard watched[user] != nil else { return }
+        guard let state = watched[user] else { return }
         watched[user]?.lastSeen = lastSeen
-        watched[user]?.readAt = now
+        watched[user]?.readAt = state.isAnswerOld ? nil : now
+        watched[user]?.isAnswerOld = false
         watched[user]?.isAsked = false
     }
 }
@@ -317,8 +334,7 @@ extension PresenceWatch {
                     continue
                 }
                 if !state.sessions.contains(slot) { broken.append("\(slot): not among those who watch \(user)") }
-                if let counts = state.counts, told != (counts ? .online : .offline), !subscriber.waiting.contains(user)
-                {
+                if let counts = state.counts, told.isOnline != counts, !subscriber.waiting.contains(user) {
                     broken.append("\(slot): will not be told of \(user)")
                 }
             }

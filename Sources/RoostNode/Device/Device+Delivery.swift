@@ -12,6 +12,7 @@ extension Device {
     /// A message from a stream. `tail` is the frame after its delivery number, encoded once for all receivers.
     func deliver(_ message: Message, cursor: UInt64, tail: ByteBuffer) {
         guard socket != nil else { return }
+        reviewWatched(after: message)
         let (isOwn, written) = (isPassedOver(message), wantsState ? window.written(of: message.conversation) : nil)
         let decision = window.offer(
             conversation: message.conversation, seq: message.seq, cursor: cursor, own: isOwn, into: &windowActions)
@@ -42,7 +43,7 @@ extension Device {
     }
 
     func unread(_ conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>?) {
-        news.noteUnread(conversation, in: context.partition(of: conversation))
+        outdated.noteUnread(conversation, in: context.partition(of: conversation))
         if let lost { skip(conversation, cursor: cursor, lost) }
         window.unread(conversation: conversation, cursor: cursor, head: head, into: &windowActions)
         performWindowActions()
@@ -58,11 +59,12 @@ extension Device {
     func follow(_ partitions: PartitionSet) {
         let new = node.onCore { $0.streams.join(self, to: partitions) }
         for partition in new { self.partitions[partition] = true }
-        if request.signals || wantsState, request.describe != nil { news.expect(new) }
+        if wantsNews, request.describe != nil { outdated.expect(new) }
     }
 
     /// The session opens when every partition that it began with has answered.
     func opened(by partition: PartitionID) {
+        answered[partition] = true
         describeConversations(ofNew: partition)
         repeatReadMarks(in: partition)
         guard exchange(&unanswered[partition], with: false), unanswered.isEmpty else { return }
@@ -133,6 +135,7 @@ extension Device {
         chargeBacklog(backlog.messages.reduce(0) { $0 + $1.payloadBytes } / Self.bytesOfADelivery)
         if let lost = backlog.lost { skip(conversation, cursor: after, lost) }
         for message in backlog.messages {
+            reviewWatched(after: message)
             let (isOwn, written) = (isPassedOver(message), window.written(of: conversation))
             let decision = window.readMessage(
                 conversation: conversation, seq: message.seq, own: isOwn, into: &windowActions)

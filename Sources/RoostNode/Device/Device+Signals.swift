@@ -4,52 +4,6 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Changed conversations to send to a client. They are looked up one at a time.
-struct ConversationNewsQueue: Sendable {
-    /// Beyond it the client finds out when it lists its conversations again.
-    private static let limit = 1_000
-    private var waiting: Deque<ConversationID> = []
-    private var isBusy = false
-    /// Partitions that the session has joined since it opened, and that are not listed yet; and lists under way.
-    private var unlisted = PartitionSet()
-    private var lists = 0
-    /// What was added meanwhile, so that a list does not repeat it.
-    private var added: Set<ConversationID> = []
-
-    mutating func add(_ conversation: ConversationID) {
-        if waiting.count < Self.limit, !waiting.contains(conversation) { waiting.append(conversation) }
-        if lists > 0 || !unlisted.isEmpty, added.count < Self.limit { added.insert(conversation) }
-    }
-
-    mutating func expect(_ partitions: [PartitionID]) { for partition in partitions { unlisted[partition] = true } }
-
-    /// The list will lack a conversation that the user has left again, so those with something unread count too.
-    mutating func noteUnread(_ conversation: ConversationID, in partition: PartitionID) {
-        if unlisted[partition] { add(conversation) }
-    }
-
-    /// True if the partition is to be listed. `listed` must follow.
-    mutating func beginList(of partition: PartitionID) -> Bool {
-        guard exchange(&unlisted[partition], with: false) else { return false }
-        lists += 1
-        return true
-    }
-
-    mutating func listed(_ conversations: [ConversationID]) {
-        for conversation in conversations where !added.contains(conversation) { add(conversation) }
-        lists -= 1
-        if lists == 0, unlisted.isEmpty { added = [] }
-    }
-
-    mutating func next() -> ConversationID? {
-        guard !isBusy, let next = waiting.popFirst() else { return nil }
-        isBusy = true
-        return next
-    }
-
-    mutating func done() { isBusy = false }
-}
-
 extension Device {
     /// Per session. Enough for a person who starts and stops typing.
     private static let signalRate = RateLimit(perSecond: 4, atOnce: 8)
@@ -87,13 +41,11 @@ extension Device {
     }
 
     func tell(_ told: SessionNews) {
-        guard told.isOfAnswer ? request.streams : request.signals || wantsState, let socket else { return }
+        guard told.isOfAnswer ? request.streams : wantsNews, let socket else { return }
         let conversation = told.conversation
         switch told.kind {
         case .text(let text, let needsFocus):
-            if socket.isWritable, !needsFocus || focus == conversation, !isRepeatedProfile(text, in: conversation) {
-                write(text)
-            }
+            if !needsFocus || focus == conversation { offer(text, about: conversation) }
         case .typing(let users):
             let others = users.filter { $0 != request.user }
             // Send an empty list only if the last one was not empty.
@@ -105,41 +57,9 @@ extension Device {
         case .aboutAnswer(let text): if socket.isWritable { write(text) }
         case .changed: describe(conversation)
         case .outdated(let outdated): if wantsState { note(outdated, in: conversation) }
+        case .profile(let user, let isFormerMember): refresh(.profile(user, isFormerMember: isFormerMember))
+        case .receipts(let needsFocus): if !needsFocus || focus == conversation { refresh(.receipts(conversation)) }
+        case .everything: endOutdatedSession()
         }
-    }
-
-    /// Sends the whole conversation, with its members.
-    func describe(_ conversation: ConversationID) {
-        guard request.describe != nil else { return }
-        news.add(conversation)
-        describeNext()
-    }
-
-    /// The user's first conversations in a partition may have begun before the session subscribed there.
-    func describeConversations(ofNew partition: PartitionID) {
-        guard news.beginList(of: partition) else { return }
-        let read = ConversationListRead(of: user.id, after: nil, limit: UInt32(ReadLimits.conversations))
-        node.onCore {
-            _ = $0.leaders.ask(read, of: partition) { [weak self] places in
-                self?.onCore {
-                    $0.news.listed((try? places.get())?.map(\.conversation) ?? [])
-                    $0.describeNext()
-                }
-            }
-        }
-    }
-
-    private func describeNext() {
-        guard socket != nil, let describe = request.describe, let conversation = news.next() else { return }
-        describe(conversation) { [weak self] description in
-            self?.onCore { $0.described(conversation, as: description) }
-        }
-    }
-
-    private func described(_ conversation: ConversationID, as description: ConversationFrame?) {
-        news.done()
-        if let description, socket != nil { write(description, of: conversation) }
-        if description == nil, wantsState { schedule(afterMilliseconds: 1_000) { $0.describe(conversation) } }
-        describeNext()
     }
 }

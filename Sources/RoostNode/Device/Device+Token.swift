@@ -104,6 +104,25 @@ extension Device {
         }
     }
 
+    /// Ends the session because its account was disabled. A replica that catches up also reports what has long been undone,
+    /// so the client is told to remove its data only once the account's leader has confirmed it.
+    func signOut() {
+        let reason = "the account was disabled or the token revoked"
+        guard wantsState, let socket else { return close(code: 4401, reason: reason) }
+        flush()
+        end()
+        closingSocket = socket
+        node.onCore { node in
+            _ = node.leaders.ask(AccountRead(self.user.id), deadline: node.now() + 900_000_000) { account in
+                self.onCore { device in
+                    let socket = device.closingSocket.take()
+                    if (try? account.get())?.disabled == true { socket?.write([OutgoingFrame(SignedOutFrame().text)]) }
+                    socket?.close(code: 4401, reason: reason)
+                }
+            }
+        }
+    }
+
     /// Closes the session if its token is revoked.
     func judge(_ revocations: TokenRevocations) {
         let held = [token.stamp, token.pending].compactMap { $0 }

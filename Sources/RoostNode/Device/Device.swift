@@ -23,13 +23,13 @@ actor Device: CoreActor {
     nonisolated let wantsNotices: Bool
     /// How many more events of its backlog it wants, if it has named a number.
     var backlogBudget: UInt64?
-    /// The hashes of its last `user` frames.
-    var toldProfiles: [UInt64] = []
     /// Nanoseconds of the node's clock.
     nonisolated let openedAt: UInt64
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
     private(set) var socket: (any SessionSocket)?
+    /// The session has ended, and this socket waits for its last frame.
+    var closingSocket: (any SessionSocket)?
     var flow = SocketFlow()
     var window: DeliveryWindow
     var windowActions: [DeliveryWindow.Action] = []
@@ -37,6 +37,8 @@ actor Device: CoreActor {
     var partitions: PartitionSet
     /// Partitions whose leaders have not said yet what is unread.
     var unanswered: PartitionSet
+    /// These partitions have answered at least once, so their streams have carried the session's news since.
+    var answered = PartitionSet()
 
     // Sends.
     var pipelines = SendPipelines()
@@ -61,7 +63,10 @@ actor Device: CoreActor {
     var focus: ConversationID?
     /// Until then the node need not be told again that the user is active.
     var activityNotedUntil: UInt64 = 0
-    var news = ConversationNewsQueue()
+    var outdated = OutdatedParts()
+    var recentFrames = RecentFrames()
+    /// The user wants to watch these people, and may not.
+    var refusedToWatch: Set<UserID> = []
     var answers = AnswerProgress()
     /// The client has shown that it knows threads, by a feature that came with them or by reading in one.
     var knowsThreads: Bool
@@ -161,6 +166,7 @@ actor Device: CoreActor {
                 window.release(into: &windowActions)
                 performWindowActions()
                 resumeUpdates()
+                refreshNext()
             }
         } else {
             window.hold()

@@ -62,12 +62,14 @@ final class Entrance: NodePart {
                 switch await node.propose(Command(command)) {
                 case .rejected(.limitExceeded):
                     guard await makeRoom(for: request, at: node) else { return .failure(.unavailable) }
-                case .rejected(.unknownUser), .rejected(.accountDisabled): return .failure(.disabled)
+                case .rejected(.unknownUser): return .failure(.noAccount)
+                case .rejected(.accountDisabled): return .failure(.disabled)
                 case .rejected(.tokenRevoked): return .failure(.revoked)
                 case .rejected: return .failure(.unavailable)
                 default: continue
                 }
-            case .failure(.unknownUser), .failure(.accountDisabled): return .failure(.disabled)
+            case .failure(.unknownUser): return .failure(.noAccount)
+            case .failure(.accountDisabled): return .failure(.disabled)
             case .failure(.tokenRevoked): return .failure(.revoked)
             case .failure: return .failure(.unavailable)
             }

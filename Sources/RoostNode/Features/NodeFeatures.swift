@@ -12,6 +12,7 @@ struct NodeFeatures {
     let lists: ListToucher
     let threads: ThreadKeeper
     let updates: UpdateFetcher
+    let refresher: Refresher
     let notices: NoticeSender
     let switchboard: Switchboard
     let all: [any NodeFeature]
@@ -23,8 +24,9 @@ struct NodeFeatures {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
         (witness, answers, lists) = (AccountWitness(parts), AnswerSender(parts), ListToucher(parts))
         (threads, updates, notices) = (ThreadKeeper(parts), UpdateFetcher(parts), NoticeSender(parts))
+        refresher = Refresher(parts)
         switchboard = Switchboard(parts, notifier: push.urgent)
-        all = [push, webhooks, files, witness, answers, lists, threads, updates, notices, switchboard]
+        all = [push, webhooks, files, witness, answers, lists, threads, updates, refresher, notices, switchboard]
         screening = Screening(parts.life, parts.leaders, by: all)
         removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context

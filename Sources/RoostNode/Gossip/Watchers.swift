@@ -23,6 +23,9 @@ final class Watchers: NodePart {
     /// When to ask again whether a watched user is quiet, on the node's clock. Only users with a rule are listed.
     private var quietChecks: [UserID: UInt64] = [:]
 
+    /// The last-seen times of these users could not be read, and are asked for again.
+    private var unseen: Set<UserID> = []
+
     init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ leaders: LeaderCalls) {
         (self.life, self.users, self.gossip, self.leaders) = (life, users, gossip, leaders)
         var limits = PresenceWatchLimits()
@@ -33,18 +36,13 @@ final class Watchers: NodePart {
     static func of(_ node: isolated Node) -> Watchers { node.watchers }
 
     /// False if the node's subscription limit is reached.
-    func subscribe(_ slot: UInt32, to watched: [UserID]) -> Bool {
+    func subscribe(_ slot: UInt32, to watched: [UserID], refusing refused: [UserID]) -> Bool {
         let new: [UserID] = watched.filter { !watch.isWatched($0) }
         defer {
             readQuiet(of: new)
             scheduleTelling()
         }
-        return watch.subscribe(slot, to: watched, now: now, isOnline: isOnline)
-    }
-
-    func revoke(_ watched: [UserID], from slot: UInt32) {
-        watch.revoke(watched, from: slot)
-        scheduleTelling()
+        return watch.subscribe(slot, to: watched, refusing: refused, now: now, isOnline: isOnline)
     }
 
     func end(_ slot: UInt32) { watch.end(slot) }
@@ -68,10 +66,18 @@ final class Watchers: NodePart {
         for user in watch.watchedUsers { changed(user) }
     }
 
+    /// These users may have changed their quiet time, or whether they show when they were last seen.
+    func readAgain(_ users: [UserID]) {
+        readQuiet(of: users)
+        for user in users { watch.doubtLastSeen(of: user) }
+        scheduleTelling()
+    }
+
     // MARK: Who is quiet
 
     /// Call this once a second. News of a change can be lost, so everybody is looked up again now and then.
     func tick(second: UInt64) {
+        if !unseen.isEmpty { readAgain(exchange(&unseen, with: []).sorted()) }
         let (now, period): (UInt64, Int) = (now, max(1, configuration.timing.presenceRecheckSeconds))
         readQuiet(
             of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
@@ -134,7 +140,7 @@ final class Watchers: NodePart {
         scheduleTelling()
     }
 
-    /// If the read fails, the time is omitted.
+    /// If the read fails, the time is omitted until a later one succeeds.
     private func readLastSeen(_ users: [UserID]) {
         for (partition, some) in batches(of: users) {
             leaders.ask(LastSeenRead(of: some), of: partition, callback { $0.lastSeenRead(some, $1) })
@@ -150,6 +156,7 @@ final class Watchers: NodePart {
                 }.max()
             }
         }
+        if case .failure = answer { unseen.formUnion(users) }
         let now = context.clock.now()
         for user in users { watch.seen(user, times[user], now: now) }
         scheduleTelling()

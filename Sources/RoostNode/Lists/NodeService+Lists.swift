@@ -202,7 +202,10 @@ extension NodeService {
             let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions([first], for: user)
             guard counted.failure == nil, var found = counted.value.first else { return nil }
             if isLean { found = found.lean(for: user) }
-            return ConversationFrame(found, await findPeople(found.members.map(\.user)).value)
+            let (people, areCurrent) = await lookUpPeople(found.members.map(\.user))
+            var frame = ConversationFrame(found, people.value)
+            frame.hasOldProfiles = !areCurrent
+            return frame
         case .success(nil), .failure(.notMember):
             // If they are a member again by now, news of that follows.
             guard case .success(let left) = await left(conversation, by: user) else { return nil }

@@ -62,7 +62,9 @@ extension Node {
     }
 
     /// Has leaders tell the devices of the person's contacts, and every node those who watch their presence.
+    /// It serves only clusters without `News`.
     func spread(_ person: Person) {
+        guard links.spoken < News.since else { return }
         for node in links.nodes { links.send(signal: .profiles([person]), to: node) }
     }
 

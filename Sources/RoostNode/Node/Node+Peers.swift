@@ -156,8 +156,8 @@ extension Node {
             for item in signals {
                 replicas[of: item.signal.conversation]?.onCore { $0.signal(item.signal, from: item.user) }
             }
-        case .news(let list):
-            for news in list { for slot in news.slots { users.device(slot)?.onCore { $0.tell(news) } } }
+        case .news(let list): tellSessions(list)
+        case .newsBatches(let batches): for batch in batches { receive(batch, from: node) }
         case .profiles(let people):
             watchers.readQuiet(of: people.map(\.user))
             for person in people {

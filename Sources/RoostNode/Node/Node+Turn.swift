@@ -114,6 +114,7 @@ extension Node {
         let led = replicas.led.map { $0.onCore { ($0.id, $0.raft.term) } }
         guard !led.isEmpty else { return }
         for target in links.nodes where links.isReachable(target) && !links.unheard.contains(target) {
+            for (id, _) in led { replicas[id]?.onCore { $0.sendToldIndex(to: target) } }
             let list = led.map { id, term in
                 let stream = subscriptions.stream(of: id, to: target)
                 return StreamStatus(

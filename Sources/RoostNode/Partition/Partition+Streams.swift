@@ -14,6 +14,7 @@ extension Partition {
     /// The nodes will open their streams again, and learn then what is unread.
     func endStreams() {
         (streams, openings) = (LeaderStreams(maxContent: context.configuration.limits.maxContent), OpeningQueue())
+        restartNews()
         stepAlarm.cancel()
         node.onCore { $0.subscriptions.end(self.id) }
     }
@@ -45,10 +46,10 @@ extension Partition {
     }
 
     func answer(_ request: OpenRequest, from origin: NodeID, claim: RaftTestimony? = nil) {
-        let untold: UInt64? = request.sessions.lazy.compactMap(\.untoldMilliseconds).max()
-        let told: UInt64 = untold.map { appliedTimes.index(milliseconds: $0, before: context.clock.now()) } ?? 0
+        let told = toldIndexes(of: request)
+        if request.reset { repeatAccountNews(for: request, to: origin) }
         answerOpenings {
-            $0.add(request: request.id, sessions: request.sessions, from: origin, claim: claim, toldThrough: told)
+            $0.add(request: request.id, sessions: request.sessions, from: origin, claim: claim, told: told)
         }
     }
 
@@ -65,6 +66,7 @@ extension Partition {
             openings.answerSlice(state, cursors, term: term) { isLeader ? stream(to: $0)?.position : nil }
         }
         if abandonsDistrusted() { return }
+        for (target, news) in slice.news { send(unnumbered: news, to: target) }
         for (frame, target) in slice.frames { node.onCore { $0.links.send(stream: frame, to: target) } }
         tellFootprints(of: slice.residents)
         if !openings.isIdle { schedule(afterMilliseconds: 1) { $0.answerSlice() } }
@@ -80,6 +82,7 @@ extension Partition {
         stream { state, now, sent in
             inPlace(&output) { streams.applied($0, state, &cursors, now: now, into: &sent) }
         }
+        announceAccounts()
     }
 
     /// Signals travel from a session's node to the conversation's leader, and from there to the members' sessions.
@@ -95,32 +98,13 @@ extension Partition {
         }
     }
 
-    /// Covers the user's most recently active conversations, except large ones.
-    /// - Parameter isHome: the account is in this partition, so it tells the user's own devices.
-    func tellProfile(_ person: Person, isHome: Bool) {
-        guard isLeader, !subscriptions.isEmpty else { return }
-        let user = person.user
-        if isHome { tell([user], of: person) }
-        withCached(StateRequest(memberships: [user]), for: user, failed: { _ in }) { partition in
-            let shared = partition.state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
-            partition.withCached(StateRequest(conversations: shared), for: user, failed: { _ in }) { partition in
-                let members = shared.filter { !partition.state.isLarge($0) }.flatMap { partition.state.members(of: $0) }
-                partition.tell(Set(members).subtracting([user]).sorted(), of: person)
-            }
-        }
-    }
-
     /// These users' sessions without `features=state` describe the conversation to their clients again.
     func announceCounts(of conversation: ConversationID, to users: [UserID]) {
         stream { _, _, sent in sent.describe(conversation, toStatelessSessionsOf: users) }
     }
 
-    private func tell(_ users: [UserID], of person: Person) {
-        stream { _, _, sent in sent.tell(users, of: person) { mayDeliver(of: $0, to: $1) } }
-    }
-
     /// Sends what `body` gathers, and sets the timers that it has made necessary.
-    private func stream(_ body: (PartitionState, _ now: UInt64, inout StreamOutput) -> Void) {
+    func stream(_ body: (PartitionState, _ now: UInt64, inout StreamOutput) -> Void) {
         var sent = StreamOutput(to: subscriptions)
         inPlace(&state) { body($0, context.clock.now(), &sent) }
         let (partition, term) = (id, inPlace(&raft) { $0.term })
@@ -131,13 +115,7 @@ extension Partition {
                 $0.links.send(stream: .deliver([batch]), to: target)
             }
         }
-        for (target, news) in sent.news {
-            node.onCore {
-                news.isDroppable
-                    ? $0.links.send(signal: .news([news]), to: target)
-                    : $0.links.send(stream: .news([news]), to: target)
-            }
-        }
+        if !sent.news.isEmpty { send(sent.news) }
         for edit in sent.interruptions { interrupt(by: edit) }
         if !sent.deliveries.isEmpty { scheduleCursorCommit() }
         guard let due = inPlace(&streams, { $0.nextStep }), !stepAlarm.rings(by: due) else { return }

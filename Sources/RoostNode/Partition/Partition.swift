@@ -58,6 +58,7 @@ actor Partition: CoreActor {
     var streams: LeaderStreams
     var stepAlarm = Alarm()
     var openings = OpeningQueue()
+    var news: NewsProgress
 
     /// Those of the last term in which this led.
     var duties: [any AnyAssignment] = []
@@ -80,7 +81,7 @@ actor Partition: CoreActor {
             deviceExpiry: limits.deviceExpiry)
         stateLimits.planted = context.configuration.planted
         stateLimits.rowsAtOnce = context.configuration.rowsAtOnce
-        // A change takes about 50 bytes, so the journals together take up to half of what the caches may.
+        // A change takes about 65 bytes, so the journals together take up to about half of what the caches may.
         stateLimits.journalCapacity = max(
             16, context.configuration.durability.cacheBytes / 256 / max(1, context.configuration.partitions))
         stateLimits.cluster = node.onCore { $0.ring.record?.clusterID } ?? .zero
@@ -100,6 +101,7 @@ actor Partition: CoreActor {
         rows = RowBacklog(writtenThrough: restored.state.appliedIndex)
         appliedTimes.note(restored.state.appliedIndex, now: context.clock.now())
         dutySeed = seed
+        news = NewsProgress(after: restored.state.appliedIndex)
         streams = LeaderStreams(maxContent: limits.maxContent)
         let configurations =
             [RaftConfigurationRecord(founding: founding)]

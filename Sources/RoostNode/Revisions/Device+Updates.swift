@@ -102,6 +102,11 @@ extension Device {
 
     /// A frame that lacks a message which the client has got is followed by another, so that the last one is right.
     func write(_ frame: ConversationFrame, of conversation: ConversationID) {
+        if frame.hasLeft {
+            // The event and the leader's news each ask for this frame.
+            guard !wantsState || recentFrames.insert(frame.text) else { return }
+            user.onCore { $0.reviewWatched(by: self) { _ in true } }
+        }
         write(frame)
         guard wantsState, window.head(of: conversation) > frame.lastSeq else { return }
         _ = updates.note(.counts, in: conversation)

@@ -217,6 +217,8 @@ package enum SessionRefusal: Error, Sendable, Equatable {
     /// 401
     case disabled
     /// 401
+    case noAccount
+    /// 401
     case revoked
     /// 503
     case unavailable

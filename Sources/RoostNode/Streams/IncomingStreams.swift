@@ -18,6 +18,8 @@ final class IncomingStreams: NodePart {
 
         var unanswered: [Awaited]
         var reset: Bool
+        /// The request is one of those that open the streams again. Only the first of them resets.
+        var isReopening: Bool
         var leader: NodeID
         /// How long the leader may stay silent, in nanoseconds.
         var patience: UInt64
@@ -50,6 +52,8 @@ final class IncomingStreams: NodePart {
     private var silences: [Int]
     /// By partition: when its stream was last known to have no gap.
     private var wholeAt: [UInt64]
+    /// By partition: the last `NewsBatch.toldIndex` that has arrived, and the one at `wholeAt`.
+    private var toldIndexes: [(offered: UInt64, whole: UInt64)]
     /// The earliest time for the next request, and whether a timer is set for it.
     private var notBefore: UInt64 = 0
     private var isWaiting = false
@@ -62,6 +66,7 @@ final class IncomingStreams: NodePart {
         subscriptions = OwnSubscriptions(partitions: receivers.count)
         silences = Array(repeating: 0, count: receivers.count)
         wholeAt = Array(repeating: 0, count: receivers.count)
+        toldIndexes = Array(repeating: (0, 0), count: receivers.count)
         nextID = CallTable.firstID(epoch: life.facts.epoch)
     }
 
@@ -204,6 +209,7 @@ final class IncomingStreams: NodePart {
     ) {
         let partitions = group.partitions
         let sessions = group.sessions.map { withUntoldTime($0, in: partitions, isReopened: reset) }
+        let resumption = reset ? resumption(of: partitions) : nil
         // Every session takes the leader a while.
         let patience = 1_000_000_000 + UInt64(sessions.count) * 200_000
         // A stream is opened without subscribers too, which ends those that the leader may still have.
@@ -218,7 +224,8 @@ final class IncomingStreams: NodePart {
                 return Request.Awaited(partition: partition, sessions: part.count, witness: witness)
             }
             underWay[id] = Request(
-                unanswered: awaited, reset: resets, leader: leader, patience: patience, deadline: now + patience)
+                unanswered: awaited, reset: resets, isReopening: reset, leader: leader, patience: patience,
+                deadline: now + patience)
             for partition in partitions {
                 if resets {
                     receivers[Int(partition.value)].opening(request: id)
@@ -226,7 +233,8 @@ final class IncomingStreams: NodePart {
                     receivers[Int(partition.value)].joinBegan()
                 }
             }
-            let request: OpenRequest = OpenRequest(id: id, partitions: partitions, sessions: part, reset: resets)
+            var request = OpenRequest(id: id, partitions: partitions, sessions: part, reset: resets)
+            request.resumption = resumption
             let named: [NodeID?] = awaited.map { $0.witness?.node }
             let isWitnessed: Bool = named.contains { $0 != nil }
             links.send(
@@ -238,13 +246,25 @@ final class IncomingStreams: NodePart {
     private func withUntoldTime(
         _ given: SubscribedSession, in partitions: [PartitionID], isReopened: Bool
     ) -> SubscribedSession {
-        guard let device = users.device(given.slot), device.wantsState else { return given }
+        guard let device = users.device(given.slot) else { return given }
+        let isNumbered = links.spoken >= News.since
+        let answered = device.onCore { $0.answered }
+        var session = given
+        session.isResumed =
+            isNumbered && isReopened && partitions.allSatisfy { answered[$0] && toldIndexes[Int($0.value)].whole > 0 }
+        guard device.wantsState else { return session }
         let wholeAt: UInt64 = isReopened ? partitions.map { self.wholeAt[Int($0.value)] }.min() ?? 0 : 0
         let untold: UInt64 = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
-        var session: SubscribedSession = given
         session.untoldMilliseconds = untold / 1_000_000
         session.isLean = device.isLean
         return session
+    }
+
+    private func resumption(of partitions: [PartitionID]) -> Resumption? {
+        guard links.spoken >= News.since else { return nil }
+        return Resumption(
+            toldIndexes: partitions.map { toldIndexes[Int($0.value)].whole },
+            neededMilliseconds: (now - users.occupiedSince + Self.newsMargin) / 1_000_000)
     }
 
     /// Opens again whatever is not open, at the leaders known. Without sessions there is nothing to stream.
@@ -365,6 +385,13 @@ final class IncomingStreams: NodePart {
         for footprint in news.footprints { users.connected(footprint.user)?.onCore { $0.follow(footprint.partitions) } }
     }
 
+    func received(_ batch: NewsBatch, from node: NodeID) {
+        let isAccepted = accepts(batch.partition, from: node, term: batch.term, position: batch.position)
+        if isAccepted, leader(of: batch.partition) == node {
+            toldIndexes[Int(batch.partition.value)].offered = batch.toldIndex
+        }
+    }
+
     func received(_ batch: DeliverBatch, from node: NodeID) {
         guard accepts(batch.partition, from: node, term: batch.term, position: batch.position) else { return }
         for item in batch.items {
@@ -387,13 +414,20 @@ final class IncomingStreams: NodePart {
         let before = receivers[index].leader
         let again = receivers[index].status(
             from: node, term: status.term, position: status.position, matches: subscriptions.matches(status, now: now))
-        let isWhole: Bool = receivers[index].isOpen && receivers[index].leader == node && receivers[index].joining == 0
-        if isWhole, !again { wholeAt[index] = now }
+        if !again, receivers[index].isOpen, receivers[index].leader == node, !hasUnansweredReopening(status.partition) {
+            toldIndexes[index].whole = toldIndexes[index].offered
+            if receivers[index].joining == 0 { wholeAt[index] = now }
+        }
         if again && users.deviceCount > 0 {
             receivers[index].close()
             scheduleReopen()
         }
         return receivers[index].leader != before
+    }
+
+    /// Whether some sessions have yet to be told what they missed while the stream was closed.
+    private func hasUnansweredReopening(_ partition: PartitionID) -> Bool {
+        underWay.values.contains { $0.isReopening && $0.unanswered.contains { $0.partition == partition } }
     }
 
     func checkInvariants() -> [String] { subscriptions.checkInvariants(users.allDevices.map(\.subscription)) }

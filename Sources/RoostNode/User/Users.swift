@@ -17,6 +17,8 @@ final class Users {
     private var sweptAt: UInt64 = 0
     private var devices: [UInt32: Device] = [:]
     private var nextSlot: UInt32
+    /// The node has had at least one session since this time on its clock.
+    private(set) var occupiedSince: UInt64 = 0
     /// In the order in which they are due. A queue costs less than a timer for each session.
     private var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
     private var openings: Deque<(due: UInt64, slot: UInt32)> = []
@@ -66,6 +68,7 @@ final class Users {
     }
 
     func add(_ admitted: AdmittedSession, on socket: any SessionSocket) -> Device {
+        if devices.isEmpty { occupiedSince = now }
         let id = admitted.request.user
         let user = present[id] ?? absent.removeValue(forKey: id) ?? User(id, context: life.context)
         let device = Device(admitted, of: user, on: socket)

@@ -20,9 +20,9 @@ package struct BackupManifest: Codable, Sendable {
         var blobs: [ObjectName] = []
     }
 
-    /// Formats 3 to 5 have the files of format 2, with rows and entries that earlier versions cannot read. A backup's
+    /// Formats 3 to 6 have the files of format 2, with rows and entries that earlier versions cannot read. A backup's
     /// format is the version of the peer protocol that its cluster speaks, so that a half upgraded one can go back.
-    static let format = 5
+    static let format = 6
     /// The first format that has snapshots.
     static let oldestFormat: Int = 2
 

@@ -69,10 +69,11 @@ package struct Restore {
         -> [String]
     {
         var generator = SystemRandomNumberGenerator()
+        let milliseconds = UInt64(max(0, Date().timeIntervalSince1970 * 1_000))
+        let hasSnapshots = manifest.increment == nil
         let facts = NodeFacts(
-            restoring: UUID128(manifest.cluster.id) ?? .zero, at: UInt64(max(0, Date().timeIntervalSince1970 * 1_000)),
-            to: own.id, of: config, speaks: manifest.increment == nil ? UInt16(clamping: manifest.format) : nil,
-            using: &generator)
+            restoring: UUID128(manifest.cluster.id) ?? .zero, at: milliseconds, to: own.id, of: config,
+            speaks: hasSnapshots ? UInt16(BackupManifest.format) : nil, using: &generator)
         let me = RaftPeer(node: own.id, store: facts.store)
         try database.saveFacts(facts)
 
@@ -84,6 +85,10 @@ package struct Restore {
             let objects = try await contents.complete(&replay)
             if let ring = facts.ring, partition == 0 { try replay.apply([Command(ring)]) }
             try credentials.review(&replay)
+            if hasSnapshots {
+                // Running clients hold the lost profiles, and would keep them for their higher revisions.
+                try replay.changeAccounts { [Command(ChangeAccountCommand($0.user, .raiseRevision(milliseconds)))] }
+            }
             try replay.end(voter: me)
             for archive in blobArchives {
                 try await archive.restore(

@@ -53,6 +53,8 @@ public struct ServerError: TextFrame, Error, Sendable, Equatable {
     /// Set if a piece of this streamed message was dropped.
     public var conversation: ConversationID?
     public var seq: UInt64?
+    /// It is set if a session is refused because its account is disabled.
+    package var reason: String?
     public init(
         codeText: String, detail: String, retryable: Bool, retryAfterMilliseconds: UInt32? = nil, id: MessageID? = nil
     ) {
@@ -79,6 +81,7 @@ public struct ServerError: TextFrame, Error, Sendable, Equatable {
         id = try json.optional("id")
         conversation = try json.optional("conversation_id")
         seq = try json.optional("seq")
+        reason = try json.optional("reason")
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -89,5 +92,6 @@ public struct ServerError: TextFrame, Error, Sendable, Equatable {
         json.field("id", ifPresent: id)
         json.field("conversation_id", ifPresent: conversation)
         json.field("seq", ifPresent: seq)
+        json.field("reason", ifPresent: reason)
     }
 }

@@ -12,6 +12,9 @@ package struct ConversationFrame: TextFrame, Sendable {
     private var revision: UInt64?
     /// The last event that the description includes.
     package private(set) var lastSeq: UInt64 = .max
+    /// A partition could not be asked for its members' profiles, so these may be old or missing.
+    package var hasOldProfiles: Bool = false
+    package var hasLeft: Bool { description == nil }
 
     package init(_ conversation: ConversationID, _ description: ByteBuffer, lastSeq: UInt64) {
         (self.conversation, self.description, self.lastSeq) = (conversation, description, lastSeq)

@@ -50,7 +50,11 @@ package final class AccountGate: Sendable {
     }
 
     private static func check(_ caller: Caller, against standing: Standing) throws(Problem) {
-        guard !standing.disabled else { throw .unauthorized("the account is disabled") }
+        guard !standing.disabled else {
+            // Disabling revokes all tokens. A later token shows that the account has been enabled since it was read.
+            throw standing.revocations.permits(caller.token, on: caller.device)
+                ? Problem(.accountDisabled) : .accountEnded
+        }
         if case .apiKey = caller.credential { return }
         guard standing.revocations.permits(caller.token, on: caller.device) else {
             let isUndated = caller.credential == .provider && caller.token.generation == 0

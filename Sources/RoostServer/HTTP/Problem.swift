@@ -10,6 +10,8 @@ package struct Problem: Error, Sendable, Equatable {
     /// For people; says what to change.
     package var detail: String
     package var retryAfterSeconds: Int?
+    /// It says why a request is unauthorized, if the client must act on that.
+    private(set) var reason: String?
     /// Further headers.
     private var headers = HTTPHeaders()
 
@@ -33,6 +35,7 @@ package struct Problem: Error, Sendable, Equatable {
             $0.field("status", Int(status.code))
             $0.field("detail", detail)
             $0.field("code", code)
+            $0.field("reason", ifPresent: reason)
         }
         var reply = Response(status: status, body: json.bytes)
         reply.headers.add(name: "content-type", value: "application/problem+json")
@@ -51,6 +54,13 @@ extension Problem {
 
     package static func unauthorized(_ detail: String) -> Problem {
         Problem(.unauthorized, "unauthorized", detail).adding(["www-authenticate": "Bearer"])
+    }
+
+    /// A client that gets this removes what it has stored of the account, so it must never rest on old knowledge.
+    static var accountEnded: Problem {
+        var problem = Problem(.accountDisabled)
+        problem.reason = SignedOutFrame.reason
+        return problem
     }
 
     static func invalidHTTP(_ detail: String) -> Problem { Problem(.badRequest, "invalid_http", detail) }

@@ -164,7 +164,8 @@ extension Authenticator {
 extension Problem {
     init(_ refusal: SessionRefusal) {
         switch refusal {
-        case .disabled: self = .unauthorized("the account is disabled")
+        case .disabled: self = .accountEnded
+        case .noAccount: self.init(.accountDisabled)
         case .revoked: self = .unauthorized("the token is revoked")
         case .unavailable: self = .unavailable("the user's partition has no leader at the moment")
         // It names no delay, because the client should try another node at once.

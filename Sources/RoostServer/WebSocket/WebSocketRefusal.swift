@@ -7,9 +7,10 @@ internal import RoostProtocol
 enum WebSocketRefusal {
     static func reply(_ problem: Problem, _ headers: HTTPHeaders) -> Response {
         let wait = problem.retryAfterSeconds.map { UInt32(clamping: $0 * 1_000) }
-        let error = ServerError(
+        var error = ServerError(
             codeText: problem.code, detail: problem.detail,
             retryable: wait != nil || problem.status == .serviceUnavailable, retryAfterMilliseconds: wait)
+        error.reason = problem.reason
         var frames = ByteBuffer()
         WebSocketFrames.write(.text, error.text, into: &frames)
         WebSocketFrames.writeClose(code: closeCode(problem.status), reason: problem.detail, into: &frames)

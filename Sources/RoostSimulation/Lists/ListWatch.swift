@@ -65,7 +65,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         let change: Command = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
         ask { [users] node in
             _ = await node.propose(change)
-            for user in users { await node.touchConversations(of: user, cause: .profile) }
+            await node.touchConversations(of: users[0], cause: .profile)
         } then: { [weak self] in
             self?.compare(place, isLast: true)
         }
@@ -100,7 +100,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         }
     }
 
-    /// Does what a node does for a new name. If the node dies on the way, its notices are lost, and names are not compared
+    /// Does what a node does for a new name. If the node dies on the way, its touches come late, and names are not compared
     /// again until the faults are over.
     private func rename(_ user: UserID) {
         renamings += 1

@@ -111,7 +111,7 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
             if let id = error.id { unanswered[id] = nil }
         case .presence(let told):
             if !watched.contains(told.user) { breaches.append(Breach(.presence, "told of \(told.user) unasked")) }
-            if presence[told.user]?.isOnline == told.status.isOnline {
+            if presence[told.user] == told.status {
                 breaches.append(Breach(.presence, "told twice: \(told)"))
             }
             presence[told.user] = told.status

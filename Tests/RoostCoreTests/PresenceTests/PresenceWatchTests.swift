@@ -172,7 +172,8 @@ private func frame(_ number: UInt64, _ status: PresenceStatus) -> Told {
         watcher.tick()
         watcher.watch.revoke([presenceUser(1), presenceUser(2)], from: 9)
         #expect(watcher.watch.checkInvariants() == [])
-        #expect(watcher.tick()[9] == [frame(1, .offline(lastSeen: nil))])
+        // The second was offline already, but with a time that the session may no longer know.
+        #expect(watcher.tick()[9] == [frame(2, .offline(lastSeen: nil)), frame(1, .offline(lastSeen: nil))])
         watcher.set(1, online: false)
         watcher.set(1, online: true)
         #expect(watcher.tick().isEmpty && watcher.watch.subscriptions == 0)

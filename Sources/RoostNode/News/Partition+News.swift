@@ -1,0 +1,154 @@
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// How far a leader has told the changes in its `NewsJournal`.
+struct NewsProgress {
+    var accountsIndex: UInt64
+    var members: MemberAnnouncer
+    /// It tells a step that has waited through a restart of the news that it is void.
+    var round: UInt64 = 0
+
+    init(after index: UInt64) {
+        accountsIndex = index
+        members = MemberAnnouncer(after: index)
+    }
+}
+
+/// Sends a leader's news in its numbered streams, and repeats what a node has missed when it opens them again.
+extension Partition {
+    private var numbersNews: Bool { node.onCore { $0.links.spoken } >= News.since }
+
+    /// What was applied until now is told only to the nodes that open their streams.
+    func restartNews() {
+        let round = news.round + 1
+        news = NewsProgress(after: state.appliedIndex)
+        news.round = round
+    }
+
+    // MARK: Sending
+
+    func send(_ all: [(node: NodeID, news: SessionNews)]) {
+        for (target, news) in all where news.isDroppable {
+            node.onCore { $0.links.send(signal: .news([news]), to: target) }
+        }
+        let lasting = Dictionary(grouping: all.filter { !$0.news.isDroppable }, by: \.node)
+        for (target, news) in lasting.sorted(by: { $0.key < $1.key }) { send(news.map(\.news), to: target) }
+    }
+
+    private func send(_ sessions: [SessionNews], accounts: [AccountNews] = [], to target: NodeID) {
+        guard numbersNews else { return send(unnumbered: sessions, to: target) }
+        let (partition, term, told) = (id, inPlace(&raft) { $0.term }, toldIndex)
+        node.onCore {
+            let position = $0.subscriptions.advance(partition, to: target, toldIndex: told)
+            let batch = NewsBatch(
+                partition: partition, term: term, position: position, toldIndex: told, sessions: sessions,
+                accounts: accounts)
+            $0.links.send(stream: .newsBatches([batch]), to: target)
+        }
+    }
+
+    /// The news that goes with the answer to an open takes no position, because that answer names the last one.
+    func send(unnumbered sessions: [SessionNews], to target: NodeID) {
+        node.onCore { node in
+            // During an upgrade, a description takes the place of what some node could not read.
+            let readable = sessions.map {
+                $0.since <= node.links.spoken ? $0 : SessionNews(.changed, in: $0.conversation, for: $0.slots)
+            }
+            node.links.send(stream: .news(readable), to: target)
+        }
+    }
+
+    private var toldIndex: UInt64 { inPlace(&state) { news.members.toldIndex($0) } }
+
+    /// Call it before a stream's status. It keeps what would be repeated after a fault short, even if there is no news.
+    func sendToldIndex(to target: NodeID) {
+        guard let stream = stream(to: target), stream.toldIndex != toldIndex, numbersNews else { return }
+        send([], to: target)
+    }
+
+    // MARK: Accounts
+
+    /// Tells what the entries that were just applied have changed in accounts.
+    func announceAccounts() {
+        let accounts = inPlace(&state) { $0.accountNews(after: news.accountsIndex) }
+        news.accountsIndex = inPlace(&state) { $0.appliedIndex }
+        guard !accounts.isEmpty || toldIndex < news.accountsIndex else { return }
+        guard numbersNews else {
+            for person in inPlace(&output, { $0.ownSettings }) { tell([person.user], of: person) }
+            return restartNews()
+        }
+        for target in node.onCore({ $0.links.nodes }) where !accounts.isEmpty && stream(to: target) != nil {
+            send([], accounts: accounts, to: target)
+        }
+        announceMembers()
+    }
+
+    private func announceMembers() {
+        guard isLeader else { return }
+        guard !inPlace(&state, { news.members.hasFallenBehind($0) }) else { return endStreams() }
+        guard let step = inPlace(&state, { news.members.nextStep($0) }) else { return }
+        let round = news.round
+        let rest: @Sendable (isolated Partition, UInt64) -> Void = { partition, nanoseconds in
+            partition.schedule(after: nanoseconds) {
+                guard $0.news.round == round else { return }
+                $0.news.members.resume()
+                $0.announceMembers()
+            }
+        }
+        withCached(StateRequest(conversations: step.conversations), for: nil, failed: { rest($0, 100_000_000) }) {
+            if $0.news.round == round { rest($0, $0.take(step)) }
+        }
+    }
+
+    private func take(_ step: MemberAnnouncer.Step) -> UInt64 {
+        var rest: UInt64 = 0
+        stream { state, _, sent in rest = news.members.take(step, state, into: &sent) }
+        return rest
+    }
+
+    // MARK: Opening
+
+    func toldIndexes(of request: OpenRequest) -> OpeningQueue.ToldIndexes {
+        var told = OpeningQueue.ToldIndexes()
+        told.resumed = resumedIndex(of: request)
+        if let untold = request.sessions.lazy.filter({ !$0.isResumed }).compactMap(\.untoldMilliseconds).max() {
+            told.new = appliedTimes.index(milliseconds: untold, before: context.clock.now())
+        }
+        return told
+    }
+
+    /// The batch is sent even if it is empty. Its position then shows the node if the leader forgets the stream.
+    func repeatAccountNews(for request: OpenRequest, to origin: NodeID) {
+        guard let resumption = request.resumption, numbersNews, stream(to: origin) != nil else { return }
+        let needed = appliedTimes.index(milliseconds: resumption.neededMilliseconds, before: context.clock.now())
+        let index = max(needed, resumedIndex(of: request))
+        send([], accounts: inPlace(&state) { $0.accountNews(after: index) }, to: origin)
+    }
+
+    private func resumedIndex(of request: OpenRequest) -> UInt64 {
+        zip(request.partitions, request.resumption?.toldIndexes ?? []).first { $0.0 == id }?.1 ?? 0
+    }
+
+    // MARK: Clusters without `News`
+
+    /// Covers the user's most recently active conversations, except large ones.
+    /// - Parameter isHome: the account is in this partition, so it tells the user's own devices.
+    func tellProfile(_ person: Person, isHome: Bool) {
+        guard isLeader, !subscriptions.isEmpty else { return }
+        let user = person.user
+        if isHome { tell([user], of: person) }
+        withCached(StateRequest(memberships: [user]), for: user, failed: { _ in }) { partition in
+            let shared = partition.state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
+            partition.withCached(StateRequest(conversations: shared), for: user, failed: { _ in }) { partition in
+                let members = shared.filter { !partition.state.isLarge($0) }.flatMap { partition.state.members(of: $0) }
+                partition.tell(Set(members).subtracting([user]).sorted(), of: person)
+            }
+        }
+    }
+
+    private func tell(_ users: [UserID], of person: Person) {
+        stream { _, _, sent in sent.tell(users, of: person) { mayDeliver(of: $0, to: $1) } }
+    }
+}

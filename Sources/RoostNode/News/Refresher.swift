@@ -1,0 +1,90 @@
+import NIOCore
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// Looks up the profiles and receipts that this node's sessions lack. Sessions that lack the same part share one read, and
+/// those that ask meanwhile wait for the next, because the change may be newer than the read.
+final class Refresher: NodeFeature {
+    /// A lookup is given up after so many nanoseconds, so that it does not hold up the other parts of its sessions.
+    private static let patience: UInt64 = 1_000_000_000
+
+    let life: NodeLife
+    private let leaders: LeaderCalls
+    /// A part has an entry for as long as it is being read.
+    private var waiting: [ShownPart: [Device]] = [:]
+
+    init(_ parts: FeatureParts) {
+        life = parts.life
+        leaders = parts.leaders
+    }
+
+    static func of(_ node: isolated Node) -> Refresher { node.features.refresher }
+
+    var metrics: [MetricsView.Family] { [] }
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
+    func stop() { waiting = [:] }
+
+    /// The device's `refreshed` is called with the outcome.
+    func add(_ device: Device, to part: ShownPart) {
+        // The other receivers of the same news come in this turn.
+        if waiting[part] == nil { schedule(after: 0) { $0.beginRound(part) } }
+        waiting[part, default: []].append(device)
+    }
+
+    private func beginRound(_ part: ShownPart) {
+        guard let devices = waiting[part], !devices.isEmpty else { return waiting[part] = nil }
+        waiting[part] = []
+        let viewers = Set(devices.map(\.user.id)).sorted()
+        let done = callback { (refresher, result: Result<[ViewedFrame], Rejection>) in
+            let frames = result.map { Dictionary($0.flatMap { frame in frame.viewers.map { ($0, frame) } }) { $1 } }
+            for device in devices {
+                device.onCore { device in device.refreshed(part, frames.map { device.text(of: $0, as: part) }) }
+            }
+            refresher.beginRound(part)
+        }
+        switch part {
+        case .receipts(let id): leaders.ask(ReceiptFramesRead(of: id, for: viewers), deadline: deadline, done)
+        case .profile(let user, let isFormerMember): readProfile(of: user, isFormerMember, for: viewers, done)
+        case .conversation, .team: done(.success([]))
+        }
+    }
+
+    private var deadline: UInt64 { now + Self.patience }
+
+    /// It reads the account, because only that read proves that the leader is still in office.
+    private func readProfile(
+        of user: UserID, _ isFormerMember: Bool, for viewers: [UserID],
+        _ done: @escaping @Sendable (Result<[ViewedFrame], Rejection>) -> Void
+    ) {
+        let answered = callback { (refresher, result: Result<AccountRecord?, Rejection>) in
+            guard case .success(let account?) = result else { return done(result.map { _ in [] }) }
+            let text = UserFrame(Person(account).current(at: refresher.context.clusterTime)).text
+            guard isFormerMember, !account.isDeleted else { return done(.success([ViewedFrame(text, for: viewers)])) }
+            refresher.leaveOutGuests(viewers) { done($0.map { [ViewedFrame(text, for: $0)] }) }
+        }
+        leaders.ask(AccountRead(user), deadline: deadline, answered)
+    }
+
+    /// A guest may see only the profiles of present members.
+    private func leaveOutGuests(_ users: [UserID], _ done: @escaping @Sendable (Result<[UserID], Rejection>) -> Void) {
+        let reads = Dictionary(grouping: users, by: context.partition).sorted { $0.key < $1.key }.map {
+            (home: $0.key, read: PeopleRead($0.value))
+        }
+        leaders.callEach(reads.map { ($0.home, .read($0.read.request)) }, deadline: deadline) { outcomes in
+            let people = zip(reads, outcomes).compactMap { try? $0.read.result($1.answer).get() }
+            guard people.count == reads.count else { return done(.failure(.unavailable)) }
+            done(.success(people.joined().filter { !$0.isGuest }.map(\.user)))
+        }
+    }
+}
+
+extension Device {
+    fileprivate func text(of frames: [UserID: ViewedFrame], as part: ShownPart) -> ByteBuffer? {
+        guard let frame = frames[user.id], !frame.needsFocus || focus.map(ShownPart.receipts) == part else {
+            return nil
+        }
+        return frame.text
+    }
+}

@@ -1,0 +1,198 @@
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// A device's presence subscription and its permission check. Checks run one at a time, at most once a second. If
+/// several lists arrive in the meantime, only the newest is kept.
+struct Watch {
+    static let interval: UInt64 = 1_000_000_000
+
+    let device: Device
+    var waiting: ClientSubscription?
+    /// The list that the client was last told is in force.
+    var accepted: ClientSubscription?
+    /// The list that is being checked, or else the accepted one.
+    var wanted: ClientSubscription?
+    /// Something has happened that may have changed whether these users can be watched.
+    var doubted: Set<UserID> = []
+    var isUnderWay = false
+    /// On the node's clock.
+    var notBefore: UInt64 = 0
+    var timer: (any ScheduledTimer)?
+    /// What the device watches.
+    var users: [UserID] = []
+    /// Those who have blocked the user, and were reported as offline.
+    var blocking: Set<UserID> = []
+}
+
+/// Decides whose presence each of the user's devices may watch, and keeps that up to date.
+extension User {
+    func subscribe(_ device: Device, to subscription: ClientSubscription) {
+        let limit = context.configuration.limits.maxPresenceSubscriptions
+        let (users, frame) = (Set(subscription.users).sorted(), subscription.id)
+        guard users.count <= limit else {
+            return device.onCore { $0.refuse(.invalidField, "presence: at most \(limit) users", id: frame) }
+        }
+        watches[device.slot, default: Watch(device: device)].waiting = subscription
+        watches[device.slot]?.waiting?.users = users
+        check(device.slot)
+    }
+
+    /// Checks again, within about a second, those of the device's list that match.
+    func reviewWatched(by device: Device, where matches: (UserID) -> Bool) {
+        guard let watch = watches[device.slot] else { return }
+        let doubted = watch.wanted?.users.filter(matches) ?? []
+        watches[device.slot]?.doubted.formUnion(doubted)
+        guard !doubted.isEmpty, watch.doubted.isEmpty, watch.waiting == nil, !watch.isUnderWay else { return }
+        scheduleReview(device.slot)
+    }
+
+    private func check(_ slot: UInt32) {
+        guard let watch = watches[slot], !watch.isUnderWay, let wanted = watch.waiting else { return }
+        let now = context.clock.now()
+        let wait = now < watch.notBefore ? watch.notBefore - now : rates.takeCheck(of: wanted.users.count, now: now)
+        if let wait { return setTimer(of: slot, after: wait) { $0.check(slot) } }
+        watches[slot]?.waiting = nil
+        watches[slot]?.wanted = wanted
+        watches[slot]?.doubted = []
+        watches[slot]?.isUnderWay = true
+        watches[slot]?.notBefore = now + Watch.interval
+        watch.device.node.onCore {
+            Contacts.of($0).find(of: self.id, among: wanted.users) { [weak self] contacts, blocking in
+                self?.onCore { $0.checked(slot, wanted, contacts, blocking: blocking) }
+            }
+        }
+    }
+
+    private func checked(_ slot: UInt32, _ wanted: ClientSubscription, _ contacts: [UserID]?, blocking: [UserID]) {
+        guard let watch = watches[slot] else { return }
+        defer { afterCheck(slot) }
+        guard let contacts else {
+            watches[slot]?.wanted = watch.accepted
+            watches[slot]?.doubted = Set(watch.accepted?.users ?? [])
+            return watch.device.onCore {
+                $0.refuse(
+                    .unavailable, "presence: the users you may watch cannot be looked up right now", id: wanted.id,
+                    retryAfter: $0.random(in: 500...1_500))
+            }
+        }
+        guard !accept(wanted, contacts, blocking: Set(blocking), for: watch, isNew: true) else { return }
+        watch.device.onCore {
+            $0.refuse(
+                .rateLimited, "presence: this node watches too many users", id: wanted.id,
+                retryAfter: $0.random(in: 5_000...15_000))
+        }
+    }
+
+    /// Puts the outcome of a check into force. Returns false if the node has no room for it.
+    private func accept(
+        _ list: ClientSubscription, _ contacts: [UserID], blocking: Set<UserID>, for watch: Watch, isNew: Bool
+    ) -> Bool {
+        let slot = watch.device.slot
+        let others = Set(list.users).subtracting(contacts)
+        guard watch.device.node.onCore({ $0.watchers.subscribe(slot, to: contacts, refusing: others.sorted()) }) else {
+            return false
+        }
+        watches[slot]?.accepted = list
+        watches[slot]?.users = contacts
+        watches[slot]?.blocking = blocking
+        // Strangers and nonexistent users get the same answer.
+        let refused = others.subtracting(blocking)
+        // A refusal would give the block away. They look like somebody who is offline and hides since when.
+        let untold = blocking.subtracting(watch.blocking).subtracting(watch.users).sorted()
+        watch.device.onCore { device in
+            let former = exchange(&device.refusedToWatch, with: refused)
+            if isNew || former != refused && device.wantsState {
+                device.write(SubscribedFrame(id: list.id, refused: refused.sorted()))
+            }
+            device.tell(untold.map { PresenceFrame(user: $0, status: .offline(lastSeen: nil)) })
+        }
+        return true
+    }
+
+    /// Checks a waiting list, or schedules the periodic recheck.
+    private func afterCheck(_ slot: UInt32) {
+        watches[slot]?.isUnderWay = false
+        guard let watch = watches[slot], watch.waiting == nil else { return check(slot) }
+        watch.timer?.cancel()
+        guard watch.doubted.isEmpty else { return scheduleReview(slot) }
+        guard !watch.users.isEmpty else { return }
+        let interval = UInt64(context.configuration.timing.presenceRecheckSeconds) * 1_000_000_000
+        // Jitter, so that devices that connected together are not rechecked together.
+        setTimer(of: slot, after: watch.device.onCore { $0.random(in: interval / 2...interval) }) { $0.recheck(slot) }
+    }
+
+    /// The delay gathers further doubts. A client may also send its list again meanwhile, which settles them.
+    private func scheduleReview(_ slot: UInt32) { setTimer(of: slot, after: Watch.interval) { $0.review(slot) } }
+
+    private func review(_ slot: UInt32) {
+        guard let watch = watches[slot], !watch.isUnderWay, !watch.doubted.isEmpty else { return }
+        if let wait = rates.takeCheck(of: watch.doubted.count, now: context.clock.now()) {
+            return setTimer(of: slot, after: wait) { $0.review(slot) }
+        }
+        watches[slot]?.doubted = []
+        watches[slot]?.isUnderWay = true
+        watch.device.node.onCore {
+            Contacts.of($0).find(of: self.id, among: watch.doubted.sorted()) { [weak self] contacts, blocking in
+                self?.onCore { $0.reviewed(slot, watch.doubted, contacts, blocking: blocking) }
+            }
+        }
+    }
+
+    private func reviewed(_ slot: UInt32, _ asked: Set<UserID>, _ contacts: [UserID]?, blocking: [UserID]) {
+        defer { afterCheck(slot) }
+        guard let watch = watches[slot], let list = watch.accepted else { return }
+        guard let contacts else {
+            watches[slot]?.doubted.formUnion(asked)
+            return
+        }
+        let listed = Set(list.users)
+        let users = Set(watch.users).subtracting(asked).union(listed.intersection(contacts))
+        let blockers = watch.blocking.subtracting(asked).union(listed.intersection(blocking))
+        _ = accept(list, users.sorted(), blocking: blockers, for: watch, isNew: false)
+    }
+
+    /// Every change should cause a review. In case one does not, the watched users are checked now and then.
+    private func recheck(_ slot: UInt32) {
+        guard let watch = watches[slot], !watch.isUnderWay else { return }
+        watches[slot]?.isUnderWay = true
+        watch.device.node.onCore {
+            Contacts.of($0).findAgain(of: self.id, among: watch.users) { [weak self] contacts in
+                self?.onCore { $0.rechecked(slot, contacts) }
+            }
+        }
+    }
+
+    private func rechecked(_ slot: UInt32, _ contacts: [UserID]?) {
+        if let contacts, let watch = watches[slot] {
+            watches[slot]?.doubted.formUnion(Set(watch.users).subtracting(contacts))
+        }
+        afterCheck(slot)
+    }
+
+    private func setTimer(of slot: UInt32, after delay: UInt64, _ body: @escaping @Sendable (isolated User) -> Void) {
+        watches[slot]?.timer?.cancel()
+        watches[slot]?.timer = schedule(after: delay, body)
+    }
+}
+
+extension Device {
+    /// Users can watch those who have written in a private conversation that both belong to. These events may change that.
+    func reviewWatched(after event: Message) {
+        switch event.change?.kind {
+        case nil:
+            guard !refusedToWatch.isEmpty, refusedToWatch.contains(event.sender) else { return }
+            user.onCore { [sender = event.sender] in $0.reviewWatched(by: self) { $0 == sender } }
+        case .members(let members):
+            let isOwn = members.added.contains(user.id) || members.removed.contains(user.id)
+            guard isOwn || !members.removed.isEmpty else { return }
+            user.onCore { [removed = Set(members.removed)] in
+                $0.reviewWatched(by: self) { isOwn || removed.contains($0) }
+            }
+        case .conversation where event.change?.update?.changed.contains(.visibility) == true:
+            user.onCore { $0.reviewWatched(by: self) { _ in true } }
+        default: break
+        }
+    }
+}
