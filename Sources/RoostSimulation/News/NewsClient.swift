@@ -1,0 +1,109 @@
+import NIOCore
+import RoostChat
+import RoostCore
+package import RoostModel
+import RoostNode
+import RoostProtocol
+
+/// Does on a device the least that keeps its `ShownFacts` right: it loads everything after each `welcome`, its account
+/// after its own `user` frame, and the team after a `team` frame.
+///
+/// Unchecked: touched by the simulation's one thread only.
+package final class NewsClient: @unchecked Sendable {
+    private enum Subject: CaseIterable, Sendable { case conversations, account, team }
+
+    /// The frames that describe conversations, or else one text.
+    private typealias Loaded = (frames: [ByteBuffer], text: String?)
+
+    package let device: SimulationDevice
+    package private(set) var facts = ShownFacts()
+    /// The conversations and seqs for which `notice` frames have come.
+    package private(set) var notices: [ConversationID: Set<UInt64>] = [:]
+    private let cluster: SimulationCluster
+    /// The number of each subject's latest load, for as long as that has not succeeded.
+    private var loading: [Subject: UInt64] = [:]
+    private var loads: UInt64 = 0
+
+    /// It takes effect with the device's next session.
+    package init(_ device: SimulationDevice, in cluster: SimulationCluster) {
+        self.device = device
+        self.cluster = cluster
+        device.features += ["state", "notices"]
+        device.onText = { [weak self] in self?.take($0) }
+    }
+
+    private func take(_ text: ByteBuffer) {
+        facts.take(text)
+        guard let frame = try? JSONBody(text) else { return }
+        switch frame["op"] as String? {
+        case "welcome": for subject in Subject.allCases { load(subject) }
+        case "user": if (frame["user"] as JSONBody?)?["user_id"] == device.user { load(.account) }
+        case "team": load(.team)
+        case "notice":
+            if let id: ConversationID = frame["conversation_id"] { notices[id, default: []].insert(frame["seq"] ?? 0) }
+        default: break
+        }
+    }
+
+    /// Asks the session's node until it answers, or a newer load has begun.
+    private func load(_ subject: Subject) {
+        loads += 1
+        let number = loads
+        loading[subject] = number
+        cluster.executor.schedule(after: 2_000_000_000) { [weak self] in
+            if self?.loading[subject] == number { self?.load(subject) }
+        }
+        guard let node = device.home, cluster.running[node] != nil else { return }
+        cluster.ask(node, reader(of: subject)) { [weak self] loaded in
+            guard let self, let loaded else { return }
+            if loading[subject] == number { loading[subject] = nil }
+            Self.keep(loaded, of: subject, number: number, in: &facts)
+        }
+    }
+
+    private static func keep(_ loaded: Loaded, of subject: Subject, number: UInt64, in facts: inout ShownFacts) {
+        for frame in loaded.frames { facts.take(frame) }
+        if let text = loaded.text { facts.keep(text, as: "the \(subject)", revision: number) }
+    }
+
+    private func reader(of subject: Subject) -> @Sendable (Node) async -> Loaded? {
+        { [user = device.user, known = facts.conversations] node in
+            switch subject {
+            case .conversations: return await Self.describe(known, for: user, at: node).map { ($0, nil) }
+            case .team: return try? await ([], "\(node.read(TeamRead()).get() as Any)")
+            case .account:
+                guard let account = try? await node.read(AccountRead(user)).get() else { return nil }
+                let shown: [Any] = [
+                    account.role, account.blocked, account.quiet, account.profile, account.hidesReceipts,
+                    account.hidesLastSeen, account.reachability, account.security.resetLink as Any,
+                ]
+                return ([], "\(shown)")
+            }
+        }
+    }
+
+    /// Describes the user's conversations, and those that the client has known.
+    private static func describe(_ known: Set<ConversationID>, for user: UserID, at node: Node) async -> [ByteBuffer]? {
+        let read = ConversationListRead(of: user, after: nil, limit: UInt32(ReadLimits.conversations))
+        let listed = await node.gather(from: node.footprint(of: user)) { _ in read }
+        guard listed.failure == nil else { return nil }
+        var frames: [ByteBuffer] = []
+        for id in known.union(listed.value.flatMap(\.answer).map(\.conversation)).sorted() {
+            guard let frame = await node.describe(id, for: user), !frame.hasOldProfiles else { return nil }
+            frames.append(frame.text)
+        }
+        return frames
+    }
+
+    /// Returns what a newly signed-in device shows, or nil if no node can say.
+    package func fresh() -> ShownFacts? {
+        guard let node = device.home.flatMap({ cluster.running[$0]?.node }) else { return nil }
+        var fresh = ShownFacts()
+        for subject in Subject.allCases {
+            let read = reader(of: subject)
+            guard let loaded = cluster.await({ await read(node) }) ?? nil else { return nil }
+            Self.keep(loaded, of: subject, number: 0, in: &fresh)
+        }
+        return fresh
+    }
+}
