@@ -33,6 +33,8 @@ export interface RoostOptions {
    * Gives an access token, of Roost or of your own provider. Called when one is needed and shortly before one expires.
    * It may return a cached token: it is asked again until that is new.
    * Return null where the user has to sign in. Not needed by those who call `login`.
+   * `connect` and `resume` ask again. If the token is another user's, everything of the former user is removed first.
+   * A call that has not settled after 30 s counts as failed, and is repeated.
    */
   getToken?: () => Promise<string | null> | string | null
   /** Which client of the user this is. Default: chosen once and kept in the store. */
@@ -75,6 +77,9 @@ export interface RoostOptions {
  */
 export type Status = 'idle' | 'connecting' | 'online' | 'offline' | 'signedOut' | 'replaced'
 
+/** Why an account has ended. */
+export type AccountEnd = 'disabled' | 'deleted'
+
 export interface RoostState {
   status: Status
   /** Null until somebody has signed in. */
@@ -113,8 +118,16 @@ export class Roost implements Live<RoostState> {
 
   on(event: 'change', listener: () => void): () => void
   on(event: 'status', listener: (status: Status) => void): () => void
-  /** The token has ended and there is no other: show the sign-in. */
-  on(event: 'signedOut', listener: () => void): () => void
+  /**
+   * The token has ended and there is no other: show the sign-in. Unsent messages wait for the same user. With a
+   * `reason` the account itself has ended, and the store was emptied: remove what you keep of it too.
+   */
+  on(event: 'signedOut', listener: (reason?: AccountEnd) => void): () => void
+  /**
+   * The user's `settings()` and `blocked()`, or the team's settings, may have changed: load them again if you show
+   * them. Both also come after each new connection.
+   */
+  on(event: 'settings' | 'team', listener: () => void): () => void
   /**
    * A message of somebody else has arrived, once on this device, as programs that answer need it. A
    * streamed one comes when it has ended. Replies in threads come too: answer there with `thread: message.thread`.
@@ -1475,6 +1488,8 @@ export class RoostError extends Error {
   readonly retryable: boolean
   /** How many milliseconds to wait, as after `rate_limited`; 0 if the node did not say. */
   readonly retryAfter: number
+  /** With `unauthorized`: the account has ended, and not merely its token. */
+  readonly reason?: AccountEnd
 }
 
 // ----------------------------------------------------------------------------------------------------------- stores

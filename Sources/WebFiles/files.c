@@ -238,6 +238,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/identity.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/identity.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/ids.js"
         };
         return (struct web_file){"Clients/JavaScript/client/ids.js", bytes, sizeof bytes};
@@ -1144,6 +1150,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/forget-account.js"
+        };
+        return (struct web_file){"Web/chat/forget-account.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/groups/deletion.js"
         };
         return (struct web_file){"Web/chat/groups/deletion.js", bytes, sizeof bytes};
@@ -1225,6 +1237,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/index.html"
         };
         return (struct web_file){"Web/chat/index.html", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/keep-current.js"
+        };
+        return (struct web_file){"Web/chat/keep-current.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -3,6 +3,7 @@ import { forgetDrafts } from './chat/drafts.js'
 import { Roost } from './client.js'
 import { write } from './dom.js'
 import { explain } from './errors.js'
+import { forgetAccount } from './forget-account.js'
 import { direction, loadLanguage, locale, t, translate } from './language.js'
 import { loadMarkup } from './markup.js'
 import { unsubscribe } from './notifications.js'
@@ -40,6 +41,18 @@ async function begin() {
   await import('./page.js')
 }
 
+/**
+ * Whatever was on screen goes with the account. The sign-in that follows ends the notifications.
+ * @param {import('/client.js').AccountEnd} [reason]
+ */
+async function signedOut(reason) {
+  if (reason) {
+    history.replaceState(null, '', '.')
+    await Promise.allSettled([forgetAccount(), globalThis.caches?.open('roost').then(cache => cache.delete('shared'))])
+  }
+  location.reload()
+}
+
 /** Puts the team's logo in place of Roost's. Setting the same address again would make another request. */
 function showLogo(node, property) {
   const own = node[property]
@@ -51,8 +64,7 @@ function showLogo(node, property) {
 
 useClient(new Roost({ nodes: [HERE], ...OPTIONS }))
 signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
-// Whatever was on screen goes with the account.
-roost.on('signedOut', () => location.reload())
+roost.on('signedOut', signedOut)
 // A reset link that is pasted into an open page must not be taken for the address of a chat.
 addEventListener('popstate', event => {
   if (!resetCode()) return

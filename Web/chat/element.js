@@ -142,7 +142,10 @@ export class RoostChat extends HTMLElement {
     const client = await share(this.getAttribute('nodes')?.match(/[^\s,]+/g), signal)
     signal.throwIfAborted()
     for (const stop of [
-      client.on('signedOut', () => this.#fail({ code: 'unauthorized' })),
+      client.on('signedOut', reason => {
+        this.#fail({ code: 'unauthorized' })
+        if (reason) import('./forget-account.js').then(module => module.forgetAccount()).catch(() => {})
+      }),
       client.subscribe(({ storageError }) => storageError && write(status, explain(storageError))),
     ]) signal.addEventListener('abort', stop)
     await client.connect()

@@ -17,7 +17,7 @@ import { CHOSEN_DENSITY } from './styles.js'
 
 /** Fills the frame of an element with the list and the open chat, until the signal ends. */
 export function showMessenger(frame, route, signal) {
-  claimDrafts(roost.me?.id)
+  signal.addEventListener('abort', roost.subscribe(({ me }) => claimDrafts(me?.id)))
   route.attach(frame, signal)
   floatIn(frame)
   for (const touch of ['pointerdown', 'focusin']) frame.addEventListener(touch, () => floatIn(frame), true)

@@ -2,7 +2,7 @@ const RETRY_MS = 1000
 
 /** A browser asks for no module twice, so only a reload gets one that has failed. */
 export async function reloadOnceServed() {
-  if (await fetch('api/auth').then(({ ok }) => ok, () => false)) location.reload()
+  if (await fetch('api/auth', { cache: 'no-store' }).then(({ ok }) => ok, () => false)) location.reload()
   else setTimeout(reloadOnceServed, RETRY_MS)
 }
 

@@ -1,3 +1,4 @@
+import { environment } from './environment.js'
 import { RoostError } from './errors.js'
 import { newId } from './ids.js'
 import { withProfile } from './people.js'
@@ -11,6 +12,8 @@ import { withProfile } from './people.js'
 const DAY = 86_400
 /** The seconds by which this device may be wrong about the cluster's time. */
 const CLOCK_ERROR = 5
+/** A call of `getToken` that has not settled after so many milliseconds counts as failed. */
+const GET_TOKEN_WITHIN = 30_000
 
 /** Who is signed in, and as which device: by the application's `getToken`, or by a login that is kept in the store. */
 export class Account {
@@ -18,8 +21,11 @@ export class Account {
   #token = null
   /** @type {Promise<string | null> | null} */
   #asking = null
+  /** Rejects the call of `getToken` that is under way. */
+  #stopAsking = () => {}
   #getToken
   #device
+  #timers
   /** Counts how often somebody has signed in or out. Answers to calls from before that are of no use. */
   era = 0
   /** @type {{ token: string, username?: string } | null} a login that is complete once a second factor is enrolled */
@@ -28,8 +34,10 @@ export class Account {
   /**
    * @param {import('./write-buffer.js').WriteBuffer} buffer @param {import('../client').RoostOptions} options
    * @param {() => Promise<void>} makeRoom removes all of the user before
+   * @param {Pick<import('./environment.js').Environment, 'setTimer' | 'clearTimer'>} timers
    */
-  constructor(buffer, { getToken, device }, makeRoom = () => buffer.clear()) {
+  constructor(buffer, { getToken, device }, makeRoom = () => buffer.clear(), timers = environment()) {
+    this.#timers = timers
     this.makeRoom = makeRoom
     this.buffer = buffer
     this.#getToken = getToken
@@ -45,15 +53,48 @@ export class Account {
   async token({ refused = null } = {}) {
     if (this.#token && this.#token !== refused) return this.#token
     // Several calls that need one at the same moment ask once.
-    this.#asking ??= this.#ask().finally(() => { this.#asking = null })
-    const token = await this.#asking
+    const token = await (this.#asking ?? this.#share(this.#ask()))
     return (this.#token = token === refused ? null : token)
   }
 
+  /** @param {Promise<string | null>} answer which all who need a token wait for, until it has settled */
+  #share(answer) {
+    /** @type {Promise<string | null>} */
+    const asking = answer.finally(() => { if (this.#asking === asking) this.#asking = null })
+    return (this.#asking = asking)
+  }
+
   async #ask() {
-    if (this.#getToken) return (await this.#getToken()) ?? null
+    if (this.#getToken) return (await this.#askApplication(this.#getToken)) ?? null
     const token = await this.buffer.get('account', 'token')
     return token && token !== (await this.buffer.get('account', 'refused')) ? token : null
+  }
+
+  /** @param {NonNullable<import('../client').RoostOptions['getToken']>} getToken @returns {Promise<string | null>} */
+  #askApplication(getToken) {
+    const { setTimer, clearTimer } = this.#timers
+    return new Promise((resolve, reject) => {
+      const answer = Promise.resolve(getToken())
+      const giveUp = () => reject(new RoostError('unreachable', 'getToken has not answered', { retryable: true }))
+      const timer = setTimer(giveUp, GET_TOKEN_WITHIN)
+      this.#stopAsking = () => {
+        clearTimer(timer)
+        reject(new RoostError('closed', 'the client was closed'))
+      }
+      answer.then(resolve, reject).finally(() => clearTimer(timer))
+    })
+  }
+
+  /** The next token is asked for anew, because another user may have signed in to the application by then. */
+  dropToken() {
+    this.#token = null
+  }
+
+  /** Drops the token, and also the one that `getToken` has yet to return. */
+  close() {
+    this.#stopAsking()
+    if (this.#getToken) this.#asking = null
+    this.dropToken()
   }
 
   /**
@@ -86,7 +127,7 @@ export class Account {
    */
   async replaceToken(call) {
     const fresh = call(await this.token()).then(answer => answer.access_token)
-    this.#asking = fresh.catch(() => this.#ask()).finally(() => { this.#asking = null })
+    this.#share(fresh.catch(() => this.#ask())).catch(() => {})
     await this.keepToken(await fresh)
   }
 
@@ -159,13 +200,23 @@ export class Account {
 
   /**
    * Whose token it is. What is stored of somebody else is removed.
-   * @param {Http} http @param {string} token
+   * @param {Http} http @param {string} token @returns {Promise<UserRecord>}
    */
-  async recognise(http, token) {
+  async recognise(http, token, mayAskAgain = true) {
     const sub = subject(token)
+    const era = this.era
     const before = await this.buffer.get('account', 'user')
     if (before?.sub === sub) return before
-    const user = await http.get('/me')
+    let user
+    try {
+      user = await http.get('/me', {}, { token })
+    } catch (error) {
+      const isRefused = error instanceof RoostError && error.status === 401
+      const next = isRefused && mayAskAgain && await this.token({ refused: token })
+      if (!next) throw error
+      return this.recognise(http, next, false)
+    }
+    if (era !== this.era) throw new RoostError('closed', 'the user has signed out')
     if (!this.#getToken && subject((await this.buffer.get('account', 'token')) ?? token) !== sub) {
       this.forget()
       throw new RoostError('unauthorized', 'somebody else has signed in, in another tab')
@@ -202,6 +253,12 @@ export class Account {
     return this.#device
   }
 }
+
+/**
+ * Whether a token is known to be of this user, without asking a node.
+ * @param {UserRecord | null} user @param {string} token
+ */
+export const isTokenOf = (user, token) => user?.sub === subject(token)
 
 /**
  * Equal for two tokens only if they are of the same user. A provider may name them in another claim than `sub`.

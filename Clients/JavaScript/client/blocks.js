@@ -1,12 +1,22 @@
+import { repeater } from './repeater.js'
+
+/**
+ * Whether a node has sent the user's own profile, as it does after each change of their account.
+ * @param {import('./wire').Frame} frame @param {string} me
+ */
+export const isOwnProfile = ({ op, user, isAnswer }, me) => op === 'user' && !isAnswer && user.user_id === me
+
 /** Keeps up with whom the user has blocked, on any of their devices. */
 export class Blocks {
   #core
   #asked = 0
   #answered = 0
+  #retry
 
   /** @param {import('./core.js').Core} core */
   constructor(core) {
     this.#core = core
+    this.#retry = repeater(core, () => this.load())
   }
 
   /**
@@ -14,10 +24,10 @@ export class Blocks {
    * 1.2 send only the direct conversation again.
    * @param {import('./wire').Frame} frame of the session
    */
-  hear({ op, user, conversation }) {
-    const isOwn = op === 'user' && user.user_id === this.#core.state.me
+  hear(frame) {
+    const { op, conversation } = frame
     const isDirect = op === 'conversation' && conversation.members && conversation.type === 'direct'
-    if (isOwn || isDirect) this.load().catch(() => {})
+    if (isOwnProfile(frame, this.#core.state.me) || isDirect) this.load().catch(this.#retry)
   }
 
   async load() {

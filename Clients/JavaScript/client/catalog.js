@@ -1,4 +1,4 @@
-import { notifyUnsupported, unlessRetryable } from './errors.js'
+import { isTemporary, notifyUnsupported, unlessRetryable } from './errors.js'
 import { sayRead, seeing } from './reading.js'
 import { isEvent } from './timeline.js'
 
@@ -123,7 +123,16 @@ export class Catalog {
    */
   async know(id) {
     if (this.#core.state.conversations.has(id)) return
-    await this.fetch(id).catch(error => void (error.retryable && this.refetch(id)))
+    await this.fetch(id).catch(error => void (isTemporary(error) && this.refetch(id)))
+  }
+
+  /**
+   * Fetches a conversation that the user has joined, if the only news of it is a copy without members.
+   * @param {Frame} frame a `conversation`, which the state has not taken yet
+   */
+  complete({ conversation: { id, members, left: hasLeft }, left = hasLeft }) {
+    const known = this.#core.state.conversations.get(id)
+    if (!members && !left && (!known || known.left)) this.refetch(id)
   }
 
   /**
@@ -147,7 +156,7 @@ export class Catalog {
       await core.environment.pause(core.environment.random() * pause)
       this.#due.set(id, false)
       if (!core.isWanted || core.http.isOffline) break
-      await this.fetch(id).catch(error => error.retryable && this.#due.set(id, true))
+      await this.fetch(id).catch(error => isTemporary(error) && this.#due.set(id, true))
     }
     this.#due.delete(id)
   }

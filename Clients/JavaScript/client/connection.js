@@ -1,4 +1,4 @@
-import { RoostError } from './errors.js'
+import { accountEndIn, RoostError } from './errors.js'
 import { queryOf } from './http.js'
 import { openSocket } from './socket.js'
 
@@ -95,11 +95,8 @@ export class Connection {
    */
   async #sessionPath(token) {
     const { core } = this
-    const before = core.state.me
-    const user = await core.account.recognise(core.http, token)
+    const user = await core.identity.adopt(token)
     core.tell([{ op: 'me', user }])
-    // The token is another user's. That has ended this connection, and they get their own.
-    if (before && before !== user.user_id && core.isWanted) core.join()
     const device_id = await core.account.deviceId()
     const features = `changes,signals,streams,polls,calls,buttons,state${core.isLean ? ',lean' : ''}` +
       (core.notices.isWanted ? ',notices' : '')
@@ -108,16 +105,27 @@ export class Connection {
   }
 
   async #renew() {
-    this.#offered = await this.core.account.renew(this.core.http, this.#token).catch(() => null)
+    const { account, http, identity } = this.core
+    try {
+      const token = await account.renew(http, this.#token)
+      if (token) await identity.adopt(token)
+      this.#offered = token
+    } catch {
+      this.#offered = null
+    }
     this.feed({ type: 'renewed', token: this.#offered })
   }
 
   /** @param {string} node @returns {ReturnType<typeof openSocket>} */
   #dial(node) {
-    const [Socket, protocols] = [/** @type {typeof WebSocket} */ (this.#Socket), ['roost.v1', this.#token ?? '']]
-    const socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, protocols, {
+    const Socket = /** @type {typeof WebSocket} */ (this.#Socket)
+    const token = this.#token ?? ''
+    const socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, ['roost.v1', token], {
       onFrame: frame => {
-        if (socket === this.#socket) this.feed({ type: 'received', frame })
+        const reason = accountEndIn(frame)
+        if (reason && frame.op === 'signed_out') this.core.identity.erase(reason)
+        else if (reason && frame.code === 'unauthorized') this.core.identity.accountEnded(token, reason)
+        else if (socket === this.#socket) this.feed({ type: 'received', frame })
         else if (frame.op === 'welcome') this.feed({ type: 'spareWelcomed', frame })
       },
       onClosed: code => this.feed(socket === this.#socket ? { type: 'closed', code } : { type: 'spareFailed' }),

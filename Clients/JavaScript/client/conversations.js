@@ -19,7 +19,8 @@ export class Conversations extends Live {
       .filter(({ blocked, lastMessage }) => !blocked || lastMessage)
     const audible = items.filter(({ muted, archived }) => !muted && !archived)
     return {
-      items: items.sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.activeAt - a.activeAt),
+      items: items.sort((a, b) =>
+        Number(b.pinned) - Number(a.pinned) || b.activeAt - a.activeAt || (a.id < b.id ? 1 : -1)),
       loaded: state.hasList || state.cursor !== undefined,
       hasMore: state.cursor !== null,
       unread: audible.reduce((sum, { unread }) => sum + unread, 0),

@@ -1,13 +1,14 @@
 import { Account } from './account.js'
-import { Blocks } from './blocks.js'
+import { Blocks, isOwnProfile } from './blocks.js'
 import { Catalog } from './catalog.js'
 import { Clock } from './clock.js'
 import { inBackground } from './environment.js'
-import { RoostError } from './errors.js'
+import { isTemporary, RoostError } from './errors.js'
 import { Expiry } from './expiry.js'
 import { Files } from './files.js'
 import { HandedOut } from './handed-out.js'
 import { Http } from './http.js'
+import { Identity } from './identity.js'
 import { Leader } from './leader.js'
 import { Listing } from './listing.js'
 import { Nodes } from './nodes.js'
@@ -23,6 +24,7 @@ import { WriteBuffer } from './write-buffer.js'
 
 /**
  * @typedef {import('./wire').Frame} Frame
+ * @typedef {import('../client').AccountEnd} AccountEnd
  * @typedef {import('../client').Conversation} Conversation
  * @typedef {import('../client').Message} Message
  *
@@ -30,7 +32,8 @@ import { WriteBuffer } from './write-buffer.js'
  * @property {(conversation?: string) => void} changed something in this conversation, or anywhere
  * @property {() => void} cleared somebody signs in or out
  * @property {() => void} restored the cluster has gone back in time
- * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
+ * @property {(status: import('../client').Status, retryAt: number | null, reason?: AccountEnd) => void} statusChanged
+ * @property {(what: 'team' | 'settings') => void} mayHaveChanged the application has to load it again if it shows it
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
  * @property {(message: Message, conversation: Conversation) => void} noticed
  * @property {(load: () => Promise<import('../client').Press | null>) => Promise<void>} pressed
@@ -41,13 +44,20 @@ import { WriteBuffer } from './write-buffer.js'
 const TYPING_LASTS = 8_000
 /** With `isForGood`, the outbox has gone too. */
 const EMPTIED = { op: 'cleared', isForGood: true }
-const SIGNED_OUT = [EMPTIED, { op: 'status', status: 'signedOut', retryAt: null }]
+/** @param {AccountEnd} [reason] */
+const signedOut = reason => [EMPTIED, { op: 'status', status: 'signedOut', retryAt: null, reason }]
+/** People whose lookup has failed for the moment are asked for again after this time. */
+const LOOK_UP_AGAIN_AFTER = 2_000
 
 /** What is behind the public objects of a tab, put together. */
 export class Core {
   /** @type {Map<string, any>} */
   #typingTimers = new Map()
   #ignoreReturns = () => {}
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #lookupTimer = undefined
+  /** Counts the calls of `close`, so that an `open` which was begun before one ends there. */
+  #closes = 0
   /** @type {import('../client').RoostError | null} */
   #leadersStorageError = null
   /** Nobody has closed it meanwhile. */
@@ -76,9 +86,10 @@ export class Core {
       if (this.tabs.isLeader) this.tabs.ask('greet')
       owner.changed()
     })
-    this.account = new Account(this.buffer, options, () => this.#makeRoom())
+    this.account = new Account(this.buffer, options, () => this.#makeRoom(), environment)
+    this.identity = new Identity(this)
     this.nodes = new Nodes(options.nodes, environment.random)
-    this.http = new Http(this.nodes, this.account, environment)
+    this.http = new Http(this.nodes, this.identity, environment)
     this.clock = new Clock(this)
     /** @type {State} */
     this.state = new State(this.clock.date, gone => this.handedOut.gone(gone), edit => this.handedOut.edited(edit),
@@ -110,18 +121,26 @@ export class Core {
 
   /** Shows what is stored on this device, then connects. */
   async open() {
+    const closes = this.#closes
+    const checkOpen = () => { if (closes !== this.#closes) throw new RoostError('closed', 'the client was closed') }
     this.isWanted = true
     if (this.isSuspended) this.suspend(false)
     // The node that served the page may be the one that is down.
     this.nodes.learn((await this.buffer.get('account', 'nodes')) ?? [])
+    checkOpen()
     // Without a connection there may be no token now: what is stored is shown all the same.
     const token = await this.account.token().catch(() => undefined)
     if (token === null) throw new RoostError('unauthorized', 'nobody is signed in')
-    const user = token && await this.account.recognise(this.http, token)
-    // If this user is shown already, their profile may be newer than what was just read from the store.
-    if (user && user.user_id !== this.state.me) this.apply([{ op: 'me', user }])
+    checkOpen()
+    try {
+      if (token) await this.identity.adopt(token)
+    } catch (error) {
+      // No node has said whose token it is, so it may be another user's than what is shown.
+      if (this.state.me && !this.tabs.isJoined) this.forgetShown()
+      throw error
+    }
     await restore(this)
-    if (!this.isWanted) throw new RoostError('closed', 'the client was closed')
+    checkOpen()
     await this.join()
   }
 
@@ -136,7 +155,7 @@ export class Core {
       lead: () => new Leader(this),
       onFrames: frames => this.#hear(frames),
       onNewLeader: () => this.operations.askAgain(),
-      onEvicted: () => this.#evicted(),
+      onEvicted: reason => this.#evicted(reason),
     })
     this.clock.watch()
   }
@@ -144,6 +163,13 @@ export class Core {
   #leave() {
     this.#ignoreReturns()
     this.tabs.leave()
+    this.http.isOffline = false
+  }
+
+  /** Ends this tab's part in the connection, and empties its memory. The store stays as it is. */
+  forgetShown() {
+    this.#leave()
+    this.apply([EMPTIED])
   }
 
   /** @param {boolean} isSuspended */
@@ -154,6 +180,8 @@ export class Core {
 
   async close() {
     this.isWanted = false
+    this.#closes++
+    this.account.close()
     for (const hear of this.listeners) hear({ op: 'closed' })
     this.expiry.plan()
     this.#leave()
@@ -174,23 +202,37 @@ export class Core {
     try {
       await this.buffer.clear()
     } finally {
-      this.tell(SIGNED_OUT)
+      this.tell(signedOut())
     }
   }
 
-  /** Empties the store of the user before. Their tabs may write to it until they have left, so it is done twice. */
-  async #makeRoom() {
-    const evicted = this.tabs.evict()
-    this.#leave()
-    this.apply([EMPTIED])
+  /** @param {AccountEnd} reason */
+  async eraseAccount(reason) {
+    try {
+      await this.#makeRoom(reason)
+    } finally {
+      this.apply(signedOut(reason))
+    }
+  }
+
+  /**
+   * Empties the store of the user before. Their tabs may write to it until they have left, so it is done twice.
+   * @param {AccountEnd} [reason] which the other tabs are told
+   */
+  async #makeRoom(reason) {
+    const evicted = this.tabs.evict(reason)
+    this.forgetShown()
     await Promise.all([this.buffer.clear(), evicted])
     await this.buffer.clear()
   }
 
-  /** Somebody else has signed in, in another tab. */
-  #evicted() {
+  /**
+   * Another tab has signed in somebody else, or has learnt that the account has ended.
+   * @param {AccountEnd} [reason]
+   */
+  #evicted(reason) {
     this.#leave()
-    this.apply(SIGNED_OUT)
+    this.apply(signedOut(reason))
   }
 
   // ----------------------------------------------------------------------------------------------- what happened
@@ -216,6 +258,8 @@ export class Core {
       if (frame.op === 'clock') this.expiry.plan()
       if (frame.op === 'cleared') this.owner.cleared()
       if (frame.op === 'restored') this.owner.restored()
+      if (frame.op === 'team' || frame.op === 'welcome') this.owner.mayHaveChanged('team')
+      if (isOwnProfile(frame, this.state.me) || frame.op === 'welcome') this.owner.mayHaveChanged('settings')
       if (frame.op === 'typing') this.#forgetTyping(frame.conversation_id)
       if (frame.op === 'answered') this.operations.answered(frame)
       if (frame.answer && this.tabs.isLeader) this.catalog.accepted(frame)
@@ -236,10 +280,15 @@ export class Core {
       case 'welcome': return this.nodes.learn(frame.nodes ?? [])
       case 'me': case 'user': return this.people.learn(frame.user)
       case 'conversation':
+        if (this.tabs.isLeader) this.catalog.complete(frame)
         if (!frame.isStored) for (const member of frame.conversation.members ?? []) this.people.learn(member)
         return
       case 'clock': return this.clock.reset()
-      case 'restored': return this.operations.restored()
+      case 'restored':
+        // A restore takes profiles back, and with them their revisions.
+        this.people.forget()
+        if (this.state.user) this.people.learn({ ...this.state.user, revision: 0 })
+        return this.operations.restored()
       case 'expired': return this.files.forget()
       case 'presence': return frame.status !== 'online' && this.#checkOn(frame.user_id)
       case 'storage':
@@ -254,7 +303,7 @@ export class Core {
         if (frame.status === 'online') this.people.retry()
         // Another tab may have resumed the connection.
         if (frame.status === 'online') this.isSuspended = false
-        this.owner.statusChanged(frame.status, frame.retryAt)
+        this.owner.statusChanged(frame.status, frame.retryAt, frame.reason)
     }
   }
 
@@ -300,9 +349,19 @@ export class Core {
    */
   async #findPeople(ids) {
     /** @type {import('./people.js').Told[]} */
-    const found = await this.http.get('/users', { ids: ids.join() })
-    this.tabs.publish(found.map(user => ({ op: 'user', user })))
+    const found = await this.http.get('/users', { ids: ids.join() }).catch(error => {
+      if (isTemporary(error)) this.#lookUpLater()
+      throw error
+    })
+    this.tabs.publish(found.map(user => ({ op: 'user', user, isAnswer: true })))
     return found
+  }
+
+  #lookUpLater() {
+    this.environment.clearTimer(this.#lookupTimer)
+    this.#lookupTimer = inBackground(this.environment.setTimer(() => {
+      if (this.isWanted && !this.http.isOffline) this.people.retry()
+    }, LOOK_UP_AGAIN_AFTER))
   }
 
   /**

@@ -1,17 +1,21 @@
+/** @typedef {import('../client').AccountEnd} AccountEnd */
+
 /** What went wrong, with a code that programs can compare. */
 export class RoostError extends Error {
   /**
    * @param {string} code
    * @param {string} detail
-   * @param {{ status?: number | null, retryable?: boolean, retryAfter?: number }} more `retryAfter` in milliseconds
+   * @param {{ status?: number | null, retryable?: boolean, retryAfter?: number, reason?: AccountEnd }} more
+   *   `retryAfter` is in milliseconds
    */
-  constructor(code, detail, { status = null, retryable = false, retryAfter = 0 } = {}) {
+  constructor(code, detail, { status = null, retryable = false, retryAfter = 0, reason } = {}) {
     super(detail)
     this.name = 'RoostError'
     this.code = code
     this.status = status
     this.retryable = retryable
     this.retryAfter = retryAfter
+    if (reason) this.reason = reason
   }
 }
 
@@ -22,6 +26,18 @@ export class RoostError extends Error {
 export function unlessRetryable(error) {
   if (error.retryable) throw error
 }
+
+/**
+ * Whether the same request may succeed later.
+ * @param {RoostError} error
+ */
+export const isTemporary = error => error.retryable || error.status === 429
+
+/**
+ * Returns the reason of a node's refusal if it says that the account has ended, and not merely the token.
+ * @param {{ reason?: unknown }} refusal @returns {AccountEnd | undefined}
+ */
+export const accountEndIn = ({ reason }) => (reason === 'disabled' || reason === 'deleted' ? reason : undefined)
 
 export const deletedGroup = () => new RoostError('unknown_conversation', 'the group was deleted', { status: 404 })
 

@@ -1,4 +1,5 @@
-import { RoostError } from './errors.js'
+import { isReactNative } from './environment.js'
+import { accountEndIn, RoostError } from './errors.js'
 import { filePath } from './nodes.js'
 import { Requests } from './requests.js'
 import { toJSON } from './sendable.js'
@@ -8,6 +9,11 @@ import { toJSON } from './sendable.js'
  * @property {boolean} [isRepeatable] that it happens twice does no harm
  * @property {string | null} [token] instead of that of who is signed in
  * @property {AbortSignal} [signal] ends the call, which then rejects with its reason
+ *
+ * @typedef {object} Tokens
+ * @property {number} era counts how often somebody has signed in or out
+ * @property {(options?: { refused?: string | null }) => Promise<string | null>} token
+ * @property {(token: string, reason: import('../client').AccountEnd) => Promise<void>} accountEnded
  */
 
 const DISK_FULL = 507
@@ -24,7 +30,7 @@ export function queryOf(fields) {
 /** Calls of the HTTP API. Any node answers any call: where one does not, the next is asked if that is safe. */
 export class Http {
   /**
-   * @param {import('./nodes.js').Nodes} nodes @param {import('./account.js').Account} account
+   * @param {import('./nodes.js').Nodes} nodes @param {Tokens} account
    * @param {import('./environment.js').Environment} environment
    */
   constructor(nodes, account, environment) {
@@ -36,9 +42,12 @@ export class Http {
     this.isOffline = false
   }
 
-  /** @param {string} path @param {Record<string, string | number | undefined | null>} [query] */
-  get(path, query = {}) {
-    return this.call('GET', path + queryOf(query))
+  /**
+   * @param {string} path @param {Record<string, string | number | undefined | null>} [query]
+   * @param {Options} [options]
+   */
+  get(path, query = {}, options = {}) {
+    return this.call('GET', path + queryOf(query), undefined, options)
   }
 
   /** @param {string} path @param {object} body @param {Options} [options] */
@@ -61,8 +70,8 @@ export class Http {
    */
   async call(method, path, body, { isRepeatable = true, token: given, signal } = {}) {
     if (this.isOffline) throw new RoostError('unreachable', 'there is no connection', { retryable: true })
-    const user = this.account.era
     let token = given === undefined ? await this.account.token() : given
+    const user = this.account.era
     /** @type {any} */
     let error
     for (const round of [1, 2]) {
@@ -72,9 +81,13 @@ export class Http {
         const ask = () => this.#ask(node, spare, method, path, body, token, signal)
           .then(value => ({ isReply: true, value }), error => error)
         error = await ask()
-        if (error?.status === 401 && given === undefined && token) {
+        if (error?.status === 401 && !error.reason && given === undefined && token && user === this.account.era) {
           token = await this.account.token({ refused: token })
           if (token) error = await ask()
+        }
+        if (error?.reason && given === undefined && token) {
+          await this.account.accountEnded(token, error.reason)
+          throw error
         }
         if (signal?.aborted) throw signal.reason ?? new RoostError('aborted', 'the request was aborted')
         if (given === undefined && user !== this.account.era) throw new RoostError('closed', 'the user has signed out')
@@ -111,7 +124,11 @@ export class Http {
     /** @type {Record<string, string>} */
     const headers = token ? { authorization: `Bearer ${token}` } : {}
     if (body) headers['content-type'] = 'application/json'
-    const init = { method, headers, body: body && toJSON(body) }
+    // Older nodes let caches keep a response, and serve it to the next user. A browser gets the option, because CORS
+    // forbids the header. React Native has no CORS, and would only add the time to the URL for the option.
+    if (isReactNative) headers['cache-control'] = 'no-store'
+    /** @type {RequestInit} */
+    const init = { method, headers, body: body && toJSON(body), ...(!isReactNative && { cache: 'no-store' }) }
     return this.#read(node, this.requests.send(node, spare, { path: `/api${path}`, init, cancel }))
   }
 
@@ -132,6 +149,8 @@ export class Http {
     if (response.ok) return value
     const { code = `http_${status}`, detail = response.statusText } = value ?? {}
     const retryAfter = Number(response.headers.get('retry-after') ?? 0) * 1_000
-    throw new RoostError(code, detail, { status, retryable: status >= 500 && status !== DISK_FULL, retryAfter })
+    const retryable = status >= 500 && status !== DISK_FULL
+    const reason = status === 401 ? accountEndIn(value ?? {}) : undefined
+    throw new RoostError(code, detail, { status, retryable, retryAfter, reason })
   }
 }

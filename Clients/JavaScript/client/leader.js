@@ -7,6 +7,7 @@ import { Lane } from './lane.js'
 import { Watcher } from './presence.js'
 import { Records } from './records.js'
 import { loadProfile, refresh } from './refresh.js'
+import { repeater } from './repeater.js'
 import { Session } from './session.js'
 import { offersState } from './state.js'
 import { timing } from './timing.js'
@@ -55,6 +56,7 @@ export class Leader {
   #shownNews = []
   #bookmark
   #watcher
+  #retryProfile
   #isRetired = false
   #wasOnline = false
   /** The session brings `updated` and `reload`. */
@@ -68,6 +70,7 @@ export class Leader {
     this.#records = new Records(core)
     this.#bookmark = new Bookmark(core.start)
     this.#watcher = new Watcher(core.state, frame => this.#connection.feed({ type: 'state', key: frame.op, frame }))
+    this.#retryProfile = repeater(core, () => loadProfile(core))
     this.#session = new Session(core.nodes, timing, core.environment.random)
     this.#connection = new Connection(this.#session, core, {
       onFrame: frame => this.#receive(frame),
@@ -237,11 +240,12 @@ export class Leader {
    * @param {Frame[]} errors
    */
   async #restored(errors) {
-    const { buffer } = this.#core
+    const { buffer, state } = this.#core
     this.#core.tell([{ op: 'restored' }])
     this.#dispatcher.restored()
     buffer.put('account', 'list', null)
-    for (const table of ['messages', 'heard', 'conversations']) {
+    buffer.put('account', 'user', state.user)
+    for (const table of ['messages', 'heard', 'conversations', 'people']) {
       for (const [key] of await buffer.range(table, '', '~')) buffer.put(table, key, null)
     }
     this.#records = new Records(this.#core)
@@ -286,18 +290,17 @@ export class Leader {
     const { account, state, tabs } = this.#core
     const { buffer } = this.#records
     if (!buffer.isCurrent()) return
-    const frames = (this.#shownNews = heard.map(frame => this.#answer(frame)))
+    const frames = (this.#shownNews = heard.flatMap(frame => this.#watcher.pass(this.#answer(frame))))
     if (!this.#isTold) this.#arrivals.push(...frames.flatMap(frame => outdatedBy(this.#core, frame)))
     this.#core.apply(frames)
     // The other tabs have to hear of a refusal before they hear what the dispatcher makes of it.
     if (frames.some(isRefusal)) tabs.publish(frames.filter(isRefusal))
     if (frames.some(({ operation }) => operation)) this.#dispatcher.update()
-    for (const { op, refused, nodes, cluster_id, user } of frames) {
-      if (op === 'subscribed') this.#watcher.refused = refused ?? []
+    for (const { op, nodes, cluster_id, user } of frames) {
       if (op === 'user' && user.user_id === state.me) {
         await account.keepUser(user)
         // The frame has only what others may see, and not the role or a reset link.
-        loadProfile(this.#core).catch(() => {})
+        loadProfile(this.#core).catch(this.#retryProfile)
       }
       if (op !== 'welcome') continue
       buffer.put('account', 'nodes', nodes ?? null)

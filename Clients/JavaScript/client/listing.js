@@ -156,7 +156,7 @@ export class Listing {
     if (!page.people) return page
     const profiles = new Map(page.people.map(user => [user.user_id, user]))
     for (const user of page.people) people.keep(people.learn(user).id)
-    tabs.publish(page.people.map(user => ({ op: 'user', user })))
+    tabs.publish(page.people.map(user => ({ op: 'user', user, isAnswer: true })))
     for (const member of page.conversations.flatMap(({ members }) => members)) {
       Object.assign(member, profiles.get(member.user_id))
     }

@@ -21,7 +21,7 @@ export class Watcher {
   #focus = null
   #watched = ''
   /** @type {string[]} those whom one may not see before they have written */
-  refused = []
+  #refused = []
 
   /** @param {import('./state.js').State} state @param {(frame: import('./wire').Frame) => void} say in each session */
   constructor(state, say) {
@@ -36,9 +36,21 @@ export class Watcher {
     this.update()
   }
 
+  /**
+   * Adds to `subscribed` whose presence it keeps up to date. The `offline` frame that ends a refused user's presence is
+   * dropped, because that is unknown now.
+   * @param {import('./wire').Frame} frame @returns {import('./wire').Frame[]}
+   */
+  pass(frame) {
+    if (frame.op === 'presence' && frame.status !== 'online' && this.#refused.includes(frame.user_id)) return []
+    if (frame.op !== 'subscribed') return [frame]
+    this.#refused = frame.refused ?? []
+    return [{ ...frame, watched: this.#watched.split(',').filter(user => !this.#refused.includes(user)) }]
+  }
+
   /** @param {import('./wire').Frame[]} frames */
   heard(frames) {
-    if (!frames.some(({ op, sender_id }) => op === 'message' && this.refused.includes(sender_id))) return
+    if (!frames.some(({ op, sender_id }) => op === 'message' && this.#refused.includes(sender_id))) return
     this.#watched = ''
     this.update()
   }
@@ -47,7 +59,7 @@ export class Watcher {
     const users = whomToWatch(this.state, this.#focus)
     if (users.join() === this.#watched) return
     this.#watched = users.join()
-    this.refused = []
+    this.#refused = []
     this.say({ op: 'subscribe', id: newId(), presence: users })
   }
 }

@@ -16,7 +16,7 @@ export function repeater(core, work) {
     isRunning = true
     for (let pause = PAUSE; isDue && core.isWanted && !core.http.isOffline;) {
       isDue = false
-      const hasFailed = await work().then(() => false, error => error.retryable)
+      const hasFailed = await work().then(() => false, error => error.retryable || error.status === 429)
       isDue ||= hasFailed
       pause = hasFailed ? Math.min(2 * pause, MAX_PAUSE) : PAUSE
       await core.environment.pause(pause)

@@ -52,7 +52,8 @@ export class Roost extends Live {
         for (const id of this.#chats.keys()) if (!this.#core.state.timelines.has(id)) this.#chats.delete(id)
       },
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
-      statusChanged: (status, retryAt) => this.#statusChanged(status, retryAt),
+      statusChanged: (status, retryAt, reason) => this.#statusChanged(status, retryAt, reason),
+      mayHaveChanged: what => queueMicrotask(() => this.emit(what)),
       arrived: (message, conversation) => this.emit('message', message, conversation),
       noticed: (message, conversation) => this.emit('notice', message, conversation),
       pressed: async load => {
@@ -133,6 +134,7 @@ export class Roost extends Live {
   // -------------------------------------------------------------------------------------------------- connection
 
   async connect() {
+    this.#dropTokenIfStopped()
     await this.#core.open()
     if (['signedOut', 'replaced'].includes(this.#status)) this.#statusChanged('connecting', null)
     await new Promise((resolve, reject) => {
@@ -149,6 +151,10 @@ export class Roost extends Live {
     })
   }
 
+  #dropTokenIfStopped() {
+    if (['idle', 'signedOut', 'replaced'].includes(this.#status)) this.#core.account.dropToken()
+  }
+
   async close() {
     await this.#core.close()
     this.#statusChanged('idle', null)
@@ -163,6 +169,7 @@ export class Roost extends Live {
   }
 
   async resume() {
+    this.#dropTokenIfStopped()
     this.#core.suspend(false)
     this.#core.expiry.plan()
     if (['connecting', 'online'].includes(this.#status)) return
@@ -364,13 +371,16 @@ export class Roost extends Live {
     this.changed()
   }
 
-  /** @param {import('../client').Status} status @param {number | null} retryAt */
-  #statusChanged(status, retryAt) {
+  /**
+   * @param {import('../client').Status} status @param {number | null} retryAt
+   * @param {import('../client').AccountEnd} [reason]
+   */
+  #statusChanged(status, retryAt, reason) {
     const isOther = status !== this.#status
     this.#status = status
     this.#retryAt = retryAt
     this.changed()
     if (isOther) this.emit('status', status)
-    if (isOther && status === 'signedOut') this.emit('signedOut')
+    if ((isOther || reason) && status === 'signedOut') this.emit('signedOut', reason)
   }
 }

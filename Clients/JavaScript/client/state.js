@@ -124,6 +124,9 @@ export class State {
       case 'me': [this.user, this.isQuiet] = [frame.user, Boolean(frame.user.quiet)]; return
       case 'cleared': this.#clear(Boolean(frame.next) && frame.next === this.me); return
       case 'restored': this.#restored(); return
+      case 'subscribed':
+        for (const user of this.presence.keys()) if (!frame.watched?.includes(user)) this.presence.delete(user)
+        return
       case 'presence':
         if (frame.user_id === this.me) this.isQuiet = Boolean(frame.quiet)
         this.presence.set(frame.user_id, frame)
@@ -280,8 +283,10 @@ export class State {
     this.typing.clear()
   }
 
-  /** Forgets all that has a `seq`. A chat that is open keeps its conversation, so that it can still be drawn. */
+  /** Forgets all that a restore takes back. An open chat keeps its conversation, so that it can still be drawn. */
   #restored() {
+    this.user &&= { ...this.user, revision: 0 }
+    this.blocked = new Set()
     this.cursor = this.since = undefined
     this.recent.clear()
     for (const [id, known] of this.conversations) {
@@ -304,7 +309,7 @@ export class State {
     for (const timeline of this.timelines.values()) timeline.isStale = true
     this.user = null
     this.hasList = false
-    for (const each of [this.pending, this.presence, this.blocked, this.typing]) each.clear()
+    for (const each of [this.pending, this.presence, this.typing]) each.clear()
   }
 
   /** @param {Frame} frame */

@@ -2,7 +2,8 @@
  * @typedef {import('./leader.js').Leader} Leader
  * @typedef {import('./wire').Frame} Frame
  * @typedef {{
- *   lead: () => Leader, onFrames: (frames: Frame[]) => void, onNewLeader: () => void, onEvicted: () => void
+ *   lead: () => Leader, onFrames: (frames: Frame[]) => void, onNewLeader: () => void,
+ *   onEvicted: (reason?: import('../client').AccountEnd) => void
  * }} Tab
  */
 
@@ -65,12 +66,15 @@ export class Tabs {
     return this.ask(this.#leader ? 'start' : 'greet')
   }
 
-  /** Signs the other tabs out. Resolves when none of them leads any more; this one has to leave as well. */
-  async evict() {
+  /**
+   * Signs the other tabs out. Resolves when none of them leads any more; this one has to leave as well.
+   * @param {import('../client').AccountEnd} [reason]
+   */
+  async evict(reason) {
     if (!this.locks) return
     const { BroadcastChannel, setTimer, clearTimer } = this.environment
     const channel = this.#channel ?? new BroadcastChannel(this.name)
-    channel.postMessage({ isEvicted: true })
+    channel.postMessage({ isEvicted: true, reason })
     if (channel !== this.#channel) channel.close()
     const late = new AbortController()
     const timer = setTimer(() => late.abort(), PATIENCE)
@@ -150,8 +154,8 @@ export class Tabs {
   }
 
   /** @param {any} said by another tab @param {Tab} tab */
-  #hear({ frames, ask, values, isNewLeader, isLeader, isEvicted }, tab) {
-    if (isEvicted) return tab.onEvicted()
+  #hear({ frames, ask, values, isNewLeader, isLeader, isEvicted, reason }, tab) {
+    if (isEvicted) return tab.onEvicted(reason)
     if (isLeader) this.#isAnswered()
     if (isNewLeader) tab.onNewLeader()
     if (frames) this.#hearFrames(frames, tab)

@@ -10,7 +10,7 @@ const text = name => readFileSync(new URL(name, root), 'utf8')
 suite('the sources', () => {
   test('are all asked for by client.js, but what is for Node alone or for modules that are loaded on demand', () => {
     const named = [...text('client.js').matchAll(/'\.\/client\/(.+)'/g)].map(([, name]) => name)
-    const wanted = files.filter(name => !name.startsWith('node-') && name !== 'repeater.js')
+    const wanted = files.filter(name => !name.startsWith('node-'))
     assert.deepEqual(named.sort(), [...wanted, 'calls/calls.js'].sort())
   })
 

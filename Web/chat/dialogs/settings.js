@@ -1,6 +1,7 @@
 import { ask } from '../ask.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { keepCurrent } from '../keep-current.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { personRow } from '../people.js'
@@ -29,6 +30,8 @@ function profile() {
   const about = field(t('About'), { name: 'about', value: roost.me.about ?? '', maxLength: 256, autocomplete: 'off' })
   let saved = about.lastChild.value
   const fields = [element('div', { className: 'line' }, photo, input), about]
+  followProfile(input.lastChild, me => me.name)
+  followProfile(about.lastChild, me => me.about ?? '', value => { saved = value })
   return form({ className: 'own' }, fields, t('Save'), async values => {
     // The field drops the line breaks that another app may have written, so only a change is saved.
     const change = { name: values.name.trim() || null, about: values.about === saved ? undefined : values.about }
@@ -38,21 +41,56 @@ function profile() {
   })
 }
 
+/**
+ * Shows a change from another device in a field, unless the user has edited that field.
+ * @param {HTMLInputElement} control @param {(me: import('/client.js').Me) => string} valueOf
+ * @param {(value: string) => void} [onShown]
+ */
+function followProfile(control, valueOf, onShown) {
+  let shown = control.value
+  const stop = roost.on('change', () => {
+    if (!control.isConnected || !roost.me) return stop()
+    if (control.value !== shown && control.value !== valueOf(roost.me)) return
+    control.value = valueOf(roost.me)
+    shown = control.value
+    onShown?.(shown)
+  })
+}
+
 /** What others learn of one, and whom one does not want to hear. */
 async function privacy() {
-  const [settings, blocked] = await Promise.all([attempt(roost.settings()), attempt(roost.blocked())])
-  const share = (label, key, detail) => option(label, {
-    checked: settings && !settings[key], disabled: !settings,
-    onchange: ({ target }) => attempt(roost.updateSettings({ [key]: !target.checked })),
-  }, detail)
+  let saving = Promise.resolve()
+  const save = change => { saving = saving.then(() => attempt(roost.updateSettings(change))) }
+  const share = (label, key, detail) =>
+    option(label, { disabled: true, onchange: ({ target }) => save({ [key]: !target.checked }) }, detail)
+  const seen = share(t('Last seen'), 'hideLastSeen', t('Others see when you were last online.'))
+  const receipts =
+    share(t('Read receipts'), 'hideReceipts', t('If you turn them off, you will not see those of others either.'))
   const reachable = select(t('Who can start a chat with me'), {
     everyone: t('Everyone'), contacts: t('People I have written to'), nobody: t('Nobody'),
-  }, settings?.reachableBy, reachableBy => attempt(roost.updateSettings({ reachableBy })))
-  const list = element('ul', { ariaLabel: t('Blocked people') }, ...(blocked ?? []).map(blockedRow))
-  return element('div', {},
-    share(t('Last seen'), 'hideLastSeen', t('Others see when you were last online.')),
-    share(t('Read receipts'), 'hideReceipts', t('If you turn them off, you will not see those of others either.')),
-    reachable, element('h3', { hidden: !blocked?.length }, t('Blocked')), list)
+  }, undefined, reachableBy => save({ reachableBy }))
+  const heading = element('h3', { hidden: true }, t('Blocked'))
+  const list = element('ul', { ariaLabel: t('Blocked people') })
+  const place = element('div', {}, seen, receipts, reachable, heading, list)
+  let listed = ''
+  await attempt(load())
+  keepCurrent('settings', load, place)
+  return place
+
+  async function load() {
+    const before = saving
+    await before
+    const [settings, blocked] = await Promise.all([roost.settings(), roost.blocked()])
+    // A change that was made here meanwhile is newer than the response.
+    if (saving !== before) return load()
+    Object.assign(seen.control, { checked: !settings.hideLastSeen, disabled: false })
+    Object.assign(receipts.control, { checked: !settings.hideReceipts, disabled: false })
+    reachable.control.value = settings.reachableBy
+    heading.hidden = blocked.length === 0
+    const ids = blocked.map(({ id }) => id).join()
+    if (ids !== listed) list.replaceChildren(...blocked.map(blockedRow))
+    listed = ids
+  }
 }
 
 function blockedRow(person) {

@@ -19,7 +19,8 @@ export const inviteIn = place => /^invite=([\w-]+)/.exec(place ?? '')?.[1]
  */
 export async function admission() {
   const signal = /** @type {any} */ (AbortSignal).timeout(5000)
-  const told = await fetch(`${HERE}api/auth`, { signal }).then(answer => answer.json()).catch(() => ({}))
+  const told = await fetch(`${HERE}api/auth`, { signal, cache: 'no-store' })
+    .then(answer => answer.json()).catch(() => ({}))
   if (told.registration) learnTeam(told.team ? { ...told.team, membersInvite: told.members_invite ?? false } : null)
   return told
 }

@@ -1,6 +1,7 @@
 import { option, wideButton } from '../dialogs/dialog.js'
 import { Follower, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { keepCurrent } from '../keep-current.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { statusOf } from '../text/summary.js'
@@ -20,7 +21,8 @@ export class Availability extends Follower {
   #saving = Promise.resolve()
   /** @type {number | null} */
   #until = null
-  #hasChosen = false
+  /** Counts the pauses that were chosen here, so that an earlier response does not undo one. */
+  #choices = 0
 
   connectedCallback() {
     const morning = element('button', { type: 'button', onclick: () => this.#pause(nextMorning()) },
@@ -31,10 +33,14 @@ export class Availability extends Follower {
       element('div', { className: 'pair' }, this.#toggle, morning), this.#state, roost.me?.notify ? this.#level : '')
     this.untilRemoved(roost.subscribe(() => this.#draw()))
     // Without a connection, the buttons report the problem when they are pressed.
-    roost.settings().then(({ quietUntil = null }) => {
-      if (!this.#hasChosen) this.#until = quietUntil
-      this.#draw()
-    }, () => {})
+    keepCurrent('settings', () => this.#load(), this)()
+  }
+
+  async #load() {
+    const choices = this.#choices
+    const { quietUntil = null } = await roost.settings()
+    if (choices === this.#choices) this.#until = quietUntil
+    this.#draw()
   }
 
   #draw() {
@@ -54,7 +60,7 @@ export class Availability extends Follower {
   /** @param {number | null} quietUntil */
   async #pause(quietUntil) {
     if (!await attempt(roost.updateSettings({ quietUntil }))) return
-    this.#hasChosen = true
+    this.#choices++
     this.#until = quietUntil
     this.#draw()
   }

@@ -1,6 +1,7 @@
 import { field, option } from '../dialogs/dialog.js'
 import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { keepCurrent } from '../keep-current.js'
 import { locale, t } from '../language.js'
 import { roost } from '../roost.js'
 import { DAYS, rangesOf, weekOf } from './week.js'
@@ -26,7 +27,20 @@ function hours(saved) {
     element('fieldset', {}, element('legend', {}, t('And all day on')), ...days), remark)
   let saving = Promise.resolve()
   draw()
-  return element('div', { onchange: () => { saving = saving.then(save) } }, isOn, times)
+  const place = element('div', { onchange: () => { saving = saving.then(save) } }, isOn, times)
+  keepCurrent('settings', load, place)
+  return place
+
+  /** Takes a change from another device. A change that is made here meanwhile goes first. */
+  async function load() {
+    const before = saving
+    await before
+    const { quietHours = null } = await roost.settings()
+    const describe = (/** @type {typeof saved} */ hours) => JSON.stringify(hours && [hours.zone, weekOf(hours.ranges)])
+    if (saving !== before || describe(quietHours) === describe(saved)) return
+    saved = quietHours
+    draw()
+  }
 
   function draw() {
     const week = (saved && weekOf(saved.ranges)) ?? USUAL

@@ -26,6 +26,14 @@ export function show() {
     element('p', {}, t('With a second factor, signing in also takes a code from an app on your phone.')),
     button(t('Set up'), setUp),
   ])
+  const describe = () => `${roost.me?.totp} ${roost.me?.recoveryCodesLeft}`
+  let shown = describe()
+  const stop = roost.on('change', () => {
+    if (shown === describe()) return
+    shown = describe()
+    if (place.isConnected) draw()
+    else stop()
+  })
   draw()
   return place
 }

@@ -1,5 +1,6 @@
 import { withModule } from '../dialogs/show.js'
 import { admission } from '../groups/invitation.js'
+import { keepCurrent } from '../keep-current.js'
 import { roost } from '../roost.js'
 import { currentTeam, followTeam } from './current.js'
 
@@ -10,14 +11,19 @@ import { currentTeam, followTeam } from './current.js'
 export function showTeam(chat) {
   let { me } = roost
   let hasBar = false
+  let hasNotice = false
   const drawWith = (/** @type {string} */ name) =>
     withModule(name, (/** @type {{ draw(chat: HTMLElement): void }} */ module) => module.draw(chat))
   const draw = () => {
     hasBar ||= currentTeam() !== null
     if (hasBar) drawWith('../team/bar')
-    if (me?.resetLink) drawWith('../team/reset-notice')
+    hasNotice ||= Boolean(me?.resetLink)
+    if (hasNotice) drawWith('../team/reset-notice')
   }
   followTeam(draw)
+  const reload = keepCurrent('team', loadTeam, document)
+  // The welcome may have come before this module.
+  if (roost.status === 'online') reload()
   chat.addEventListener('ready', draw)
   roost.subscribe(state => {
     if (state.me === me) return
@@ -26,4 +32,8 @@ export function showTeam(chat) {
     me = state.me
     draw()
   })
+}
+
+async function loadTeam() {
+  if (!(await admission()).registration) throw new Error('the node has not answered')
 }

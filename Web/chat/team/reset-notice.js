@@ -17,7 +17,8 @@ let remove = () => {}
 export function draw(chat) {
   const link = roost.me?.resetLink
   const key = `${link?.createdAt} ${link?.used}`
-  if (!link || [shown, onDevice.getItem(DISMISSED)].includes(key)) return
+  if (!link) return remove()
+  if ([shown, onDevice.getItem(DISMISSED)].includes(key)) return
   shown = key
   remove()
   const text = element('p', { role: 'alert' })
