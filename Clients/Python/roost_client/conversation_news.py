@@ -45,6 +45,14 @@ class ConversationNews:
         """Whether the user's own account differs from what it was when this was last asked."""
         return self._differs(("account",), account)
 
+    def fetched(self, copy: Conversation) -> None:
+        """The application gets this copy, which may be newer than frames that still wait for it."""
+        self._rises(("fetched", copy.id), copy.revision)
+        self.is_news(ConversationChanged(copy), "")
+
+    def is_overtaken(self, told: Conversation) -> bool:
+        return 0 < told.revision <= self._known.get(("fetched", told.id), 0)
+
     def read(self, id: str, seq: int) -> None:
         """This device has moved the read mark."""
         self._rises(("read", id), seq)

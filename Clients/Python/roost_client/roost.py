@@ -246,8 +246,13 @@ class Roost:
 
     async def _whole(self, told: Conversation) -> Conversation | None:
         """A frame about counts has no members, and the last message may have changed while the frame waited."""
+        if self._news.is_overtaken(told):
+            return None
         if not told.members:
-            return await self._deliveries.patiently(lambda: self.conversations.get(told.id))
+            copy = await self._deliveries.patiently(lambda: self.conversations.get(told.id))
+            if copy and told.revision:
+                self._news.fetched(copy)
+            return copy
         last = told.last_message
         return replace(told, last_message=last and await self._copies.latest(told.id, last.seq))
 

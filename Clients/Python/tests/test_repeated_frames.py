@@ -71,6 +71,17 @@ def test_a_repeated_or_outdated_frame_gives_no_event(steps: list[tuple[dict[str,
     asyncio.run(test())
 
 
+def test_a_fetched_copy_stands_for_the_frames_that_it_has_overtaken() -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost, aclosing(roost.events()) as events:
+            session = await node.session()
+            node.answers["/api/conversations/c"] = latest = GROUP | {"revision": 6, "name": "Coffee"}
+            await session.say(**conversation(GROUP | {"members": []}))
+            assert await count_events(events, session, conversation(latest)) == 1
+
+    asyncio.run(test())
+
+
 def test_the_own_profile_gives_an_event_for_each_change_that_it_does_not_show() -> None:
     async def test() -> None:
         async with fake_node() as node, connect(node.url, get_token=token) as roost, aclosing(roost.events()) as events:
