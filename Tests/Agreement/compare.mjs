@@ -1,6 +1,7 @@
-// Plays random histories against a node, and compares what the SDKs and a plain client show with what the node says.
+// Plays random histories and faults on real clusters, and compares what the SDKs show with what the node says and with
+// what new devices show.
 //
-//   node Tests/Agreement/compare.mjs http://127.0.0.1:8001
+//   ROOST=.build/release/roost node Tests/Agreement/compare.mjs
 //
 // ROOST_AGREEMENT_SEEDS is a number of seeds, or a range such as 17-17. With --swift, the Swift driver is at the other
 // end of the standard input and output: see Tests/RoostProcessTests/AgreementTests.swift.
@@ -9,11 +10,18 @@ import { spawn } from 'node:child_process'
 import process from 'node:process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { Cluster } from './cluster.mjs'
+import { FAULTS, NODES } from './faults.mjs'
 import { drive } from './javascript-driver.mjs'
+import { setUpTeam } from './office.mjs'
+import { PATIENCE } from './patience.mjs'
 import { drive as drivePlainClient } from './plain-client.mjs'
 import { Play } from './play.mjs'
+import { Trial } from './trial.mjs'
 
-const SIDE_BY_SIDE = 10
+/** The most seeds that share a cluster and its fault, and the most that are played at once. */
+const SEEDS_IN_A_CLUSTER = 3
+const SIDE_BY_SIDE = 6
 
 /** A driver in another process. Requests and replies are lines of JSON with the same `id`. */
 function remote(name, requests, replies) {
@@ -41,11 +49,13 @@ const limited = (driver, limit) => request => new Promise((resolve, reject) => {
   driver(request).then(resolve, reject).finally(() => clearTimeout(timer))
 })
 
-const [url, flag] = process.argv.slice(2)
-const range = (process.env.ROOST_AGREEMENT_SEEDS ?? (process.env.ROOST_LONG_RUNS === '1' ? '60' : '3')).split('-')
+const faults = Object.keys(FAULTS)
+const faultOf = seed => faults[(seed - 1) % faults.length]
+
+const rounds = process.env.ROOST_LONG_RUNS === '1' ? 10 : 1
+const range = (process.env.ROOST_AGREEMENT_SEEDS ?? `${rounds * faults.length}`).split('-')
 const [first, last] = [range.length > 1 ? range[0] : 1, range.at(-1)].map(Number)
-if (!url || !(first <= last)) throw new Error("name a node's address, and in ROOST_AGREEMENT_SEEDS a number or a range")
-const patience = 15_000 * Number(process.env.ROOST_TEST_PATIENCE ?? 4)
+if (!(first >= 1 && first <= last)) throw new Error('ROOST_AGREEMENT_SEEDS must be a number or a range')
 
 const path = relative => fileURLToPath(new URL(relative, import.meta.url))
 const env = { ...process.env, PYTHONPATH: path('../../Clients/Python') }
@@ -54,17 +64,46 @@ const drivers = Object.fromEntries(Object.entries({
   javascript: drive,
   plain: drivePlainClient,
   python: remote('Python', python.stdin, python.stdout),
-  ...(flag === '--swift' && { swift: remote('Swift', process.stdout, process.stdin) }),
-}).map(([sdk, driver]) => [sdk, limited(driver, 2 * patience)]))
+  ...(process.argv[2] === '--swift' && { swift: remote('Swift', process.stdout, process.stdin) }),
+}).map(([sdk, driver]) => [sdk, limited(driver, 2 * PATIENCE)]))
 
 const failed = []
-let next = first
-await Promise.all(Array.from({ length: SIDE_BY_SIDE }, async () => {
-  while (next <= last) {
-    const seed = next++
-    const report = await new Play(seed, url, drivers, patience).run()
-    if (report) failed.push(seed)
-    console.error(report ?? `seed ${seed} agrees`)
+
+/** Plays seeds that have the same fault on a new cluster. */
+async function playTogether(seeds) {
+  const fault = faultOf(seeds[0])
+  const cluster = await Cluster.start(3)
+  const site = { url: cluster.url(NODES.acting), adminURL: cluster.adminURL(NODES.acting) }
+  site.apiKey = await setUpTeam(site.url, site.adminURL)
+  const trials = seeds.map(seed => new Trial(new Play(seed, cluster.url(NODES.own), drivers), site))
+  const each = step => Promise.all(trials.filter(({ play }) => !failed.includes(play.seed)).map(async trial => {
+    try {
+      await step(trial)
+    } catch (error) {
+      failed.push(trial.play.seed)
+      console.error(`seed ${trial.play.seed} (${fault}) failed:\n  ${trial.play.report(error, trial.office.names)}`)
+    }
+  }))
+  await each(async trial => {
+    await trial.play.run()
+    await trial.begin()
+  })
+  await FAULTS[fault](cluster, each).catch(error => each(() => Promise.reject(error)))
+  await each(async ({ play, slowest }) => {
+    await play.compareAfterChanges()
+    console.error(`seed ${play.seed} (${fault}) agrees within ${(slowest / 1_000).toFixed(1)} s`)
+  })
+  await Promise.all(trials.flatMap(({ play, office }) => [play.stop(), office.close()]))
+  await cluster.stop()
+}
+
+const waiting = Array.from({ length: last - first + 1 }, (_, index) => first + index)
+const inACluster = Math.min(SEEDS_IN_A_CLUSTER, Math.ceil(waiting.length / faults.length))
+await Promise.all(Array.from({ length: Math.ceil(SIDE_BY_SIDE / inACluster) }, async () => {
+  while (waiting.length > 0) {
+    const seeds = waiting.filter(seed => faultOf(seed) === faultOf(waiting[0])).slice(0, inACluster)
+    for (const seed of seeds) waiting.splice(waiting.indexOf(seed), 1)
+    await playTogether(seeds)
   }
 }))
 const others = failed.length > 0 ? `, and these do not: ${failed}` : ''

@@ -4,6 +4,8 @@ import { memoryStore } from '../../Clients/JavaScript/client/memory-store.js'
 import { Roost } from '../../Clients/JavaScript/client/roost.js'
 import { until } from '../../Clients/JavaScript/test/support/clients.js'
 import { seeded } from '../../Clients/JavaScript/test/support/seeded.js'
+import { Screen } from './javascript-screen.mjs'
+import { PATIENCE } from './patience.mjs'
 
 const devices = new Map()
 
@@ -24,9 +26,11 @@ class Device {
   #sockets = new Set()
   #endStreams = []
   #followed
+  #screen
 
-  constructor({ url, seed, threads }) {
+  constructor({ url, seed, threads, events, lean }) {
     this.threads = threads
+    this.options = { threads, events, lean, notices: true }
     this.url = url
     this.random = seeded(seed)
   }
@@ -37,6 +41,14 @@ class Device {
     await this.roost.connect()
     await this.online()
     this.#followed = await this.roost.threads()
+  }
+
+  async signInAgain({ username, password }) {
+    this.roost.retryNow()
+    await until(this.roost, ({ status }) => status === 'signedOut', { within: PATIENCE })
+    await this.roost.login(username, password)
+    await this.roost.connect()
+    await this.online()
   }
 
   stop() { return this.roost.close() }
@@ -142,6 +154,14 @@ class Device {
 
   block({ other, on }) { return on ? this.roost.block(other) : this.roost.unblock(other) }
 
+  async watch(request) {
+    this.#screen?.close()
+    this.#followed ??= await this.roost.threads()
+    this.#screen = await Screen.open(this.roost, this.#followed, request)
+  }
+
+  async snapshot({ asks }) { return { asked: asks ? await this.#screen.ask() : null, ...this.#screen.snapshot() } }
+
   async show({ chats: ids, roots }) {
     const chats = {}
     // The list is taken before opening a chat can load what it lacks.
@@ -179,7 +199,7 @@ class Device {
     const check = () => {
       if (this.isOffline) throw new TypeError('no network')
     }
-    return new Roost({ nodes: [this.url], store: this.#store, threads: this.threads }, {
+    return new Roost({ nodes: [this.url], store: this.#store, ...this.options }, {
       ...world,
       fetch: async (url, options) => {
         check()

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { setTimeout as pause } from 'node:timers/promises'
+import { until } from './patience.mjs'
 
 /** An age counts from when a change reaches its leader, so two choices lie further apart than a busy machine lags. */
 const BETWEEN_CHOICES = 4_000
@@ -8,7 +9,7 @@ const BETWEEN_CHOICES = 4_000
  * Two of Bob's devices write and edit offline while Ann mentions him, and the one that chose later comes back first.
  * Random steps only show that devices agree with the node. Here the right result is known.
  */
-export async function playOfflineQueues({ own, ann, bob, chat, until }) {
+export async function playOfflineQueues({ own, ann, bob, chat }) {
   const step = (device, op, fields) => device.ask({ op, chat, mentions: [], ...fields })
   const shown = async device => (await device.ask({ op: 'show', chats: [chat], roots: { [chat]: [] } })).chats[chat]
   const everywhere = check => until(async () => {

@@ -33,6 +33,13 @@ class PlainClient {
     this.online()
   }
 
+  /** The cluster was restored, so all that the client keeps is void. */
+  signInAgain(request) {
+    this.offline({ restarts: true })
+    this.#chats.clear()
+    return this.start({ ...request, url: this.#user.url })
+  }
+
   stop() { this.offline({}) }
 
   /** Frames that are on their way are lost. A restart keeps only the messages. */

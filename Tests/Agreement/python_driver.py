@@ -8,6 +8,8 @@ from contextlib import AsyncExitStack
 from pathlib import Path
 from typing import Any
 
+from python_program import Program
+
 from roost_client import Conversation, Message, Poll, Replies, Roost, RoostError, connect
 
 Request = dict[str, Any]
@@ -16,10 +18,12 @@ Request = dict[str, Any]
 class Device:
     def __init__(self, start: Request, store: Path) -> None:
         self._options = {"username": start["username"], "password": start["password"], "store": store}
+        self._is_lean = start["lean"]
         self._url = start["url"]
         self._has_threads = start["threads"]
         self._run = AsyncExitStack()
         self._roost: Roost | None = None
+        self._program: Program | None = None
 
     async def perform(self, request: Request) -> Any:
         match request["op"]:
@@ -30,8 +34,16 @@ class Device:
                 self._roost = None
             case "open" | "close" | "pending" | "catchUp":
                 pass
-            case _ if self._roost is None:
+            case _ if self._roost is None or self._program is None:
                 raise RoostError("offline", "the program is not running")
+            case "signInAgain":
+                # The SDK has the password, and signs in by itself.
+                while self._roost.status != "online":  # noqa: ASYNC110
+                    await asyncio.sleep(0.1)
+            case "watch":
+                await self._program.watch(request["skipped"], request["people"], focus=request["chats"][-1])
+            case "snapshot":
+                return self._program.snapshot()
             case "show":
                 return await show(self._roost, request["chats"], request["roots"], self._has_threads)
             case _:
@@ -39,13 +51,9 @@ class Device:
         return None
 
     async def _connect(self) -> Roost:
-        roost = await self._run.enter_async_context(connect(self._url, **self._options))
-
-        async def listen() -> None:
-            async for _ in roost.events():
-                pass
-
-        self._run.callback(asyncio.create_task(listen()).cancel)
+        roost = await self._run.enter_async_context(connect(self._url, lean=self._is_lean, **self._options))
+        self._program = Program(roost, self._is_lean)
+        self._run.callback(asyncio.create_task(self._program.follow()).cancel)
         return roost
 
 

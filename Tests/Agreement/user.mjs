@@ -14,10 +14,13 @@ export class User {
     return User.logIn(url, username)
   }
 
-  static async logIn(url, username) {
-    const user = Object.assign(new User(), { url, username })
-    const { access_token: token, user_id: id } = await user.call('POST', '/login', { username, password: PASSWORD })
-    return Object.assign(user, { token, id })
+  static logIn(url, username) { return Object.assign(new User(), { url, username }).logIn() }
+
+  async logIn() {
+    this.token = undefined
+    const credentials = { username: this.username, password: PASSWORD }
+    const { access_token: token, user_id: id } = await this.call('POST', '/login', credentials)
+    return Object.assign(this, { token, id })
   }
 
   /** Call it for each step of anybody that is about a message. */
@@ -43,7 +46,7 @@ export class User {
 
   /** What each device of this user has to show, by the node's answers. `ids` are all conversations that may exist. */
   async expected(ids) {
-    const { conversations } = await this.call('GET', '/conversations')
+    const { conversations } = await this.call('GET', '/conversations?limit=100')
     const blocked = (await this.call('GET', '/blocks')).map(({ user_id }) => user_id)
     const followed = (await this.call('GET', '/threads?limit=50')).threads
       .map(({ conversation_id: chat, root: { seq }, unread, mentions }) => ({ chat, seq, unread, mentions }))

@@ -7,6 +7,7 @@ import RoostModel
     private let directory: String
     private var devices: [String: (messenger: Messenger, start: Step)] = [:]
     private var lists: [String: LiveThreadList] = [:]
+    private var screens: [String: AgreementScreen] = [:]
 
     init(directory: String) { self.directory = directory }
 
@@ -36,7 +37,15 @@ import RoostModel
         case "offline", "stop":
             await messenger.suspend()
             if step.flag("restarts") { try await launch(start) }
-            if step["op"] == "stop" { (devices[name], lists[name]) = (nil, nil) }
+            if step["op"] == "stop" { forget(name) }
+        case "signInAgain":
+            await messenger.resume()
+            try await eventually("\(name) is signed out") { messenger.status == .signedOut }
+            try await messenger.logIn(username: start["username"], password: start["password"])
+            try await eventually("\(name) is online") { messenger.status == .online }
+        case "watch":
+            screens[name] = try await AgreementScreen(messenger, chats: step.ids("chats"), roots: step.fields["roots"])
+        case "snapshot": return screens[name]?.snapshot(followed: lists[name]) ?? .null
         case "pending": return .integer(Int64(messenger.pending))
         case "show": return await show(step, on: messenger, isMainLine: start.flag("threads"))
         case "block": try await messenger.block(UserID(step["other"]).orThrow("no user"), step.flag("on"))
@@ -55,9 +64,18 @@ import RoostModel
     private func launch(_ start: Step) async throws -> Messenger {
         let name: String = start["device"]
         let messenger: Messenger = try await Messenger(
-            servers: [start["url"]], store: "\(directory)/devices/\(name).db", threads: start.flag("threads"))
-        (devices[name], lists[name]) = ((messenger, start), nil)
+            servers: [start["url"]], store: "\(directory)/devices/\(name).db", events: start.flag("events"),
+            threads: start.flag("threads"))
+        messenger.isLean = start.flag("lean")
+        forget(name)
+        devices[name] = (messenger, start)
         return messenger
+    }
+
+    private func forget(_ name: String) {
+        devices[name] = nil
+        lists[name] = nil
+        screens[name] = nil
     }
 
     /// A suspended messenger still makes HTTP calls, so its settings change without any frame telling it.

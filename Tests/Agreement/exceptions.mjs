@@ -1,0 +1,33 @@
+// What the guarantee allows a connected device to show differently from a new one. `properties.mjs` has the properties
+// that are never compared.
+
+const isTick = path => /\.(state|delivery)$/.test(path)
+const isIn = (chats, path) => chats.some(id => path.includes(id))
+
+/**
+ * @param screen what the device has open. `hidden` has the conversations in which a member hides receipts, and
+ *   `unfocused` the groups other than the one in focus
+ */
+export function isExcepted({ path, value, other }, { hidden, unfocused }, { lean }) {
+  const wasSeenBeforeHidden = isIn(hidden, path) &&
+    ((isTick(path) && value === 'read' && other === 'delivered') || (/members\.[^.]+\.read_seq$/.test(path) && !other))
+  const wasNotAskedFor = lean && isTick(path) && isIn(unfocused, path) && !path.includes('.lastMessage.')
+  return wasSeenBeforeHidden || wasNotAskedFor
+}
+
+/** A device keeps a group that its user has left, but the nodes do not list it to a new one. Its messages count. */
+export function withoutLeftGroups(snapshot, fresh = snapshot) {
+  const isMember = ({ role }) => role !== null
+  const opened = part => Object.fromEntries(Object.entries(snapshot[part]).flatMap(([key, shown]) => {
+    const conversation = snapshot.chats[key.split(' ')[0]]?.conversation
+    if (!conversation || isMember(conversation)) return [[key, shown]]
+    return key in fresh[part] ? [[key, shown.messages]] : []
+  }))
+  const { client, list, threads } = snapshot
+  return {
+    ...snapshot,
+    ...(list?.items && { list: { ...list, items: list.items.filter(isMember) } }),
+    ...(client.conversations && { client: { ...client, conversations: client.conversations.filter(isMember) } }),
+    ...(threads && { chats: opened('chats'), threads: opened('threads') }),
+  }
+}
