@@ -147,6 +147,46 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false]) func aPresenceThatIsNoLongerWatchedIsUnknown(isRefused: Bool) {
+        var state = ChatState(me: .everybody)
+        state.watched = isRefused ? [Self.ann] : []
+        _ = state.take(.presence(UserPresence(user: Self.ann, status: .online)))
+        _ = state.take(.subscribed(refused: isRefused ? [Self.ann] : []))
+        if isRefused { _ = state.take(.presence(UserPresence(user: Self.ann, status: .offline(lastSeen: nil)))) }
+        #expect(state.person(Self.ann).presence == nil)
+    }
+
+    @Test func aReplacedNameLeavesTheEarlierEventsAsItLeavesHistory() async throws {
+        var state = ChatState(me: Self.ann, hasEvents: true)
+        state.receive(ConversationRecord(id: id, type: "group"))
+        state.timelines[id] = Timeline()
+        for (seq, name) in [(1, "Former"), (2, "Tea")] {
+            let frame = """
+                {"op":"changed","kind":"conversation","id":"\(ClientIDs.uuid())","conversation_id":"\(id)","seq":\(seq),
+                "sender_id":"\(Self.ann)","sent_at":1,"changed":["name"],"name":"\(name)","slow_seconds":0}
+                """
+            try state.receive(frame: ByteBuffer(string: frame))
+        }
+        let store = try ChatStore(path: nil)
+        try await store.write(state.effects.writes, now: 0)
+        for held in [state.timelines[id]?.all ?? [], try await store.messages(in: id)] {
+            #expect(held.map(\.event?.name) == [nil, "Tea"] && held.map(\.event?.slowSeconds) == [nil, 0])
+            #expect(held.map(\.event?.isReplaced) == [true, false])
+        }
+    }
+
+    @Test func anOpenChatOfALeanSessionGetsItsMembersAfterARestore() async throws {
+        try await withAnn(at: TestServer()) { messenger in
+            messenger.isLean = true
+            _ = try await messenger.open(id)
+            messenger.change { $0.restored() }
+            var effects = ChatState.Effects()
+            effects.memberNews = [id]
+            messenger.follow(effects)
+            #expect(messenger.link.toFetch == [id])
+        }
+    }
+
     @Test func aJournalTellsWhoIsQuiet() {
         let frame = ByteBuffer(string: #"{"op":"presence","user_id":"\#(Self.ann)","status":"online","quiet":true}"#)
         var journal = SessionJournal()

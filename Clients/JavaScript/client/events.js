@@ -1,3 +1,4 @@
+import { without } from './copies.js'
 import { Memo } from './memo.js'
 
 /** @typedef {import('../client').ConversationEvent} ConversationEvent */
@@ -6,6 +7,17 @@ const OPERATOR = '00000000-0000-0000-0000-000000000000'
 
 /** @type {Memo<ConversationEvent>} */
 const events = new Memo()
+
+/**
+ * Returns the earlier events that a change of name or avatar replaces, as a node's history gives them from then on.
+ * @template {Record<string, any>} Held @param {Record<string, any>} change @param {Held[]} held
+ * @returns {Held[]}
+ */
+export function replacedBy({ kind, seq, changed = ['name'] }, held) {
+  if (kind !== 'conversation' || !(changed.includes('name') || changed.includes('avatar'))) return []
+  return held.filter(each => each.kind === kind && each.seq < seq && !each.replaced)
+    .map(each => ({ ...without(each, ['name', 'avatar']), replaced: true }))
+}
 
 /**
  * Who joined, left or changed what, as applications see it.

@@ -1,6 +1,7 @@
 import { Archive, storedMessages } from './archive.js'
 import { expired, migrated } from './conversation-copies.js'
 import { newer } from './copies.js'
+import { replacedBy } from './events.js'
 import { Hearing } from './hearing.js'
 import { History } from './history.js'
 import { asMessage } from './own-changes.js'
@@ -112,6 +113,9 @@ export class Records {
     if (!isEvent(frame) || !this.state.hasEvents) return
     // No stored conversation has their names any more.
     for (const user of frame.removed ?? []) this.people.keep(user)
+    const id = frame.conversation_id
+    const stored = frame.kind === 'conversation' ? await storedMessages(this.buffer, id) : []
+    for (const event of replacedBy(frame, stored)) await this.archive.update(id, event.seq, () => event)
     await this.#add(messageIn(frame))
   }
 

@@ -14,6 +14,8 @@ export class Rosters {
   #due = new Set()
   /** @type {Map<string, Promise<void>>} the last load of each conversation, so that none overtakes another */
   #loading = new Map()
+  /** @type {Set<string>} the open chats that the user has left, whose members are loaded if they return */
+  #left = new Set()
   #isConnecting = false
 
   /** @param {import('./core.js').Core} core */
@@ -36,6 +38,8 @@ export class Rosters {
     if (op === 'cleared') this.everybody.clear()
     if (op === 'welcome') for (const open of timelines.keys()) this.#refresh(open)
     if ((op === 'reload' || kind === 'members') && timelines.has(id)) this.#refresh(id)
+    if (known?.left && timelines.has(id)) this.#left.add(id)
+    else if (known && this.#left.delete(id) && timelines.has(id)) this.#refresh(id)
     if (op === 'conversation' && all && all.length !== known?.member_count) this.#loadSoon(id)
     // Ticks are worked out from the marks of all members.
     if (!this.#core.isLean || !tabs.isLeader || !known || known.last_message?.sender_id !== this.#core.state.me) return

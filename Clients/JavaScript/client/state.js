@@ -1,5 +1,6 @@
 import * as conversations from './conversation-copies.js'
 import { erased, isInMain, newer } from './copies.js'
+import { replacedBy } from './events.js'
 import { uncounted, watching } from './expiring.js'
 import { Growing } from './growing.js'
 import { mayEndSlowMode } from './outbox.js'
@@ -68,6 +69,8 @@ export class State {
    */
   timelines = new Map()
   recent = new Recent()
+  /** @type {Map<string, number>} how far open chats were cleared before a restore, which the application knows */
+  #clearedBefore = new Map()
 
   /**
    * @param {() => number} date the device's clock, in milliseconds
@@ -206,7 +209,11 @@ export class State {
     const { conversation_id: id, seq = 0 } = change
     // The application hears of it with the new copy, so that it cannot be given the old one afterwards.
     if (change.target) this.recent.addChange(change)
-    if (this.hasEvents && isEvent(change)) this.timelines.get(id)?.add(/** @type {any} */ (change))
+    const timeline = this.timelines.get(id)
+    if (timeline && this.hasEvents && isEvent(change)) {
+      for (const event of replacedBy(change, timeline.all)) timeline.update(event.seq, () => event)
+      timeline.add(/** @type {any} */ (change))
+    }
     const slowMode = mayEndSlowMode(change) && { slowed_until: 0 }
     return this.#update(id, known => ({ ...known, ...slowMode, last_seq: Math.max(known.last_seq, seq) }))
   }
@@ -226,12 +233,12 @@ export class State {
    * These are gone for this user, or for all.
    * @param {string} id @param {number} from @param {number} to both included
    */
-  #remove(id, from, to) {
+  #remove(id, from, to, isNews = true) {
     this.timelines.get(id)?.remove(from, to)
     this.recent.forget(id, from, to)
     const hidden = { conversation_id: id, seq: to, revision: Number.MAX_SAFE_INTEGER, hidden: true }
     if (from === to) this.recent.add(/** @type {MessageRecord} */ (hidden), false)
-    this.onGone({ conversationId: id, from, to })
+    if (isNews) this.onGone({ conversationId: id, from, to })
     return this.#update(id, known =>
       conversations.withLast(known, last => (from <= last.seq && last.seq <= to ? null : last)))
   }
@@ -290,6 +297,7 @@ export class State {
     this.cursor = this.since = undefined
     this.recent.clear()
     for (const [id, known] of this.conversations) {
+      if (this.timelines.has(id) && known.cleared_to) this.#clearedBefore.set(id, known.cleared_to)
       if (this.timelines.has(id)) this.conversations.set(id, conversations.withoutSeqs(known))
       else this.conversations.delete(id)
     }
@@ -325,7 +333,9 @@ export class State {
       .reduce((next, each) => conversations.withMessage(next, each, this.me), current)
     const next = conversations.expired({ ...whole, own_read: both.own_read }, this.now)
     this.conversations.set(id, next.last_message ? watching(next, next.last_message, this.me) : next)
-    if (known && both.cleared_to > (known.cleared_to ?? 0)) this.#remove(id, 0, both.cleared_to)
+    const isNews = both.cleared_to !== this.#clearedBefore.get(id)
+    this.#clearedBefore.delete(id)
+    if (known && both.cleared_to > (known.cleared_to ?? 0)) this.#remove(id, 0, both.cleared_to, isNews)
     return id
   }
 

@@ -164,11 +164,11 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
     /** @param {import('./wire').Frame} frame */
     #hear = frame => {
       const { op, operation, answer } = frame
-      if (op === 'cleared') return this.close()
-      if (op === 'restored') {
-        [this.#told, this.#readSeq, this.hasLostRoot] = [undefined, 0, true]
-        this.#core.state.stale.add(this.id)
-      }
+      const { stale, timelines } = this.#core.state
+      // If the same user signs in again, as they have to after a restore, the thread stays open with its chat.
+      if (op === 'cleared' && !timelines.has(this.id)) return this.close()
+      if (op === 'cleared' || op === 'restored') stale.add(this.id)
+      if (op === 'restored') [this.#told, this.#readSeq, this.hasLostRoot] = [undefined, 0, true]
       const { conversation_id: id, thread } = answer ? operation : frame
       // No `updated` frame tells the `replies` of a root that the user cannot read.
       const isUntracked = id === this.id && thread === this.seq && !this.root

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { memoryStore } from '../client/memory-store.js'
 import { Roost } from '../client/roost.js'
+import { State } from '../client/state.js'
 import { until } from './support/clients.js'
 import { FakeCluster } from './support/fake-cluster.js'
 import { Locks } from './support/locks.js'
@@ -25,7 +26,7 @@ async function application(context) {
     },
   })
   app.newTab = () => {
-    const tab = new Roost({ ...ann.options, getToken: () => app.user.options.getToken(), store }, world)
+    const tab = new Roost({ ...ann.options, getToken: () => app.user.options.getToken(), store, events: true }, world)
     context.after(() => tab.close())
     return tab
   }
@@ -257,6 +258,31 @@ suite('a connected client', { timeout: 30_000 }, () => {
   test('lists conversations that were active at the same time as every other device does', async context => {
     const { roost } = await application(context)
     assert.deepEqual(roost.conversations().items.map(({ id }) => id), ['private', 'both'])
+  })
+
+  test('drops a name from the history once it is replaced, as nodes do', async context => {
+    const app = await application(context)
+    const chat = await app.roost.open('both')
+    const event = { op: 'changed', kind: 'conversation', conversation_id: 'both', sender_id: app.bob.id, sent_at: 1 }
+    const { log } = app.cluster.conversations.get('both')
+    log.push({ ...event, id: 'a', seq: 1, changed: ['name'], name: 'Former' })
+    log.push({ ...event, id: 'b', seq: 2, changed: ['name'], name: 'Tea' })
+    log.push({ ...event, id: 'c', seq: 3, changed: ['ttl'], name: 'Tea', ttl: 60 })
+    log.push({ ...event, id: 'd', seq: 4, op: 'message', kind: undefined, type: 'text', content: 'last' })
+    for (const session of app.cluster.sessions) session.catchUp()
+    await until(chat, () => app.cluster.cursors.get(`${app.ann.id}/one/both`) === 4)
+    assert.deepEqual(chat.timeline.slice(0, 3).map(({ changed }) => changed),
+      [{ name: undefined }, { name: 'Tea' }, { ttl: 60 }])
+    assert.doesNotMatch(JSON.stringify(await app.stored()), /Former/)
+  })
+
+  test('does not tell again after a restore that an open chat was cleared', () => {
+    const gone = []
+    const state = new State(() => 0, ({ to }) => gone.push(to))
+    const copy = cleared_to => ({ op: 'conversation', conversation: { id: 'both', members: [], cleared_to } })
+    state.timeline('both')
+    for (const frame of [copy(0), copy(2), { op: 'restored' }, copy(2), copy(3)]) state.receive(frame)
+    assert.deepEqual(gone, [2, 3])
   })
 
   test('tells all tabs when the team or the settings may have changed', async context => {

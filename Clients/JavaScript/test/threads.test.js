@@ -35,6 +35,16 @@ suite('threads and polls on a node', { skip }, () => {
   afterEach(() => Promise.all(clients.splice(0).map(({ roost }) => roost.close())))
   after(() => cluster?.stop())
 
+  test('an open thread goes on when the same user signs in again', async () => {
+    const { bob: { roost }, hers, his, root } = await group()
+    await hers.send({ text: 'one', thread: root.seq })
+    const thread = await his.thread(root.seq)
+    await roost.login(roost.me.username, 'correct horse battery')
+    await roost.connect()
+    await hers.send({ text: 'two', thread: root.seq })
+    await until(thread, () => texts(thread).join() === 'one,two')
+  })
+
   test('a reply is unread in its thread alone, until another device reads it', async () => {
     const { ann, hers, his, root } = await group()
     const followed = await ann.roost.threads()

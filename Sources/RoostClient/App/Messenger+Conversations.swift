@@ -157,8 +157,10 @@ extension Messenger {
 
     /// Nodes do not send the members again to a lean session, or in a large conversation.
     private func fetchesMembers(of id: ConversationID) -> Bool {
-        guard chats[id] != nil, let known = state.conversations[id], !known.hasLeft else { return false }
-        return isLean || known.memberCount ?? 0 > 1_024
+        // After a restore, an open chat has no conversation until the list has come.
+        let known: ConversationRecord? = state.conversations[id]
+        guard chats[id] != nil, known?.hasLeft != true else { return false }
+        return isLean || known?.memberCount ?? 0 > 1_024
     }
 
     private func fetchWhileWanted(_ id: ConversationID) async throws {
@@ -194,6 +196,7 @@ extension Messenger {
             .sorted()
         guard users != link.watched else { return }
         link.watched = users
+        state.watched = Set(users)
         await link.session?.watch(users)
     }
 }

@@ -49,6 +49,21 @@ public struct StoredEvent: Sendable, Equatable, Codable {
     /// The members whom it is about.
     var subjects: [UserID] { added + removed + roles.keys.compactMap { UserID($0) } }
 
+    /// Whether it takes the name and the avatar out of all earlier changes of the conversation.
+    var replacesNames: Bool {
+        kind == "conversation" && (changed.isEmpty || changed.contains("name") || changed.contains("avatar"))
+    }
+
+    /// This change of the conversation as history gives it once a later one has replaced its name and avatar.
+    var replaced: StoredEvent {
+        func ifChanged<Value>(_ field: String, _ value: Value?) -> Value? { changed.contains(field) ? value : nil }
+        return StoredEvent(
+            id: id, seq: seq, sender: sender, sentAt: sentAt, kind: kind, added: [], removed: [], roles: [:],
+            changed: changed, name: nil, avatar: nil, ttl: ifChanged("ttl", ttl),
+            visibility: ifChanged("visibility", visibility), history: ifChanged("history", history),
+            slowSeconds: ifChanged("slow_seconds", slowSeconds), isReplaced: true)
+    }
+
     private enum CodingKeys: String, CodingKey {
         case id, seq, kind, added, removed, roles, changed, name, avatar, ttl, visibility, history
         case sender = "sender_id", sentAt = "sent_at", slowSeconds = "slow_seconds", isReplaced = "replaced"

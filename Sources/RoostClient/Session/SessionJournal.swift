@@ -11,6 +11,8 @@ struct SessionJournal: Sendable {
         case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
+        /// A node watches the users of the last subscription, except these.
+        case subscribed(refused: [UserID])
         case accountEnded(AccountEnd)
         /// With the frame of the operation.
         case answer(MessageID, ByteBuffer?, Result<Accepted, RoostError>)
@@ -41,6 +43,7 @@ struct SessionJournal: Sendable {
         case .received(.welcome(let welcome))?:
             nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
             items.append(.features(welcome.features))
+        case .received(.subscribed(let frame))?: items.append(.subscribed(refused: frame.refused))
         case .received(.presence(let news))?:
             items.append(.presence(UserPresence(user: news.user, status: news.status, isQuiet: news.isQuiet)))
         case .received(.message)?, .received(.signal)?, .received(.conversation)?, .received(.skipped)?,

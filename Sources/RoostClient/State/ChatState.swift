@@ -36,6 +36,9 @@ struct ChatState: Sendable {
     private(set) var pending: [PendingRecord] = []
     private(set) var people: [UserID: PersonRecord] = [:]
     var presence: [UserID: UserPresence] = [:]
+    /// The users of the last presence subscription, and those of them whom a node has refused.
+    var watched: Set<UserID> = []
+    var refusedUsers: Set<UserID> = []
     var typing: [ConversationID: [UserID]] = [:]
     /// Whom the user has blocked, once a node has told it.
     private(set) var blocked: Set<UserID> = []
@@ -157,6 +160,12 @@ struct ChatState: Sendable {
 
     mutating func receive(event: MessageRecord) {
         guard !upToDate([event]).isEmpty else { return }
+        if event.event?.replacesNames == true {
+            for copy in timelines[event.conversation]?.all.compactMap({ $0.replaced(by: event.seq) }) ?? [] {
+                timelines[event.conversation]?.update(copy.seq) { _ in copy }
+            }
+            effects.writes.append(.replaceNames(by: event.place))
+        }
         timelines[event.conversation]?.add(event)
         effects.writes.append(.add(event))
         effects.changed.insert(event.conversation)

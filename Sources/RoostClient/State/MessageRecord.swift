@@ -68,6 +68,14 @@ struct MessageRecord: Codable, Equatable, Sendable {
             replies: replies, revision: revision)
     }
 
+    /// Nil unless it is a change of the conversation that the one with this seq replaces.
+    func replaced(by seq: UInt64) -> Self? {
+        guard let event, event.kind == "conversation", event.seq < seq, !event.isReplaced else { return nil }
+        var copy: Self = self
+        copy.event = event.replaced
+        return copy
+    }
+
     /// Without its content once it has expired.
     func erased(at now: Double) -> Self {
         guard !isDeleted, hasExpired(at: now) else { return self }

@@ -45,6 +45,8 @@ enum StoreWrite: Sendable {
     case correct([MessageRecord])
     case accepted(OperationRecord, of: MessagePlace, seq: UInt64, sentAt: Double, hasRevisions: Bool = false)
     case remove(ConversationID, ClosedRange<UInt64>)
+    /// Takes the name and the avatar out of the conversation's earlier events.
+    case replaceNames(by: MessagePlace)
     case forgetConversations
     case forgetAll
 }
@@ -181,6 +183,10 @@ struct ChatStore: Sendable {
             try db.execute(
                 sql: "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?",
                 arguments: ["\(id)", Int64(clamping: seqs.lowerBound), Int64(clamping: seqs.upperBound)])
+        case .replaceNames(let place):
+            let sql: String = "SELECT json FROM messages WHERE conversation = ?"
+            let stored: [MessageRecord] = try fetch(db, sql, ["\(place.conversation)"])
+            for copy in stored.compactMap({ $0.replaced(by: place.seq) }) { try put(copy, db) }
         case .forgetConversations:
             try db.execute(sql: "DELETE FROM messages; DELETE FROM replies_from")
             try db.execute(sql: "DELETE FROM records WHERE kind IN ('conversation', 'person')")
