@@ -19,10 +19,6 @@ suite('a team', { skip }, () => {
     cluster = await Cluster.start(23_660, { nodes: 1, config: { partitions: 2, limits } })
     ;[ann, bob, cem] = await Promise.all(['ann', 'bob', 'cem']
       .map(name => Device.of(cluster.urls, name, { events: true })))
-    // A `user` frame is not repeated, and leaders learn of a session only shortly after its welcome.
-    const greeting = await bob.roost.createGroup({ name: 'Hello', people: [ann.id] })
-    await greeting.send('hello')
-    await ann.keepsMessage('hello')
     await setUpTeam(cluster, { name: 'Acme', username: ann.roost.me.username })
     team = ann.roost.team
   })
