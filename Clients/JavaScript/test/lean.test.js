@@ -47,6 +47,27 @@ suite('lean answers', { skip }, () => {
     assert.equal((await call(`/conversations?since=${lean.state}`)).reset, true)
   })
 
+  test('an open chat gets its members when the user has been brought back while they were away', async () => {
+    const his = await group('Back')
+    const chat = await ann.open(his.id)
+    await his.removePerson(ann.me.id)
+    await until(chat, ({ conversation }) => !conversation.role)
+    await ann.close()
+    await his.removePerson(cem.me.id)
+    await his.addPeople([ann.me.id])
+    // Another session takes the events, so only the list tells this client of the return.
+    const device = (await ann.devices()).find(({ current }) => current).id
+    const other = await signUp(cluster.urls, null, { as: ann.me.username, device })
+    const heard = new Promise(resolve => other.on('message', resolve))
+    await other.connect()
+    await his.send('Welcome back')
+    await heard
+    await until(his, ({ messages }) => messages.at(-1).state === 'delivered')
+    await other.close()
+    await ann.connect()
+    await until(chat, ({ conversation, members }) => conversation.role && members.length === 2)
+  })
+
   test('an open chat has its members and its ticks, and a row has those of its last message', async () => {
     const { id } = await group('Ticks')
     await until(ann.conversations(), () => ann.conversations().get(id))

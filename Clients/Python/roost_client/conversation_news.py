@@ -45,10 +45,10 @@ class ConversationNews:
         """Whether the user's own account differs from what it was when this was last asked."""
         return self._differs(("account",), account)
 
-    def fetched(self, copy: Conversation) -> None:
-        """The application gets this copy, which may be newer than frames that still wait for it."""
-        self._rises(("fetched", copy.id), copy.revision)
+    def fetched(self, copy: Conversation) -> bool:
+        """Whether this copy is newer than the last that was fetched. It may stand for frames that still wait."""
         self.is_news(ConversationChanged(copy), "")
+        return self._rises(("fetched", copy.id), copy.revision)
 
     def is_overtaken(self, told: Conversation) -> bool:
         return 0 < told.revision <= self._known.get(("fetched", told.id), 0)

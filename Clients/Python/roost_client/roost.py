@@ -250,9 +250,7 @@ class Roost:
             return None
         if not told.members:
             copy = await self._deliveries.patiently(lambda: self.conversations.get(told.id))
-            if copy and told.revision:
-                self._news.fetched(copy)
-            return copy
+            return None if copy and told.revision and not self._news.fetched(copy) else copy
         last = told.last_message
         return replace(told, last_message=last and await self._copies.latest(told.id, last.seq))
 

@@ -78,6 +78,9 @@ def test_a_fetched_copy_stands_for_the_frames_that_it_has_overtaken() -> None:
             node.answers["/api/conversations/c"] = latest = GROUP | {"revision": 6, "name": "Coffee"}
             await session.say(**conversation(GROUP | {"members": []}))
             assert await count_events(events, session, conversation(latest)) == 1
+            # A frame that has waited through a restore has a higher revision than any copy.
+            lost = GROUP | {"revision": 9, "name": "Lost", "members": []}
+            assert await count_events(events, session, conversation(lost)) == 0
 
     asyncio.run(test())
 
