@@ -20,8 +20,8 @@ import { Play } from './play.mjs'
 import { Trial } from './trial.mjs'
 
 /** The most seeds that share a cluster and its fault, and the most that are played at once. */
-const SEEDS_IN_A_CLUSTER = 3
-const SIDE_BY_SIDE = 6
+const SEEDS_IN_A_CLUSTER = 6
+const SIDE_BY_SIDE = 12
 
 /** A driver in another process. Requests and replies are lines of JSON with the same `id`. */
 function remote(name, requests, replies) {

@@ -8,11 +8,13 @@ const isIn = (chats, path) => chats.some(id => path.includes(id))
  * @param screen what the device has open. `hidden` has the conversations in which a member hides receipts, and
  *   `unfocused` the groups other than the one in focus
  */
-export function isExcepted({ path, value, other }, { hidden, unfocused }, { lean }) {
+export function isExcepted({ path, value, other }, { chats, hidden, unfocused }, { lean }) {
   const wasSeenBeforeHidden = isIn(hidden, path) &&
     ((isTick(path) && value === 'read' && other === 'delivered') || (/members\.[^.]+\.read_seq$/.test(path) && !other))
-  const wasNotAskedFor = lean && isTick(path) && isIn(unfocused, path) && !path.includes('.lastMessage.')
-  return wasSeenBeforeHidden || wasNotAskedFor
+  // A lean session asks for the members of the open chats, and for the ticks of last messages and the chat in focus.
+  const isOtherTick = isTick(path) && isIn(unfocused, path) && !path.includes('.lastMessage.')
+  const isUnloadedMember = /\.members\.[^.]+$/.test(path) && !(value && other) && !isIn(chats, path)
+  return wasSeenBeforeHidden || (lean && (isOtherTick || isUnloadedMember))
 }
 
 /** A device keeps a group that its user has left, but the nodes do not list it to a new one. Its messages count. */

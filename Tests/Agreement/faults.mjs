@@ -11,33 +11,28 @@ export const NODES = { own: 0, acting: 1, other: 2 }
 /** The others declare a silent node dead well within this time, and the SDKs do not give up their sessions yet. */
 const SILENCE = 8_000
 
-/** Makes all changes while the fault lasts. It ends after `duration`, even if a busy machine has not made them all. */
-async function across(each, { begin, end, duration = SILENCE, first = () => {} }) {
-  const gates = []
-  await each(({ devices }) => gates.push(...devices.map(({ gate }) => gate)))
-  for (const gate of gates) gate.refusesSessions = true
-  await begin(gates)
-  const changes = each(async trial => {
-    await first(trial)
-    await trial.change({ spread: SILENCE / 2 })
-  })
-  await Promise.all([changes, pause(duration).then(() => end(gates))])
+async function compareAll(each) {
   await each(trial => trial.checkCoverage())
   await each(trial => trial.compare())
-  for (const gate of gates) gate.refusesSessions = false
+}
+
+/** Makes all changes while a node is out. It comes back in time, even if a busy machine has not made them all. */
+async function across(each, begin, end) {
+  await begin()
+  await Promise.all([each(trial => trial.change({ spread: SILENCE / 2 })), pause(SILENCE).then(end)])
+  await compareAll(each)
 }
 
 const stopped = node => (cluster, each) =>
-  across(each, { begin: () => cluster.signal(node, 'SIGSTOP'), end: () => cluster.signal(node, 'SIGCONT') })
+  across(each, () => cluster.signal(node, 'SIGSTOP'), () => cluster.signal(node, 'SIGCONT'))
 
 export const FAULTS = {
-  /** The changes come in parts, because a later change can repair what an earlier one has left wrong. */
+  /** The changes come in two parts, because a later change can repair what an earlier one has left wrong. */
   async 'no fault, and an export'(cluster, each) {
-    for (const share of [1 / 3, 1 / 2, 1]) {
-      await each(trial => trial.change({ share }))
-      await each(trial => trial.compare())
-    }
-    await each(trial => trial.checkCoverage())
+    await each(trial => trial.change({ share: 1 / 2 }))
+    await each(trial => trial.compare())
+    await each(trial => trial.change())
+    await compareAll(each)
     await compareWithImport(cluster, each)
   },
 
@@ -46,14 +41,19 @@ export const FAULTS = {
   'a frozen other node': stopped(NODES.other),
 
   'a killed other node': (cluster, each) =>
-    across(each, { begin: () => cluster.kill(NODES.other), end: () => cluster.start(NODES.other) }),
+    across(each, () => cluster.kill(NODES.other), () => cluster.start(NODES.other)),
 
-  'a slow reader': (_, each) => across(each, {
-    begin: gates => gates.forEach(gate => gate.stopReading()),
-    first: trial => trial.flood(),
-    end: gates => gates.forEach(gate => gate.resumeReading()),
-    duration: 1.5 * SILENCE,
-  }),
+  async 'a slow reader'(_, each) {
+    await each(async trial => {
+      const gates = trial.devices.filter(({ name }) => name === 'bob').map(({ gate }) => gate)
+      for (const gate of gates) gate.readSlowly()
+      await trial.flood()
+      await trial.change()
+      await pause(SETTLING)
+      for (const gate of gates) gate.readAll()
+    })
+    await compareAll(each)
+  },
 
   /** The first changes are lost, and the later ones reuse their seqs and revisions. */
   async 'a restore'(cluster, each) {

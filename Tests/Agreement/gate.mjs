@@ -1,17 +1,20 @@
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 
-/** The TCP proxy between one device and its node. It keeps the device at that node, and counts its sessions. */
+/** A slow reader takes one buffer this often. That is a sign of life for its SDK, but makes no room at the node. */
+const TRICKLE = 1_500
+
+/** The TCP proxy between one device and its node. It keeps the device at that node, and can keep it in its session. */
 export class Gate {
-  /** How many sessions the node has welcomed. */
-  sessions = 0
-  /** While this is set, no new session gets through, so a spare connection cannot replace a silent one. */
-  refusesSessions = false
   #server = createServer({ noDelay: true }, device => this.#accept(device))
   #sockets = new Set()
   /** The sockets to the node that carry a WebSocket. */
   #webSockets = new Set()
   #port
+  /** The WebSocket that the node has welcomed last. */
+  #session
+  #refusesSessions = false
+  #trickle
 
   static async open(nodeURL) {
     const gate = new Gate()
@@ -22,12 +25,29 @@ export class Gate {
 
   get url() { return `http://127.0.0.1:${this.#server.address().port}` }
 
-  /** Stops reading the WebSockets, so that frames pile up at the node. HTTP requests go on. */
-  stopReading() { for (const node of this.#webSockets) node.pause() }
+  get hasSession() { return this.#webSockets.has(this.#session) }
 
-  resumeReading() { for (const node of this.#webSockets) node.resume() }
+  /**
+   * Lets no other session through, because it would repair the device. Returns false, and does nothing, while the
+   * device has no session or is dialling another.
+   */
+  keepSession() { return (this.#refusesSessions ||= this.hasSession && this.#webSockets.size === 1) }
+
+  allowSessions() { this.#refusesSessions = false }
+
+  /** Makes frames pile up at the node. HTTP requests go on. */
+  readSlowly() {
+    this.#session.pause()
+    this.#trickle = setInterval(() => this.#session.read(), TRICKLE)
+  }
+
+  readAll() {
+    clearInterval(this.#trickle)
+    this.#session.resume()
+  }
 
   close() {
+    clearInterval(this.#trickle)
     this.#server.close()
     for (const socket of this.#sockets) socket.destroy()
   }
@@ -45,7 +65,7 @@ export class Gate {
     let awaitsWelcome = false
     device.on('data', bytes => {
       if (bytes.toString('latin1', 0, 12) === 'GET /api/ws/') {
-        if (this.refusesSessions) return device.destroy()
+        if (this.#refusesSessions) return device.destroy()
         awaitsWelcome = true
         this.#webSockets.add(node)
       }
@@ -54,7 +74,7 @@ export class Gate {
     node.on('data', bytes => {
       if (awaitsWelcome && hideNodes(bytes)) {
         awaitsWelcome = false
-        this.sessions++
+        this.#session = node
       }
       device.write(bytes)
     })

@@ -157,7 +157,7 @@ class Device {
   async watch(request) {
     this.#screen?.close()
     this.#followed ??= await this.roost.threads()
-    this.#screen = await Screen.open(this.roost, this.#followed, request)
+    this.#screen = await Screen.open(this.roost, this.#followed, request, this.#screen)
   }
 
   async snapshot({ asks }) { return { asked: asks ? await this.#screen.ask() : null, ...this.#screen.snapshot() } }

@@ -28,10 +28,11 @@ export class Screen {
   #stops = []
 
   /** Opens the chats with the threads of their `roots`, and watches the people. The last chat gets the focus. */
-  static async open(roost, followed, { chats, roots, people }) {
+  static async open(roost, followed, { chats, roots, people }, former) {
     const screen = Object.assign(new Screen(), { roost, followed })
     while (roost.conversations().hasMore) await roost.conversations().loadMore()
-    for (const id of chats) await screen.#open(id, roots[id] ?? [])
+    await Promise.all(chats.slice(0, -1).map(id => screen.#open(id, roots[id], former && former.#chats[id])))
+    await screen.#open(chats.at(-1), roots[chats.at(-1)])
     screen.#stops.push(...people.map(id => roost.watchPerson(id, person => (screen.#people[id] = person))))
     for (const [kind, subjectOf] of Object.entries(SUBJECTS)) {
       screen.#stops.push(roost.on(kind, event => void screen.#events.push(`${kind} ${subjectOf(event)}`)))
@@ -98,8 +99,8 @@ export class Screen {
     return () => (last = last.then(insist).then(value => void (this.#loaded[name] = value), () => {}))
   }
 
-  async #open(id, roots) {
-    const chat = await this.roost.open(id, { history: 100 }).catch(unlessRefused)
+  async #open(id, roots, opened) {
+    const chat = opened ?? await this.roost.open(id, { history: 100 }).catch(unlessRefused)
     if (!chat) return
     this.#chats[id] = chat
     for (const root of roots) {

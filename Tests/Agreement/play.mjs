@@ -69,10 +69,15 @@ export class Play {
     ])
   }
 
-  async stop() {
-    await Promise.allSettled(this.devices.map(device => device.ask({ op: 'stop' })))
-    for (const { gate } of this.devices) gate.close()
+  /** Stops the other devices. */
+  async keepOnly(isKept) {
+    const others = this.devices.filter(device => !isKept(device))
+    this.devices = this.devices.filter(isKept)
+    await Promise.allSettled(others.map(device => device.ask({ op: 'stop' })))
+    for (const { gate } of others) gate.close()
   }
+
+  stop() { return this.keepOnly(() => false) }
 
   note(text) { this.#log.push(text) }
 
@@ -119,7 +124,7 @@ export class Play {
     const options = { threads, events: (this.seed + number) % 4 < 2, lean: false, ...choices }
     const ask = request => this.drivers[sdk]({ ...request, device: `${this.seed}-${number}` })
     return {
-      name, sdk, options, ask,
+      name, wanted, sdk, options, ask,
       label: `${name}'s ${options.isFresh ? 'fresh ' : ''}${options.lean ? 'lean ' : ''}${sdk} device ${number}`,
       start: url => repeat(() => ask({ op: 'start', url, seed: this.seed, ...options, ...this.#credentials(name) })),
     }
@@ -220,7 +225,9 @@ export class Play {
   /** A lean device has not asked for all that the node says, so only its twin is compared with it. */
   async #compare(devices) {
     // A read mark that an answer has held back catches up when the application next marks something.
-    for (const [device, request] of this.#heldReads) await device.ask({ ...request, op: 'catchUp' })
+    for (const [device, request] of this.#heldReads) {
+      if (this.devices.includes(device)) await device.ask({ ...request, op: 'catchUp' })
+    }
     const found = await Promise.all(USERS.map(async name => {
       const own = Object.keys(this.#chats).filter(chat => !chat.includes('-') || chat.includes(name))
       const expected = await this.users[name].expected(own.map(chat => this.#chats[chat]))

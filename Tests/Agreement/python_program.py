@@ -37,6 +37,7 @@ class Program:
         self._lock = asyncio.Lock()
         self._skipped: list[str] | None = None
         """The conversations whose messages are not kept. It is None until the program has begun to watch."""
+        self._is_loaded = False
         self._account: dict[str, Any] = {}
         self._list: dict[str, Conversation] = {}
         self._chats: dict[str, dict[int, Message]] = {}
@@ -64,7 +65,8 @@ class Program:
             self._last_events.clear()
             self._roost.watch(*people)
             self._roost.focus(focus)
-            await self._load()
+            if not self._is_loaded:
+                await self._load()
 
     def snapshot(self) -> Any:
         """Has the layout that properties.mjs describes."""
@@ -104,7 +106,7 @@ class Program:
         if not self._is_lean or chat.type in ("direct", "self"):
             return chat
         members = [each for each in chat.members if not chat.name or each.user_id == self._roost.user_id]
-        return replace(chat, members=[replace(each, delivered_seq=0, read_seq=0) for each in members])
+        return replace(chat, members=[replace(each, delivered_seq=0, read_seq=0, missed=[]) for each in members])
 
     async def _load(self) -> None:
         await self._load_account()
@@ -113,6 +115,7 @@ class Program:
         self._profiles = {}
         for id in self._list:
             await self._load_messages(id)
+        self._is_loaded = True
 
     async def _load_account(self) -> None:
         self._account = {
@@ -143,6 +146,7 @@ class Program:
     async def _apply(self, event: Event) -> None:
         match event:
             case StatusChanged("online"):
+                self._presence.clear()
                 await self._load()
             case Message() | Change() if event.conversation_id in self._chats:
                 await self._change_messages(self._chats[event.conversation_id], event)

@@ -19,17 +19,20 @@ export class Trial {
   #prepared = []
   /** The conversation whose megabytes make readers slow. No device opens it. */
   #flood
+  #annUsesSwift
 
   /** @param {import('./play.mjs').Play} play */
   constructor(play, site) {
     this.play = play
     this.random = seeded(-play.seed)
+    this.#annUsesSwift = this.random() < 0.5
     this.office = new Office(site, this.random)
   }
 
   get devices() { return this.play.devices.filter(({ sdk }) => sdk !== 'plain') }
 
   async begin() {
+    await this.play.keepOnly(device => this.#isObserved(device))
     await this.office.open(this.play.users)
     await changeAfterWelcome(this.office)
     this.#flood = await this.office.group('flood', [this.office.bob])
@@ -68,9 +71,10 @@ export class Trial {
   /** A restore has ended all tokens and sessions. */
   async signInAgain() {
     this.office.expectations = []
+    for (const { gate } of this.devices) gate.allowSessions()
     await this.office.close()
     await Promise.all([this.office.logInAgain(), this.play.signInAgain()])
-    this.#countSessions()
+    await this.#keepSessions()
   }
 
   /**
@@ -119,7 +123,7 @@ export class Trial {
     await pause(SETTLING)
     await Promise.all(this.devices.map(device => this.#watch(device)))
     await pause(SETTLING)
-    this.#countSessions()
+    await this.#keepSessions()
   }
 
   #watch(device) { return repeat(() => device.ask({ op: 'watch', ...this.#screens[device.name] })) }
@@ -130,7 +134,16 @@ export class Trial {
     }))
   }
 
-  #countSessions() { for (const device of this.devices) device.sessions = device.gate.sessions }
+  /** Most changes concern Bob. Ann and Cy keep one device each, which saves a third of the work. */
+  #isObserved({ name, sdk, wanted, options }) {
+    if (name === 'bob') return sdk !== 'python' || options.onlyWatches
+    return wanted === ((name === 'ann') === this.#annUsesSwift ? 'swift' : 'javascript')
+  }
+
+  #keepSessions() {
+    const unsettled = () => this.devices.filter(({ gate }) => !gate.keepSession())
+    return until(() => Promise.resolve(unsettled().map(({ label }) => `${label} has no lasting session`)))
+  }
 
   #agree(twins, deadline, { asks = false } = {}) {
     let pairs = this.devices.map((device, index) => ({ device, twin: twins[index] }))
@@ -145,7 +158,7 @@ export class Trial {
   }
 
   async #differences({ device, twin }, asks) {
-    const { name, sdk, options, gate, sessions } = device
+    const { name, sdk, options, gate } = device
     const [{ wrongEvents = [], ...kept }, { wrongEvents: _, ...fresh }] =
       await Promise.all([device, twin].map(each => each.ask({ op: 'snapshot', asks })))
     device.lastOfTwin = fresh
@@ -155,7 +168,7 @@ export class Trial {
     const found = snapshotDifferences(sdk, withoutLeftGroups(kept, fresh), withoutLeftGroups(fresh))
       .filter(difference => !isExcepted(difference, { ...screen, hidden }, options))
     return [
-      ...(gate.sessions > sessions ? ['its session has ended, and the next may have repaired it'] : []),
+      ...(gate.hasSession ? [] : ['its session has ended']),
       ...missingProperties(sdk, fresh),
       ...new Set(wrongEvents),
       ...sentencesOf(found, 'on a new device'),
