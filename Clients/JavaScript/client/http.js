@@ -124,11 +124,12 @@ export class Http {
     /** @type {Record<string, string>} */
     const headers = token ? { authorization: `Bearer ${token}` } : {}
     if (body) headers['content-type'] = 'application/json'
+    /** @type {RequestInit} */
+    const init = { method, headers, body: body && toJSON(body) }
     // Older nodes let caches keep a response, and serve it to the next user. A browser gets the option, because CORS
     // forbids the header. React Native has no CORS, and would only add the time to the URL for the option.
-    if (isReactNative) headers['cache-control'] = 'no-store'
-    /** @type {RequestInit} */
-    const init = { method, headers, body: body && toJSON(body), ...(!isReactNative && { cache: 'no-store' }) }
+    if (method === 'GET' && isReactNative) headers['cache-control'] = 'no-store'
+    else if (method === 'GET') init.cache = 'no-store'
     return this.#read(node, this.requests.send(node, spare, { path: `/api${path}`, init, cancel }))
   }
 
