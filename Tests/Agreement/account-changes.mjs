@@ -45,12 +45,19 @@ async function providersUser(o, name) {
   return person
 }
 
-/** These are played again after a restore, when devices may hold newer revisions of the same profiles. */
+/**
+ * These are made first, while a frozen node still counts as a leader. They are made again after a restore, when devices
+ * may hold newer revisions of the same profiles.
+ */
 export const PROFILE_CHANGES = {
   'Bob changes his name': o => () => o.bob.call('PUT /api/me', { name: o.text('Bob'), about: o.text() }),
   'Ann sets a status': o => () => o.ann.call('PUT /api/me', { status: { emoji: '🌴', text: o.text() } }),
   'Dee gets a photo': o => async () => o.dee.call('PUT /api/me', { avatar: `upload:${await o.upload(o.dee)}` }),
   'a back end renames Cy': o => () => o.backEnd.call(`PUT /api/server/users/${o.cy.id}`, { name: o.text('Cy') }),
+  'renamed': ofContact((o, person) => person.call('PUT /api/me', { name: o.text('Name') })),
+  'away': ofContact((o, person) => person.call('PUT /api/me', { status: { text: o.text() } })),
+  'made a guest': ofContact((o, { id }) => o.ann.call(`PUT /api/team/people/${id}`, { guest: true })),
+  'made a bot': ofContact((o, { id }) => o.operator.call(`PUT /admin/users/${id}/bot`, { bot: true })),
 }
 
 export const ACCOUNT_CHANGES = {
@@ -100,9 +107,6 @@ export const ACCOUNT_CHANGES = {
     ])
   },
 
-  'renamed': ofColleague((o, person) => person.call('PUT /api/me', { name: o.text('Name'), status: { text: 'Away' } })),
-  'made a guest': ofColleague((o, { id }) => o.ann.call(`PUT /api/team/people/${id}`, { guest: true })),
-  'made a bot': ofColleague((o, { id }) => o.operator.call(`PUT /admin/users/${id}/bot`, { bot: true })),
   'disabled by an admin': ofColleague((o, { id }) => o.ann.call(`PUT /api/team/people/${id}`, { disabled: true })),
   'disabled': ofContact((o, { id }) => o.operator.call(`POST /admin/users/${id}/disable`), each => each.connect()),
   'enabled': async (o, name) => {

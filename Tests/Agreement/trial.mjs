@@ -10,6 +10,9 @@ import { screenOf } from './screens.mjs'
 import { sentencesOf, snapshotDifferences } from './snapshots.mjs'
 import { changeAfterWelcome } from './welcome.mjs'
 
+/** For so many milliseconds, the changes of profiles have the nodes to themselves. */
+const HEAD_START = 200
+
 /** Makes the changes of one seed around the devices of its history, and compares each of those with a new device. */
 export class Trial {
   /** The longest time that the devices took to agree, in milliseconds. */
@@ -45,12 +48,12 @@ export class Trial {
     return this.#prepare(Object.keys(CHANGES).filter(name => name in PROFILE_CHANGES || this.random() < 0.15))
   }
 
-  /** Makes the `share` of the remaining changes. Most begin at once, and the others within `spread` milliseconds. */
+  /** Makes the `share` of the remaining changes, which begin at random within `spread` milliseconds. */
   async change({ share = 1, spread = 1_000 } = {}) {
     const changes = this.#prepared.splice(0, Math.ceil(share * this.#prepared.length))
     this.play.note(`changes: ${changes.map(({ name }) => name).join(', ')}`)
     await settled(changes.map(async ({ name, change, delay }) => {
-      await pause(delay ** 3 * spread)
+      if (!(name in PROFILE_CHANGES)) await pause(HEAD_START + delay ** 2 * spread)
       await change().catch(error => Promise.reject(new Error(`"${name}" has failed: ${error.message}`)))
     }))
   }

@@ -1,13 +1,14 @@
-const ATTEMPTS = 4
+const PEOPLE = 10
 
 /**
  * Promotes people right after the `welcome` of their first session. The client may have loaded its account by then, so
- * the session must be told. The gap lasts milliseconds, so this does not run beside the other changes.
+ * the session must be told. A node announces sessions that follow each other closely to the leaders in one
+ * batch, which leaves the widest gap.
  * @param {import('./office.mjs').Office} office
  */
 export async function changeAfterWelcome(office) {
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const person = await office.outsider('newcomer')
+  const people = await Promise.all(Array.from({ length: PEOPLE }, () => office.outsider('newcomer')))
+  for (const person of people) {
     const socket = await person.connect('state')
     await office.operator.call(`PUT /admin/users/${person.id}/role`, { role: 'admin' })
     const isTold = () => person.frames.some(({ op }) => op === 'user') || socket.readyState !== socket.OPEN
