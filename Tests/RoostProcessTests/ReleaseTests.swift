@@ -335,13 +335,17 @@ extension ProcessCluster {
 
 extension JSON {
     /// What is missing or different in a newer answer. New fields are allowed, and so is a new `state` of a list, which
-    /// a restored cluster must not share with the former one. A conversation's revision rises with each new leader.
+    /// a restored cluster must not share with the former one. A conversation's revision rises with each new leader, and a
+    /// user's with a restore.
     /// Whether a user with quiet hours is `quiet` depends on the time of day, so `checkQuietHours` checks that.
     fileprivate func losses(in newer: JSON, at path: String) -> [String] {
         switch (self, newer) {
         case (.object(let fields), .object):
             fields.filter { $0.key != "state" || fields["conversations"] == nil }
-                .filter { $0 != "revision" || fields["last_seq"] == nil || newer[$0].int ?? 0 < $1.int ?? 0 }
+                .filter {
+                    $0 != "revision" || fields["last_seq"] ?? fields["user_id"] == nil
+                        || newer[$0].int ?? 0 < $1.int ?? 0
+                }
                 .filter { $0.key != "quiet" || self["quiet_hours"] == .null }
                 .flatMap { $1.losses(in: newer[$0], at: "\(path).\($0)") }
         case (.array(let old), .array(let new)) where old.count == new.count:

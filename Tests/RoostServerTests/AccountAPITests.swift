@@ -212,6 +212,22 @@ import Testing
         }
     }
 
+    /// A token that a disabled account does not revoke is newer than what the node knows of that account.
+    @Test(arguments: [(true, true, "disabled"), (true, false, nil), (false, true, nil)])
+    func onlyADisabledAccountGivesAReason(isDisabled: Bool, isRevoked: Bool, reason: String?) async throws {
+        try await TestServer.run { server in
+            let bob = try await server.user("bob")
+            server.node.state.withLockedValue {
+                $0.accounts[bob.id]?.disabled = isDisabled
+                if isRevoked { $0.accounts[bob.id]?.revocations.revokeAll() }
+                $0.wall += 2_000_000
+            }
+            let response = try await server.connect().call("GET", "/api/me", token: bob.token)
+            #expect(response.status == 401 && response.code == "unauthorized")
+            #expect(response.object["reason"] as? String == reason)
+        }
+    }
+
     @Test func theLastKnownAccountAdmitsOnlyCallsThatRead() async throws {
         try await TestServer.run { server in
             let (alice, bob) = (try await server.user("alice"), try await server.user("bob"))

@@ -108,7 +108,7 @@ import Testing
             let bob = try await server.user("bob")
             func expect(
                 _ close: Int, _ code: String, retryAfter: Int? = nil, of user: UserID, _ token: String = "",
-                query: String = "?device_id=d"
+                query: String = "?device_id=d", reason: String? = nil
             ) async throws {
                 let connection = try await server.connect()
                 let offer = "roost.v1" + (token.isEmpty ? "" : ", \(token)")
@@ -121,6 +121,7 @@ import Testing
                 #expect(error["op"] as? String == "error" && error["code"] as? String == code, "\(text)")
                 #expect(error["retryable"] as? Bool == (retryAfter != nil))
                 #expect(error["retry_after_ms"] as? Int == retryAfter)
+                #expect(error["reason"] as? String == reason)
                 let end = try await connection.frame()
                 #expect(end.closeCode == close)
                 #expect(String(decoding: end.payload.dropFirst(2), as: UTF8.self) == error["detail"] as? String)
@@ -131,11 +132,13 @@ import Testing
             try await expect(4403, "forbidden", of: bob.id, alice.token)
             try await expect(4400, "missing_field", of: alice.id, alice.token, query: "")
             for (refusal, close, code, retryAfter) in [
-                (SessionRefusal.disabled, 4401, "unauthorized", nil), (.draining, 1013, "draining", 1_000),
+                (SessionRefusal.disabled, 4401, "unauthorized", nil), (.noAccount, 4401, "unauthorized", nil),
+                (.revoked, 4401, "unauthorized", nil), (.draining, 1013, "draining", 1_000),
                 (.tooMany(afterMilliseconds: 12_001), 1013, "busy", 13_000),
             ] as [(SessionRefusal, Int, String, Int?)] {
                 server.node.state.withLockedValue { $0.refusal = refusal }
-                try await expect(close, code, retryAfter: retryAfter, of: alice.id, alice.token)
+                let reason = refusal == .disabled ? "disabled" : nil
+                try await expect(close, code, retryAfter: retryAfter, of: alice.id, alice.token, reason: reason)
             }
         }
     }

@@ -192,6 +192,32 @@ private final class Office {
         try office.expectUpToDate()
     }
 
+    @Test func aMarkThatMovesBySendingIsTold() throws {
+        let office = try Office()
+        let frames = try office.record("receipts")
+        office.device.session?.acknowledges = false
+        try office.world.write(in: office.group, by: "dan")
+        office.world.run(3_000)
+        let marks: [JSONBody] = frames().flatMap { $0["marks"] ?? [] }
+        #expect(marks.contains { $0["user_id"] == office.dan && $0["read"] == 5 })
+    }
+
+    @Test func aChangeOfLeaderEndsNoSession() throws {
+        let office = try Office(features: ["lean"])
+        let world = office.world
+        for node in [2, 3, 2].map(world.node) {
+            world.cluster.kill(node)
+            world.run(3_000)
+            try world.write(in: office.group, by: "ada", "cyd")
+            try world.cluster.start(node)
+            for _ in 0..<30 {
+                try world.write(in: office.group, by: "ada")
+                world.run(500)
+            }
+        }
+        #expect(office.device.sessions.count == 1)
+    }
+
     @Test func leavingIsToldOnce() throws {
         let office = try Office()
         let frames = try office.record("conversation")

@@ -97,6 +97,8 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
             return .rejected(.unknownKey)
         }
         state.resident[IncomingHook.self].delete(hook, into: &output)
+        // The hook's account is no member, so no touch reaches this conversation.
+        state.news.note(MemberChange(user: hook.user, part: .profile), in: [conversation], at: state.appliedIndex)
         return .done
     }
 }

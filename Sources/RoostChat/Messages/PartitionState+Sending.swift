@@ -216,9 +216,13 @@ extension PartitionState {
         guard seq > 0 else { return }
         let conversation = conversations[position].id
         conversations.reading(position) { $0.announceThreadCounts(to: sender, into: &output) }
-        if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
-            output.changes.append(
-                .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))
-        }
+        let former = conversations[position].readMark(of: sender)
+        guard conversations[position].cursors.advance(user: sender, device: .reader, to: seq) else { return }
+        output.changes.append(
+            .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))
+        // A mark that passes only the sender's own message changes nobody's ticks.
+        guard former < min(seq, conversations[position].lastSeq - 1) else { return }
+        journal.noteMarks(in: conversation)
+        output.readBySending.append((conversation, sender))
     }
 }

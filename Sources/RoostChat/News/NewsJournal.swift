@@ -46,8 +46,9 @@ struct NewsJournal: Sendable {
 
     mutating func note(_ change: MemberChange, in conversations: [ConversationID], at index: UInt64) {
         guard !conversations.isEmpty else { return }
+        let all = Set(conversations).union(members[change] ?? []).sorted()
         // A change takes as much memory as eight ids of conversations.
-        members.note(change, conversations.sorted(), weight: 8 + conversations.count, at: index)
+        members.note(change, all, weight: 8 + all.count, at: index)
     }
 }
 

@@ -24,6 +24,8 @@ struct RecentChanges<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         latest = index
     }
 
+    subscript(key: Key) -> Value? { changes[key]?.value }
+
     mutating func note(_ key: Key, _ value: Value, weight added: Int = 1, at index: UInt64) {
         weight += added - (changes.removeValue(forKey: key)?.weight ?? 0)
         changes[key] = Change(index: index, key: key, value: value, weight: added)

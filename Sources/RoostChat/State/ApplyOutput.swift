@@ -12,6 +12,8 @@ package struct ApplyOutput: Sendable {
     package var committed: [CommittedMessage] = []
     /// Cursors were advanced by acknowledgements or read marks, not just by sending.
     package var hasReceipts = false
+    /// These members have read earlier messages by sending one.
+    var readBySending: [(conversation: ConversationID, user: UserID)] = []
     /// Conversations whose members or name changed, and the users to notify.
     package var news: [(conversation: ConversationID, users: [UserID])] = []
     /// Members whose counts of unread replies may have changed.
@@ -48,6 +50,7 @@ package struct ApplyOutput: Sendable {
         results.removeAll(keepingCapacity: true)
         committed.removeAll(keepingCapacity: true)
         hasReceipts = false
+        readBySending.removeAll(keepingCapacity: true)
         news = []
         threadNews = []
         aboveMarks = []

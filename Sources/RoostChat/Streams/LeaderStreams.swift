@@ -22,6 +22,7 @@ package struct LeaderStreams: Sendable {
     private var fanOuts = StepQueue<ConversationID, FanOut>()
     private var broadcasts = StepQueue<Broadcast.Subject, Broadcast>()
     private var typing = TypingTable()
+    private var senders: SendersMarks?
     var answers = AnswerRelay()
     /// In bytes: the longest that an answer may grow.
     let maxContent: Int
@@ -48,16 +49,23 @@ package struct LeaderStreams: Sendable {
         guard !output.subscriptions.isEmpty else { return fanOuts.removeAll() }
         deliver(applied.committed, state, &cursors, into: &output)
         if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
+        for (conversation, user) in applied.readBySending {
+            if senders == nil { senders = SendersMarks(firstIndex: applied.results.first?.index ?? 1, now: now) }
+            senders?.moved[conversation, default: []].insert(user)
+        }
         output.tellChanged(after: applied, state)
         output.tellOutdated(after: applied, state)
         pause(now: now, after: output)
     }
 
+    /// The receipts of all entries up to this one have been told.
+    package var toldIndex: UInt64 { senders.map { $0.firstIndex - 1 } ?? .max }
+
     // MARK: Steps
 
     /// When `step` is to be called.
     package var nextStep: UInt64? {
-        let due = min(fanOuts.due ?? .max, broadcasts.due ?? .max, answers.due ?? .max)
+        let due = min(fanOuts.due ?? .max, broadcasts.due ?? .max, answers.due ?? .max, senders?.due ?? .max)
         return due == .max ? nil : due
     }
 
@@ -66,6 +74,9 @@ package struct LeaderStreams: Sendable {
     ) {
         if let conversation = fanOuts.next(now: now) { continueFanOut(conversation, state, &cursors, into: &output) }
         if now >= answers.due ?? .max { beatAnswers(state, now: now, into: &output) }
+        if now >= senders?.due ?? .max, let moved = senders.take()?.moved {
+            tellReceipts(of: moved, state, into: &output)
+        }
         if let subject = broadcasts.next(now: now) { continueBroadcast(subject, state, now: now, into: &output) }
         pause(now: now, after: output)
     }
@@ -176,7 +187,16 @@ package struct LeaderStreams: Sendable {
             }
             if cursor.device == .reader { tellOwnDevices(of: cursor, state, into: &output) }
         }
+        tellReceipts(of: moved, state, into: &output)
+    }
+
+    private mutating func tellReceipts(
+        of moved: OrderedDictionary<ConversationID, Set<UserID>>, _ state: PartitionState,
+        into output: inout StreamOutput
+    ) {
         for (conversation, users) in moved {
+            senders?.moved[conversation]?.subtract(users)
+            guard !users.isEmpty else { continue }
             if state.isLarge(conversation) {
                 broadcast(.receipts, in: conversation)
                 continue
@@ -203,6 +223,18 @@ package struct LeaderStreams: Sendable {
         if known.contains(where: { $0 != .reader && $0 != listener.device }) {
             output.describe(mark.conversation, toStatelessSessionsOf: [mark.user])
         }
+    }
+}
+
+/// The read marks that have moved by sending. They wait for a second, so that a lively chat costs no frame for each message.
+private struct SendersMarks: Sendable {
+    let firstIndex: UInt64
+    let due: UInt64
+    var moved: OrderedDictionary<ConversationID, Set<UserID>> = [:]
+
+    init(firstIndex: UInt64, now: UInt64) {
+        self.firstIndex = firstIndex
+        due = now + 1_000_000_000
     }
 }
 

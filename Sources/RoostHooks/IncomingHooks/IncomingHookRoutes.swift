@@ -76,10 +76,16 @@ struct IncomingHookRoutes: FeaturePart {
 
     private func end(_ request: Request, by user: UserID) async throws -> Response {
         let id: InviteID = try request.id("hook")
+        let conversation: ConversationID = try request.id("id")
+        // The account comes first, because the end of the hook has the members' sessions look it up.
+        if (try? await node.ask(IncomingHooksRead(of: conversation, for: user)))?.contains(where: { $0.id == id })
+            == true
+        {
+            await node.disableAccount(ofRevoked: id)
+        }
         try await node.apply(
-            EndHookCommand(id, in: request.id("id"), by: user),
+            EndHookCommand(id, in: conversation, by: user),
             explaining: [.unknownKey: Problem(.notFound, "unknown_hook", "this conversation has no such hook")])
-        await node.disableAccount(ofRevoked: id)
         return .object { $0.field("status", "deleted") }
     }
 }

@@ -60,7 +60,9 @@ extension Partition {
         }
     }
 
-    private var toldIndex: UInt64 { inPlace(&state) { news.members.toldIndex($0) } }
+    private var toldIndex: UInt64 {
+        min(inPlace(&streams) { $0.toldIndex }, inPlace(&state) { news.members.toldIndex($0) })
+    }
 
     /// Call it before a stream's status. It keeps what would be repeated after a fault short, even if there is no news.
     func sendToldIndex(to target: NodeID) {

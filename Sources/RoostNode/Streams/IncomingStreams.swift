@@ -52,7 +52,7 @@ final class IncomingStreams: NodePart {
     private var silences: [Int]
     /// By partition: when its stream was last known to have no gap.
     private var wholeAt: [UInt64]
-    /// By partition: the last `NewsBatch.toldIndex` that has arrived, and the one at `wholeAt`.
+    /// By partition: the highest `NewsBatch.toldIndex` that has arrived, and the highest with no gap before it.
     private var toldIndexes: [(offered: UInt64, whole: UInt64)]
     /// The earliest time for the next request, and whether a timer is set for it.
     private var notBefore: UInt64 = 0
@@ -387,9 +387,9 @@ final class IncomingStreams: NodePart {
 
     func received(_ batch: NewsBatch, from node: NodeID) {
         let isAccepted = accepts(batch.partition, from: node, term: batch.term, position: batch.position)
-        if isAccepted, leader(of: batch.partition) == node {
-            toldIndexes[Int(batch.partition.value)].offered = batch.toldIndex
-        }
+        guard isAccepted, leader(of: batch.partition) == node else { return }
+        let index = Int(batch.partition.value)
+        toldIndexes[index].offered = max(batch.toldIndex, toldIndexes[index].offered)
     }
 
     func received(_ batch: DeliverBatch, from node: NodeID) {

@@ -17,7 +17,7 @@ extension AccountRecord {
 
 extension NodeService {
     /// Disables the bot that was made for a hook. An imported hook can post as another account, which stays as it is.
-    /// Errors are ignored, because the hook has ended and this changes only how its account is shown.
+    /// Errors are ignored, because the hook ends anyway and this changes only how its account is shown.
     package func disableAccount(ofRevoked hook: InviteID) async {
         guard let bot = UsernameRules.userID(of: IncomingHook.username(of: hook)) else { return }
         try? await changeAccount(of: bot, .disabled(true))
