@@ -124,7 +124,7 @@ import Testing
         try await cluster.backUp()
         for text in [secret, "old.example"] { #expect(try !ScriptedCluster.finds(text, in: cluster.place)) }
         let ring = try await cluster.restore().state.resident[Ring.self].rows.first
-        #expect(ring?.members.map(\.node) == ["a"] && ring?.speaks == 2)
+        #expect(ring?.members.map(\.node) == ["a"] && ring?.speaks == PeerFrameCodec.versions.upperBound)
     }
 
     @Test("Another cluster of the same name gets a full backup")

@@ -170,16 +170,22 @@ private final class Office {
         #expect(frames().count == 1)
     }
 
-    @Test(arguments: [false, true])
-    func onlyGuestsAreNotToldOfAFormerMember(isGuest: Bool) throws {
+    @Test(arguments: [false, true], [false, true])
+    func aFormerMemberIsToldOfWhereTheirMessagesCanBeRead(canBeRead: Bool, isPaused: Bool) throws {
         let office = try Office()
-        try office.apply(ChangeSecurityCommand(office.bob, .guest(isGuest)))
-        try office.world.change(office.group, by: "ada", .remove, "cyd")
-        office.world.run(3_000)
+        let world = office.world
+        try world.change(office.group, by: "ada", .remove, "cyd")
+        if !canBeRead {
+            try office.apply(SetMemberSettingsCommand(office.group, of: office.bob, clearedTo: .max))
+        }
+        world.run(3_000)
         let frames = try office.record("user")
+        if isPaused { world.cluster.pause(world.node(1)) }
         try office.change(office.cyd, .profile(ProfileChange(name: "Сид")))
-        office.world.run(5_000)
-        #expect(frames().map { ($0["user"] as JSONBody?)?["name"] } == (isGuest ? [] : ["Сид"]))
+        world.run(8_000)
+        if isPaused { world.cluster.resume(world.node(1)) }
+        world.run(10_000)
+        #expect(frames().map { ($0["user"] as JSONBody?)?["name"] } == (canBeRead ? ["Сид"] : []))
     }
 
     @Test func revealedReceiptsAreTold() throws {

@@ -50,15 +50,15 @@ package struct MemberAnnouncer: Sendable {
         if current?.conversations.isEmpty == true { current = nil }
         var told: Set<UserID> = [step.user]
         var sessions = 0
-        let isMember = { state.isMember(step.user, of: $0) }
-        let conversations = step.conversations.filter { !state.isLarge($0) }
-        // Whoever still shares a conversation with the user is told so first, because guests hear of no former member.
-        for id in conversations.filter(isMember) + conversations.filter({ !isMember($0) }) {
+        for id in step.conversations where !state.isLarge(id) {
             let members = state.members(of: id)
             switch step.change.part {
             case .profile:
-                let listeners = output.listeners(members.filter { told.insert($0).inserted })
-                output.tell(listeners, .profile(step.user, isFormerMember: !isMember(id)), in: id)
+                let viewers = members.filter { !output.subscriptions.subscribers(of: $0).isEmpty }.filter { viewer in
+                    state.viewing(id, as: nil) { $0.shows(step.user, after: $0.historyStart(for: viewer)) } == true
+                }
+                let listeners = output.listeners(viewers.filter { told.insert($0).inserted })
+                output.tell(listeners, .profile(step.user), in: id)
                 sessions += listeners.count
             case .receipts:
                 let listeners = output.listeners(members)
@@ -71,4 +71,12 @@ package struct MemberAnnouncer: Sendable {
 
     /// The rest is over. A step that was not taken comes again.
     package mutating func resume() { isBusy = false }
+}
+
+extension ConversationState {
+    /// Whether a member whose history begins after the seq is told of the user's profile. Guests may see no more than this.
+    /// A user who never was a member has posted through a hook.
+    func shows(_ user: UserID, after seq: UInt64) -> Bool {
+        wasMember(user, after: seq) || !members.isCurrentOrFormer(user)
+    }
 }

@@ -56,14 +56,16 @@ extension PartitionState {
     private func missedProfiles(of session: SubscribedSession, after index: UInt64) -> [SessionNews] {
         let changes = news.members.after(index).filter { $0.key.part == .profile && $0.key.user != session.user }
         guard !changes.isEmpty else { return [] }
-        var own: Set<ConversationID> = []
-        forEachConversation(of: session.user) { if $0.members.isCurrent(session.user) { own.insert($0.id) } }
+        var starts: [ConversationID: UInt64] = [:]
+        forEachConversation(of: session.user) {
+            if $0.members.isCurrent(session.user) { starts[$0.id] = $0.historyStart(for: session.user) }
+        }
         return changes.compactMap { change in
-            let shared = change.value.filter(own.contains)
-            guard let first = shared.first else { return nil }
             let user = change.key.user
-            let isMember = shared.contains { viewing($0, as: user) { $0.members.isCurrent(user) } == true }
-            return SessionNews(.profile(user, isFormerMember: !isMember), in: first, for: [session.slot])
+            let shared = change.value.first { id in
+                starts[id].flatMap { start in viewing(id, as: user) { $0.shows(user, after: start) } } == true
+            }
+            return shared.map { SessionNews(.profile(user), in: $0, for: [session.slot]) }
         }
     }
 

@@ -43,7 +43,7 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
         /// For sessions with `features=state`: their copy of something is out of date, and no event will say so.
         case outdated(Outdated)
         /// A member has a new profile. The session's node looks it up.
-        case profile(UserID, isFormerMember: Bool)
+        case profile(UserID)
         /// The session may lack some members' marks. Its node looks them up.
         case receipts(needsFocus: Bool)
         /// The leader cannot say what the session has missed, so the client must begin a new one.
@@ -121,7 +121,7 @@ extension SessionNews.Kind: WireValue {
         case .aboutAnswer(let text): buffer.write(Tag.aboutAnswer, text)
         case .lacks(let seq, let offset): buffer.write(Tag.lacks, seq, offset)
         case .outdated(let what): buffer.write(Tag.outdated, what)
-        case .profile(let user, let isFormerMember): buffer.write(Tag.profile, user, isFormerMember)
+        case .profile(let user): buffer.write(Tag.profile, user)
         case .receipts(let needsFocus): buffer.write(Tag.receipts, needsFocus)
         case .everything: buffer.write(Tag.everything)
         }
@@ -136,7 +136,7 @@ extension SessionNews.Kind: WireValue {
         case .aboutAnswer: self = .aboutAnswer(try buffer.read())
         case .lacks: self = try .lacks(seq: buffer.read(), offset: buffer.read())
         case .outdated: self = .outdated(try buffer.read())
-        case .profile: self = try .profile(buffer.read(), isFormerMember: buffer.read())
+        case .profile: self = .profile(try buffer.read())
         case .receipts: self = .receipts(needsFocus: try buffer.read())
         case .everything: self = .everything
         }

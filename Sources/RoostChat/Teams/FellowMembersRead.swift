@@ -23,13 +23,21 @@ package struct FellowMembersRead: Sendable, Equatable, DeclaredRead, WireRecord 
                 guard let shared = replica.state.position(of: id).map({ replica.state.conversations[$0] }) else {
                     continue
                 }
-                let start = shared.history(for: guest, after: 0).first?.after ?? shared.lastSeq
+                let start = shared.historyStart(for: guest)
                 strangers.subtract(replica.state.hooks(of: id).map(\.user))
-                strangers = strangers.filter { user in
-                    !shared.members.ranges(of: user).contains { $0.through ?? .max > start }
-                }
+                strangers = strangers.filter { !shared.wasMember($0, after: start) }
             }
             return .answer(among.filter { !strangers.contains($0) })
         }
+    }
+}
+
+extension ConversationState {
+    /// The user can read nothing at or below this seq.
+    func historyStart(for user: UserID) -> UInt64 { history(for: user, after: 0).first?.after ?? lastSeq }
+
+    /// Whether the user is a member, or was one at some time after the seq.
+    func wasMember(_ user: UserID, after seq: UInt64) -> Bool {
+        members.ranges(of: user).contains { $0.through ?? .max > seq }
     }
 }

@@ -57,7 +57,7 @@ extension Device {
         case .aboutAnswer(let text): if socket.isWritable { write(text) }
         case .changed: describe(conversation)
         case .outdated(let outdated): if wantsState { note(outdated, in: conversation) }
-        case .profile(let user, let isFormerMember): refresh(.profile(user, isFormerMember: isFormerMember))
+        case .profile(let user): refresh(.profile(user))
         case .receipts(let needsFocus): if !needsFocus || focus == conversation { refresh(.receipts(conversation)) }
         case .everything: endOutdatedSession()
         }

@@ -89,7 +89,7 @@ extension Device {
     /// Every partition in which two people meet tells of a new profile, but the client is told once. The user's own comes
     /// again unchanged to say that their account has changed.
     private func write(_ text: ByteBuffer, as part: ShownPart) {
-        if case .profile(let other, _) = part, other != user.id, !recentFrames.insert(text) { return }
+        if case .profile(let other) = part, other != user.id, !recentFrames.insert(text) { return }
         write(text)
     }
 }

@@ -8,7 +8,7 @@ enum ShownPart: Sendable, Hashable {
     case conversation(ConversationID)
     case receipts(ConversationID)
     /// The profile of the session's own user also stands for their account.
-    case profile(UserID, isFormerMember: Bool = false)
+    case profile(UserID)
     case team
 }
 

@@ -44,38 +44,16 @@ final class Refresher: NodeFeature {
             }
             refresher.beginRound(part)
         }
+        let deadline = now + Self.patience
         switch part {
         case .receipts(let id): leaders.ask(ReceiptFramesRead(of: id, for: viewers), deadline: deadline, done)
-        case .profile(let user, let isFormerMember): readProfile(of: user, isFormerMember, for: viewers, done)
+        case .profile(let user):
+            // Unlike a `PeopleRead`, this read proves that the leader is still in office.
+            leaders.ask(AccountRead(user), deadline: deadline) { [context] result in
+                let person = result.map { $0.map { Person($0).current(at: context.clusterTime) } }
+                done(person.map { $0.map { [ViewedFrame(UserFrame($0).text, for: viewers)] } ?? [] })
+            }
         case .conversation, .team: done(.success([]))
-        }
-    }
-
-    private var deadline: UInt64 { now + Self.patience }
-
-    /// It reads the account, because only that read proves that the leader is still in office.
-    private func readProfile(
-        of user: UserID, _ isFormerMember: Bool, for viewers: [UserID],
-        _ done: @escaping @Sendable (Result<[ViewedFrame], Rejection>) -> Void
-    ) {
-        let answered = callback { (refresher, result: Result<AccountRecord?, Rejection>) in
-            guard case .success(let account?) = result else { return done(result.map { _ in [] }) }
-            let text = UserFrame(Person(account).current(at: refresher.context.clusterTime)).text
-            guard isFormerMember, !account.isDeleted else { return done(.success([ViewedFrame(text, for: viewers)])) }
-            refresher.leaveOutGuests(viewers) { done($0.map { [ViewedFrame(text, for: $0)] }) }
-        }
-        leaders.ask(AccountRead(user), deadline: deadline, answered)
-    }
-
-    /// A guest may see only the profiles of present members.
-    private func leaveOutGuests(_ users: [UserID], _ done: @escaping @Sendable (Result<[UserID], Rejection>) -> Void) {
-        let reads = Dictionary(grouping: users, by: context.partition).sorted { $0.key < $1.key }.map {
-            (home: $0.key, read: PeopleRead($0.value))
-        }
-        leaders.callEach(reads.map { ($0.home, .read($0.read.request)) }, deadline: deadline) { outcomes in
-            let people = zip(reads, outcomes).compactMap { try? $0.read.result($1.answer).get() }
-            guard people.count == reads.count else { return done(.failure(.unavailable)) }
-            done(.success(people.joined().filter { !$0.isGuest }.map(\.user)))
         }
     }
 }

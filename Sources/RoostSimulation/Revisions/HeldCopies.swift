@@ -113,8 +113,8 @@ package struct HeldCopies: Sendable {
                 guard let held = copy(of: seq, in: id), held != right else { return nil }
                 return "\(id): holds \(held), not \(right)"
             }
-            guard row(of: id) != loaded.row else { return wrong }
-            return wrong + ["\(id): shows \(row(of: id) as Any), not \(loaded.row as Any)"]
+            guard row(of: id) != fresh.row(of: id) else { return wrong }
+            return wrong + ["\(id): shows \(row(of: id) as Any), not \(fresh.row(of: id) as Any)"]
         }
     }
 }
