@@ -32,7 +32,8 @@ function remote(name, requests, replies) {
     const { resolve, reject } = waiting.get(id)
     waiting.delete(id)
     if (code) reject(Object.assign(new Error(`${name}: ${code}: ${detail}`), { code }))
-    else resolve(result)
+    // The Swift driver writes its snapshots as text.
+    else resolve(result?.json ? JSON.parse(result.json) : result)
   }).on('close', () => {
     console.error(`the ${name} driver has ended`)
     process.exit(1)

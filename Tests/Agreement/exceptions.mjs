@@ -5,16 +5,20 @@ const isTick = path => /\.(state|delivery)$/.test(path)
 const isIn = (chats, path) => chats.some(id => path.includes(id))
 
 /**
- * @param screen what the device has open. `hidden` has the conversations in which a member hides receipts, and
- *   `unfocused` the groups other than the one in focus
+ * @param screen what the device has open. `unfocused` has the groups other than the one in focus
+ * @param office knows who hides receipts. Bob is the one who removes a device
  */
-export function isExcepted({ path, value, other }, { chats, hidden, unfocused }, { lean }) {
-  const wasSeenBeforeHidden = isIn(hidden, path) &&
-    ((isTick(path) && value === 'read' && other === 'delivered') || (/members\.[^.]+\.read_seq$/.test(path) && !other))
+export function isExcepted({ path, value, other }, { user, chats, members, unfocused }, office, { lean }) {
+  const hidden = chats.filter(id => office.hidingReceipts.some(hider => members[id].includes(hider)))
+  const isReadMark = (isTick(path) && value === 'read' && other === 'delivered') ||
+    (/members\.[^.]+\.read_seq$/.test(path) && !other)
+  const wasSeenBeforeHidden = isReadMark && (office.hidingReceipts.includes(user) || isIn(hidden, path))
+  const wasOfRemovedDevice = new RegExp(`members\\.${office.bob.id}\\.(delivered_seq$|missed\\.)`).test(path) &&
+    (other === undefined || value > other)
   // A lean session asks for the members of the open chats, and for the ticks of last messages and the chat in focus.
   const isOtherTick = isTick(path) && isIn(unfocused, path) && !path.includes('.lastMessage.')
   const isUnloadedMember = /\.members\.[^.]+$/.test(path) && !(value && other) && !isIn(chats, path)
-  return wasSeenBeforeHidden || (lean && (isOtherTick || isUnloadedMember))
+  return wasSeenBeforeHidden || wasOfRemovedDevice || (lean && (isOtherTick || isUnloadedMember))
 }
 
 /** A device keeps a group that its user has left, but the nodes do not list it to a new one. Its messages count. */

@@ -15,7 +15,7 @@ export async function screenOf(user, hall, flood) {
   const members = Object.fromEntries(conversations.map(each => [each.id, each.members.map(({ user_id }) => user_id)]))
   const watched = [hall, ...idsOf(conversations.filter(({ type }) => type === 'direct'))]
   return {
-    chats, roots, members, people: [...new Set(watched.flatMap(id => members[id]))], skipped: [flood],
+    user: user.id, chats, roots, members, people: [...new Set(watched.flatMap(id => members[id]))], skipped: [flood],
     unfocused: idsOf(conversations.filter(({ id, type }) => id !== hall && ['group', 'channel'].includes(type))),
   }
 }

@@ -165,11 +165,8 @@ export class Trial {
     const [{ wrongEvents = [], ...kept }, { wrongEvents: _, ...fresh }] =
       await Promise.all([device, twin].map(each => each.ask({ op: 'snapshot', asks })))
     device.lastOfTwin = fresh
-    const hiders = this.office.hidingReceipts
-    const screen = this.#screens[name]
-    const hidden = screen.chats.filter(id => hiders.some(hider => screen.members[id].includes(hider)))
     const found = snapshotDifferences(sdk, withoutLeftGroups(kept, fresh), withoutLeftGroups(fresh))
-      .filter(difference => !isExcepted(difference, { ...screen, hidden }, options))
+      .filter(difference => !isExcepted(difference, this.#screens[name], this.office, options))
     return [
       ...(gate.hasSession ? [] : ['its session has ended']),
       ...missingProperties(sdk, fresh),

@@ -5,6 +5,7 @@ import RoostModel
 /// Does what `Tests/Agreement/compare.mjs` asks for on devices that run the Swift SDK.
 @MainActor final class AgreementDriver {
     private let directory: String
+    private let json = ReflectedJSON()
     private var devices: [String: (messenger: Messenger, start: Step)] = [:]
     private var lists: [String: LiveThreadList] = [:]
     private var screens: [String: AgreementScreen] = [:]
@@ -45,7 +46,9 @@ import RoostModel
             try await eventually("\(name) is online") { messenger.status == .online }
         case "watch":
             screens[name] = try await AgreementScreen(messenger, chats: step.ids("chats"), roots: step.fields["roots"])
-        case "snapshot": return screens[name]?.snapshot(followed: lists[name]) ?? .null
+        case "snapshot":
+            let screen: AgreementScreen = try screens[name].orThrow("\(name) watches nothing")
+            return .object(["json": .string(try screen.snapshot(followed: lists[name], using: json))])
         case "pending": return .integer(Int64(messenger.pending))
         case "show": return await show(step, on: messenger, isMainLine: start.flag("threads"))
         case "block": try await messenger.block(UserID(step["other"]).orThrow("no user"), step.flag("on"))
