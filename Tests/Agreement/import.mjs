@@ -48,7 +48,11 @@ function comparable(value, messages, chat) {
     if (id in messages) return [root ? `${id} ${rank(root, id)}` : id, comparable(part, messages, id)]
     if (SEQS.test(key) && typeof part === 'number') return [key, rank(part)]
     if (key === 'key') return [key, part.replace(/(?<=\/)\d+$/, seq => rank(seq))]
-    if (key === 'missed') return [key, part.map(({ from, to }) => [rank(from - 1), rank(to)]).filter(([a, b]) => a < b)]
+    if (key === 'missed') {
+      // Nodes list these ranges only as far as the member has received, and an import knows that only from the reading.
+      const ranges = part.map(({ from, to }) => [rank(from - 1), rank(Math.min(to, value.read_seq))])
+      return [key, ranges.filter(([after, through]) => after < through)]
+    }
     return [key, comparable(part, messages, own)]
   }))
 }

@@ -77,6 +77,8 @@ export class Trial {
     for (const { gate } of this.devices) gate.allowSessions()
     await this.office.close()
     await Promise.all([this.office.logInAgain(), this.play.signInAgain()])
+    // A dial that an SDK has given up may still replace its session.
+    await pause(2 * SETTLING)
     await this.#keepSessions()
   }
 
