@@ -20,7 +20,7 @@ package final class NewsClient: @unchecked Sendable {
     /// The conversations and seqs for which `notice` frames have come.
     package private(set) var notices: [ConversationID: Set<UInt64>] = [:]
     private let cluster: SimulationCluster
-    /// The number of each subject's latest load, for as long as that has not succeeded.
+    /// The number of the first load since a subject last changed, until that or a later one has succeeded.
     private var loading: [Subject: UInt64] = [:]
     private var loads: UInt64 = 0
 
@@ -45,18 +45,22 @@ package final class NewsClient: @unchecked Sendable {
         }
     }
 
-    /// Asks the session's node until it answers, or a newer load has begun.
     private func load(_ subject: Subject) {
+        loading[subject] = loads + 1
+        ask(for: subject, since: loads + 1)
+    }
+
+    /// Asks the session's node until it answers, or the subject has changed again. A slow answer counts too.
+    private func ask(for subject: Subject, since first: UInt64) {
         loads += 1
         let number = loads
-        loading[subject] = number
         cluster.executor.schedule(after: 2_000_000_000) { [weak self] in
-            if self?.loading[subject] == number { self?.load(subject) }
+            if self?.loading[subject] == first { self?.ask(for: subject, since: first) }
         }
         guard let node = device.home, cluster.running[node] != nil else { return }
         cluster.ask(node, reader(of: subject)) { [weak self] loaded in
             guard let self, let loaded else { return }
-            if loading[subject] == number { loading[subject] = nil }
+            if loading[subject] == first { loading[subject] = nil }
             Self.keep(loaded, of: subject, number: number, in: &facts)
         }
     }
