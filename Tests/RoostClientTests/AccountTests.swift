@@ -149,11 +149,18 @@ import Testing
 
     @Test(arguments: [true, false]) func aPresenceThatIsNoLongerWatchedIsUnknown(isRefused: Bool) {
         var state = ChatState(me: .everybody)
-        state.watched = isRefused ? [Self.ann] : []
+        let users = isRefused ? [Self.ann] : []
         _ = state.take(.presence(UserPresence(user: Self.ann, status: .online)))
-        _ = state.take(.subscribed(refused: isRefused ? [Self.ann] : []))
+        _ = state.take(.subscribed(users, refused: users))
         if isRefused { _ = state.take(.presence(UserPresence(user: Self.ann, status: .offline(lastSeen: nil)))) }
         #expect(state.person(Self.ann).presence == nil)
+    }
+
+    @Test func theAnswerToAnOlderSubscriptionEndsNoPresence() {
+        var journal = SessionJournal()
+        let late = SubscribedFrame(id: MachineHarness.id(1))
+        journal.add(late.text, [.received(.subscribed(late))], watched: PresenceSubscription())
+        #expect(journal.items.isEmpty)
     }
 
     @Test func aReplacedNameLeavesTheEarlierEventsAsItLeavesHistory() async throws {
@@ -190,7 +197,7 @@ import Testing
     @Test func aJournalTellsWhoIsQuiet() {
         let frame = ByteBuffer(string: #"{"op":"presence","user_id":"\#(Self.ann)","status":"online","quiet":true}"#)
         var journal = SessionJournal()
-        journal.add(frame, ConnectionMachine.Event.all(in: frame))
+        journal.add(frame, ConnectionMachine.Event.all(in: frame), watched: PresenceSubscription())
         var state = ChatState(me: Self.ann)
         for item in journal.items { _ = state.take(item) }
         #expect(state.person(Self.ann).isQuiet)

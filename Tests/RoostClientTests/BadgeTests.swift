@@ -40,6 +40,15 @@ import Testing
         #expect(state.summary(of: id)?.badge == 1)
     }
 
+    @Test func aMessageThatCrossedTheUsersOwnCanStillBeRead() {
+        var state = makeState()
+        state.receive(message(7, from: bob))
+        state.receive(message(8, from: me))
+        #expect(state.see(id, upTo: nil) == 8)
+        state.receive(message(9, from: me))
+        #expect(state.see(id, upTo: nil) == nil)
+    }
+
     @Test func expiryAndReadingLowerItWithoutAConnection() {
         var mention = message(6, from: bob)
         (mention.mentions, mention.expiresAt) = (["all"], 10)

@@ -56,7 +56,7 @@ function withMember(known, own) {
  */
 export function withMessage(conversation, message, me) {
   const { seq, sent_at, sender_id, thread, call, agent, scheduled, deleted } = message
-  const { last_seq, active_at = 0, unread = 0, total_unread: total, own_read: own } = conversation
+  const { last_seq, read_seq = 0, active_at = 0, unread = 0, total_unread: total, own_read: own } = conversation
   if (seq <= last_seq) return withCopy(conversation, message)
   if (thread || call || agent || scheduled || deleted) return { ...conversation, last_seq: seq }
   const more = sender_id === me ? -unread : 1
@@ -65,6 +65,7 @@ export function withMessage(conversation, message, me) {
     unread: unread + more,
     ...(total !== undefined && { total_unread: total + more }),
     ...(sender_id === me && { read_seq: seq, ...withFewerMentions(conversation, 0) }),
+    ...(sender_id === me && Math.max(read_seq, own?.seq ?? 0) < seq - 1 && { presumed_read: seq }),
     ...(own?.unread !== undefined && { own_read: { ...own, unread: own.unread + 1 } }),
   }
 }
@@ -109,7 +110,7 @@ export function expired(conversation, now) {
 export function withoutSeqs(known) {
   const conversation = without(known, [
     'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'read_by_all', 'delivered_to_all', 'deleted',
-    ...SPARSE_FIELDS,
+    'presumed_read', ...SPARSE_FIELDS,
   ])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }

@@ -130,7 +130,10 @@ export class Core {
     checkOpen()
     // Without a connection there may be no token now: what is stored is shown all the same.
     const token = await this.account.token().catch(() => undefined)
-    if (token === null) throw new RoostError('unauthorized', 'nobody is signed in')
+    if (token === null) {
+      this.identity.askAfterAccount().catch(() => {})
+      throw new RoostError('unauthorized', 'nobody is signed in')
+    }
     checkOpen()
     try {
       if (token) await this.identity.adopt(token)

@@ -77,6 +77,17 @@ export class Identity {
     await this.#erasing
   }
 
+  /** The account may have been disabled since its stored token ended, and only that token can find this out. */
+  async askAfterAccount() {
+    const { buffer, http } = this.#core
+    const token = await buffer.get('account', 'refused')
+    const isStored = async () => token === (await buffer.get('account', 'token'))
+    if (!token || !await isStored()) return
+    const reason = await http.get('/me', {}, { token }).then(() => undefined, error => error.reason)
+    // Somebody may have signed in meanwhile.
+    if (reason && await isStored()) this.erase(reason)
+  }
+
   /** @param {import('../client').AccountEnd} reason */
   erase(reason) {
     // A store that fails is emptied as soon as it works again, and `storageError` says so meanwhile.

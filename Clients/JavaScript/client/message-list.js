@@ -26,6 +26,7 @@ export class MessageList extends Live {
   #loaded = null
   #typing
   #members
+  #owner
   /** What was unread when it was opened: behind the first, up to the second. */
   #unread = [Infinity, 0]
   /** A thread's root may be another message since a restore. Replies then become plain messages. */
@@ -37,6 +38,7 @@ export class MessageList extends Live {
     this.id = id
     this.key = root ? `${id}/${root}` : id
     this.#core = core
+    this.#owner = core.state.me
     this.#timeline = root ? core.state.timeline(id).thread(root) : core.state.timeline(id)
     this.#history = new History(core, id, this.#timeline)
     this.#typing = new Typing(core, id)
@@ -131,11 +133,21 @@ export class MessageList extends Live {
   /** @param {string | import('../client').Draft} message */
   send(message) {
     this.#typing.sent()
-    return this.#done(send(this.#core, this.id, this.#here(typeof message === 'string' ? { text: message } : message)))
+    const draft = this.#here(typeof message === 'string' ? { text: message } : message)
+    return this.#done(this.#refusal() ?? send(this.#core, this.id, draft))
   }
 
   /** @param {import('../client').Pieces} pieces @param {import('../client').StreamOptions} [options] */
-  stream(pieces, options = {}) { return this.#done(stream(this.#core, this.id, pieces, this.#here(options))) }
+  stream(pieces, options = {}) {
+    return this.#done(this.#refusal() ?? stream(this.#core, this.id, pieces, this.#here(options)))
+  }
+
+  /** What was typed into one user's chat must not go out under the name of the next user. */
+  #refusal() {
+    const { me } = this.#core.state
+    if (!me || !this.#owner || me === this.#owner) return undefined
+    return Promise.reject(new RoostError('closed', 'this chat belongs to a user who has signed out'))
+  }
 
   /** @template {{ thread?: number | null }} Draft @param {Draft} draft */
   #here(draft) {
@@ -203,7 +215,7 @@ export class MessageList extends Live {
 
   /** @param {string} op @param {Record<string, any>} fields @param {Message} target */
   #perform(op, fields, target) {
-    return this.#done(this.#core.operations.change(op, this.id, target, fields), target)
+    return this.#done(this.#refusal() ?? this.#core.operations.change(op, this.id, target, fields), target)
   }
 
   /**

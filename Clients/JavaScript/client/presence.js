@@ -20,6 +20,8 @@ export class Watcher {
   /** @type {string | null} */
   #focus = null
   #watched = ''
+  /** The id of the last subscription. */
+  #id = ''
   /** @type {string[]} those whom one may not see before they have written */
   #refused = []
 
@@ -38,12 +40,13 @@ export class Watcher {
 
   /**
    * Adds to `subscribed` whose presence it keeps up to date. The `offline` frame that ends a refused user's presence is
-   * dropped, because that is unknown now.
+   * dropped, because that is unknown now. So is the answer to an older subscription.
    * @param {import('./wire').Frame} frame @returns {import('./wire').Frame[]}
    */
   pass(frame) {
     if (frame.op === 'presence' && frame.status !== 'online' && this.#refused.includes(frame.user_id)) return []
     if (frame.op !== 'subscribed') return [frame]
+    if (frame.id && frame.id !== this.#id) return []
     this.#refused = frame.refused ?? []
     return [{ ...frame, watched: this.#watched.split(',').filter(user => !this.#refused.includes(user)) }]
   }
@@ -60,6 +63,7 @@ export class Watcher {
     if (users.join() === this.#watched) return
     this.#watched = users.join()
     this.#refused = []
-    this.say({ op: 'subscribe', id: newId(), presence: users })
+    this.#id = newId()
+    this.say({ op: 'subscribe', id: this.#id, presence: users })
   }
 }

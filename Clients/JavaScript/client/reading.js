@@ -43,7 +43,7 @@ export function seeing(state, id, wanted, unread) {
     each.seq > Math.max(read_seq, own.seq) && each.seq <= seen)?.seq
   const seq = held_by ? held_by - 1 : seen
   // Where replies stand among the messages, a mark that the main line has passed may still read some.
-  const floor = !state.hasThreads && known.thread_unread ? 0 : read_seq
+  const floor = (!state.hasThreads && known.thread_unread) || known.presumed_read === read_seq ? 0 : read_seq
   if (seq <= Math.max(floor, own.seq) && seen <= Math.max(floor, own.seen)) return undefined
   return { seq, seen, held_by, unread: seen === wanted ? unread : own.unread }
 }

@@ -147,7 +147,8 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
     #learn(told, asked) {
       const [core, { id, seq }] = [this.#core, this]
       const given = /** @type {import('./wire').MessageRecord} */ (told.root)
-      if (this.hasLostRoot && given.id !== this.#rootId) return this.close()
+      // A root that the user cannot read is no other message either.
+      if (this.hasLostRoot && !told.root.unavailable && given.id !== this.#rootId) return this.close()
       this.#rootId = given.id
       this.hasLostRoot = false
       // The text of the root is kept in the timeline alone, where deletions reach it.

@@ -175,6 +175,8 @@ export interface ConversationRecord {
   notify?: NotifyLevel | null
   scheduled?: { waiting: number; failed: number; changed_at: number }
   own_read?: OwnRead
+  /** Ours: the `read_seq` that the user's own message has set while earlier ones were unread. A node may not agree. */
+  presumed_read?: number
   /** Ours: the read marks of threads that no node may have yet, by root. */
   thread_marks?: Record<string, number>
   last_message?: MessageRecord | null

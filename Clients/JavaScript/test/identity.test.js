@@ -17,7 +17,7 @@ async function application(context) {
   cluster.conversation('both', [ann.id, bob.id])
   cluster.conversation('private', [ann.id])
   const store = { name: `identity-${++stores}`, ...memoryStore() }
-  const app = { cluster, ann, bob, user: ann, requests: [], respond: () => null }
+  const app = { cluster, store, ann, bob, user: ann, requests: [], respond: () => null }
   const world = cluster.world({
     locks: new Locks(),
     fetch(url, init) {
@@ -25,8 +25,9 @@ async function application(context) {
       return app.respond(new URL(url).pathname, init) ?? cluster.fetch(url, init)
     },
   })
-  app.newTab = () => {
-    const tab = new Roost({ ...ann.options, getToken: () => app.user.options.getToken(), store, events: true }, world)
+  app.newTab = options => {
+    const getToken = () => app.user.options.getToken()
+    const tab = new Roost({ ...ann.options, getToken, store, events: true, ...options }, world)
     context.after(() => tab.close())
     return tab
   }
@@ -105,6 +106,17 @@ suite('when another user signs in to the application', { timeout: 30_000 }, () =
     await assertIsBobs(app, app.roost)
   })
 
+  test('a chat of the former one sends nothing under the new name', async context => {
+    const app = await application(context)
+    const chat = await app.roost.open('both')
+    app.user = app.bob
+    app.tell({ op: 'token_expiring', expires_in_ms: 60_000 })
+    await assertIsBobs(app, app.roost)
+    for (const call of [chat.send('hello'), chat.stream(['hello']), chat.pin({ id: 'any', seq: 1 })]) {
+      await assert.rejects(call, { code: 'closed' })
+    }
+  })
+
   test('the renewal of a token notices it', async context => {
     const app = await application(context)
     app.user = app.bob
@@ -174,6 +186,19 @@ suite('when a node refuses a token', { timeout: 30_000 }, () => {
       })
     }
   }
+
+  test('nothing is kept if the account is disabled after its stored token has ended', async context => {
+    const app = await application(context)
+    await app.roost.close()
+    const token = app.ann.options.getToken()
+    await app.store.write([['account', 'token', token], ['account', 'refused', token]])
+    app.respond = () => refusal('disabled')
+    const tab = app.newTab({ getToken: undefined })
+    const hasEnded = new Promise(resolve => tab.on('signedOut', reason => reason && resolve(reason)))
+    await assert.rejects(tab.connect(), { code: 'unauthorized' })
+    assert.equal(await hasEnded, 'disabled')
+    assert.deepEqual(await app.stored(), [])
+  })
 
   test('of another, disabled account, the stored user keeps everything', async context => {
     const app = await application(context)
@@ -252,7 +277,21 @@ suite('a connected client', { timeout: 30_000 }, () => {
     assert.equal(await told({ op: 'subscribed', refused: [bob.id] }, presence('offline')), null)
     assert.equal(await told({ op: 'subscribed' }, presence('offline')), false)
     await roost.open('private')
+    assert.equal(await told({ op: 'subscribed', id: 'an older one' }), false)
     assert.equal(await told({ op: 'subscribed' }), null)
+  })
+
+  test('reads a message that has crossed the own one of the user', async context => {
+    const { roost, ann, bob, cluster } = await application(context)
+    const chat = await roost.open('both')
+    const { log, reads } = cluster.conversations.get('both')
+    const message = { op: 'message', conversation_id: 'both', sent_at: 1, type: 'text', content: 'hello' }
+    log.push({ ...message, id: 'a', seq: 1, sender_id: bob.id }, { ...message, id: 'b', seq: 2, sender_id: ann.id })
+    for (const session of cluster.sessions) session.catchUp()
+    await until(chat, ({ messages }) => messages.length === 2)
+    chat.markRead()
+    await chat.send('The node answers this after it has taken the mark.')
+    assert.equal(reads.get(ann.id), 2)
   })
 
   test('lists conversations that were active at the same time as every other device does', async context => {

@@ -50,6 +50,14 @@ class ConversationNews:
         self.is_news(ConversationChanged(copy), "")
         return self._rises(("fetched", copy.id), copy.revision)
 
+    def hands_over(self, copy: Conversation) -> bool:
+        """Whether this copy differs from the last that the application was given. Several frames may lead to one."""
+        return self._differs(("given", copy.id), (copy, copy.revision))
+
+    def restored(self) -> None:
+        """Revisions begin anew. A copy that was fetched from the restored cluster may have been given already."""
+        self._known = {key: value for key, value in self._known.items() if key[0] == "given"}
+
     def is_overtaken(self, told: Conversation) -> bool:
         return 0 < told.revision <= self._known.get(("fetched", told.id), 0)
 

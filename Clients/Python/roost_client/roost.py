@@ -229,7 +229,8 @@ class Roost:
                     if is_end:
                         self._endings.handled(event)
             elif isinstance(event, ConversationChanged):
-                if conversation := await self._whole(event.conversation):
+                conversation = await self._whole(event.conversation)
+                if conversation and self._news.hands_over(conversation):
                     yield ConversationChanged(conversation.of_client(self.stream))
             elif not isinstance(event, UserChanged) or await self._is_no_repetition(event):
                 yield event
@@ -537,7 +538,7 @@ class Roost:
                 self._store.forget_handled()
                 self._deliveries.forget()
                 self._marks.seen.clear()
-                self._news = ConversationNews()
+                self._news.restored()
             case "welcome":
                 self._keep_bookmark()
                 self._store.set("cluster", frame.get("cluster_id", ""))

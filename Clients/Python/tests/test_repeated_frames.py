@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from roost_client import Event, StatusChanged, Typing, connect
+from roost_client import Conversation, Event, StatusChanged, Typing, connect
+from roost_client.conversation_news import ConversationNews
 
 from .fake_node import FakeSession, fake_node
 from .test_fake_node import token
@@ -83,6 +84,14 @@ def test_a_fetched_copy_stands_for_the_frames_that_it_has_overtaken() -> None:
             assert await count_events(events, session, conversation(lost)) == 0
 
     asyncio.run(test())
+
+
+def test_a_copy_that_was_fetched_from_a_restored_cluster_comes_once() -> None:
+    news, copy = ConversationNews(), Conversation.of(GROUP)
+    assert news.hands_over(copy)
+    news.restored()
+    assert not news.hands_over(copy)
+    assert news.hands_over(Conversation.of(GROUP | {"revision": 1}))
 
 
 def test_the_own_profile_gives_an_event_for_each_change_that_it_does_not_show() -> None:

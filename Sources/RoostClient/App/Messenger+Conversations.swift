@@ -196,7 +196,6 @@ extension Messenger {
             .sorted()
         guard users != link.watched else { return }
         link.watched = users
-        state.watched = Set(users)
         await link.session?.watch(users)
     }
 }

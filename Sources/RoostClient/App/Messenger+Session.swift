@@ -307,9 +307,10 @@ extension ChatState {
         case .frame(let text): try? receive(frame: text)
         case .features(let names): offersState = names.contains("state")
         case .notice, .accountEnded: break
-        case .subscribed(let users):
-            refusedUsers = Set(users)
-            let current = presence.filter { watched.contains($0.key) && !refusedUsers.contains($0.key) }
+        case .subscribed(let users, let refused):
+            refusedUsers = Set(refused)
+            let watched: Set<UserID> = Set(users).subtracting(refused)
+            let current = presence.filter { watched.contains($0.key) }
             if current.count != presence.count { effects.changed.formUnion(conversations.keys) }
             presence = current
         // This frame only ends a presence that the user may no longer see, so that is unknown now.

@@ -31,6 +31,7 @@ extension ConversationRecord {
         (lastMessage, activeAt) = (message, max(activeAt ?? 0, message.sentAt))
         let inThreads: Int = unreadOnlyInThreads
         if message.sender == me {
+            if shownReadSeq < message.seq - 1 { presumedReadSeq = message.seq }
             (readSeq, unread) = (message.seq, 0)
             lowerMentions(to: 0)
             forgetMarkIfReached()
@@ -58,7 +59,8 @@ extension ChatState {
     /// answer that is still being written, whose end must still count as news.
     mutating func see(_ id: ConversationID, upTo seq: UInt64?) -> UInt64? {
         guard let known = conversations[id], !known.hasLeft else { return nil }
-        let (seen, before): (UInt64, UInt64) = (max(seq ?? known.lastSeq, known.seenTo), known.shownReadSeq)
+        let seen: UInt64 = max(seq ?? known.lastSeq, known.seenTo)
+        let before: UInt64 = known.readSeq == known.presumedReadSeq ? known.ownMark?.seq ?? 0 : known.shownReadSeq
         guard seen > before else { return nil }
         let held: [MessageRecord] = (timelines[id]?.messages ?? []) + [known.lastMessage].compactMap { $0 }
         let open: MessageRecord? = held.first {

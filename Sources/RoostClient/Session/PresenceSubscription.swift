@@ -5,9 +5,9 @@ internal import RoostProtocol
 /// The users whom a session watches. Resubscribes after each reconnect and after temporary errors. Times are in
 /// milliseconds.
 struct PresenceSubscription: Sendable {
-    private var users: [UserID] = []
+    private(set) var users: [UserID] = []
     /// The id of the last subscription sent.
-    private var id: MessageID?
+    private(set) var id: MessageID?
     /// When to write it again.
     private(set) var retryAt: UInt64?
     private var refusals = 0

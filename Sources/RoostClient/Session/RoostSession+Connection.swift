@@ -67,7 +67,7 @@ extension RoostSession {
             for event in events { machine.receive(event, now: time, into: &actions) }
             guard journal != nil else { continue }
             if cluster != nil, cluster != machine.inbox.clusterID { journal?.forgetSeqs() }
-            journal?.add(frame, events)
+            journal?.add(frame, events, watched: machine.watched)
             // Answers and notices keep their place among the frames.
             perform(actions)
             actions = []

@@ -11,8 +11,8 @@ struct SessionJournal: Sendable {
         case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
-        /// A node watches the users of the last subscription, except these.
-        case subscribed(refused: [UserID])
+        /// A node has answered the last subscription. It watches these users, except those whom it has refused.
+        case subscribed([UserID], refused: [UserID])
         case accountEnded(AccountEnd)
         /// With the frame of the operation.
         case answer(MessageID, ByteBuffer?, Result<Accepted, RoostError>)
@@ -38,12 +38,13 @@ struct SessionJournal: Sendable {
     /// Of a welcome among `items`.
     var nodes: [String]?
 
-    mutating func add(_ frame: ByteBuffer, _ events: [ConnectionMachine.Event]) {
+    mutating func add(_ frame: ByteBuffer, _ events: [ConnectionMachine.Event], watched: PresenceSubscription) {
         switch events.last {
         case .received(.welcome(let welcome))?:
             nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
             items.append(.features(welcome.features))
-        case .received(.subscribed(let frame))?: items.append(.subscribed(refused: frame.refused))
+        case .received(.subscribed(let frame))?:
+            if frame.id == watched.id { items.append(.subscribed(watched.users, refused: frame.refused)) }
         case .received(.presence(let news))?:
             items.append(.presence(UserPresence(user: news.user, status: news.status, isQuiet: news.isQuiet)))
         case .received(.message)?, .received(.signal)?, .received(.conversation)?, .received(.skipped)?,

@@ -36,8 +36,7 @@ struct ChatState: Sendable {
     private(set) var pending: [PendingRecord] = []
     private(set) var people: [UserID: PersonRecord] = [:]
     var presence: [UserID: UserPresence] = [:]
-    /// The users of the last presence subscription, and those of them whom a node has refused.
-    var watched: Set<UserID> = []
+    /// The users of the last presence subscription whom a node has refused.
     var refusedUsers: Set<UserID> = []
     var typing: [ConversationID: [UserID]] = [:]
     /// Whom the user has blocked, once a node has told it.

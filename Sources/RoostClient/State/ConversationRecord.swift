@@ -80,6 +80,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var ownMark: OwnReadMark?
     /// How far the user has read, also where the read mark had to stay behind.
     @OrZero var seenTo: UInt64 = 0
+    /// The `readSeq` that the user's own message has set while earlier ones were unread. A node may not agree.
+    var presumedReadSeq: UInt64?
     var threadMarks: [WaitingMark]?
     /// The unread messages that the device knows to expire.
     var expiring: [ExpiringMessage]?

@@ -85,6 +85,8 @@ public final class LiveThread: Identifiable {
         let told: ThreadRecord = try await messenger.call { client, token throws(RoostError) in
             try await client.threadStatus(id.seq, in: chat.id, following: following, token)
         }
+        // A root that the user cannot read is no other message either, so the thread outlasts a restore.
+        if told.root == nil, call == calls { rootID = nil }
         messenger.change {
             if call == calls { $0.receive(told) } else { $0.effects.threadNews.insert(chat.id) }
         }

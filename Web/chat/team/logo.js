@@ -16,7 +16,7 @@ export function logoPicker() {
   const choose = element('button', { type: 'button', onclick: pick }, t('Choose a logo'))
   const remove = element('button', { type: 'button', onclick: () => attempt(save(null), 'team') }, t('Remove'))
   draw()
-  return element('div', { className: 'logo-picker' }, picture, choose, remove)
+  return Object.assign(element('div', { className: 'logo-picker' }, picture, choose, remove), { draw })
 
   function draw() {
     picture.src = currentTeam()?.logo ?? 'icon.svg'

@@ -2,6 +2,7 @@ import { ask } from '../ask.js'
 import { field, option } from '../dialogs/dialog.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { keepCurrent } from '../keep-current.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
@@ -22,6 +23,22 @@ async function save(change) {
 }
 
 /**
+ * Shows what other admins change while `place` is open, so that nobody saves an old value over theirs.
+ * @template {HTMLElement} Place
+ * @param {Place} place @param {(settings: import('/client.js').TeamSettings) => void} show @returns {Place}
+ */
+function following(place, show) {
+  keepCurrent('team', async function load() {
+    const before = saving
+    await before
+    const settings = await roost.team.settings()
+    // A change that was made here meanwhile is newer than the response.
+    return saving === before ? show(settings) : load()
+  }, place)
+  return place
+}
+
+/**
  * A checkbox that saves itself. It goes back if `change` fails or resolves to false.
  * @param {string} label @param {boolean} checked @param {(isOn: boolean) => Promise<unknown>} change
  */
@@ -33,7 +50,10 @@ function setting(label, checked, change, detail = '') {
       else made.control.checked = checked
     })
   } }, detail)
-  return made
+  return Object.assign(made, { show(/** @type {boolean} */ isOn) {
+    checked = isOn
+    made.control.checked = isOn
+  } })
 }
 
 export async function nameAndLogo() {
@@ -42,7 +62,16 @@ export async function nameAndLogo() {
   const name = field(t('Name'), {
     name: 'name', value: settings.name, required: true, pattern: '.*\\S.*', maxLength: 64, autocomplete: 'off',
   })
-  return step([logoPicker(), name], t('Save'), values => save({ name: values.name.trim() }), 'team')
+  const logo = logoPicker()
+  const input = /** @type {HTMLInputElement} */ (name.control)
+  let shown = settings.name
+  return following(step([logo, name], t('Save'), values => save({ name: values.name.trim() }), 'team'), told => {
+    // A name that is being typed stays.
+    if (input.value.trim() === shown) input.value = told.name
+    shown = told.name
+    learnTeam(told)
+    logo.draw()
+  })
 }
 
 export async function access() {
@@ -53,11 +82,15 @@ export async function access() {
     return save({ registration: isOn ? 'open' : 'closed' })
   }, registrationLocked ? t('Whoever runs this server has closed registration.') : warning)
   open.control.disabled = registrationLocked
-  return element('div', {}, open,
-    setting(t('Members can invite'), membersInvite, isOn => save({ membersInvite: isOn }),
-      t('Everybody but guests can make links that create an account.')),
-    setting(t('Require a second factor'), requireTotp, isOn => save({ requireTotp: isOn }),
-      t('Whoever has none must set one up when they next sign in with a password.')))
+  const invite = setting(t('Members can invite'), membersInvite, isOn => save({ membersInvite: isOn }),
+    t('Everybody but guests can make links that create an account.'))
+  const totp = setting(t('Require a second factor'), requireTotp, isOn => save({ requireTotp: isOn }),
+    t('Whoever has none must set one up when they next sign in with a password.'))
+  return following(element('div', {}, open, invite, totp), told => {
+    open.show(told.registration === 'open')
+    invite.show(told.membersInvite)
+    totp.show(told.requireTotp)
+  })
 }
 
 export async function defaultGroups() {
@@ -67,9 +100,10 @@ export async function defaultGroups() {
     groups.set(id, name ?? t('A private group'))
   }))
   const hint = groups.size ? t('New colleagues join these groups. Guests do not.') : t('Create a group first.')
-  return element('div', {}, element('small', {}, hint),
-    ...[...groups].map(([id, name]) =>
-      setting(name, chosen.includes(id), async isOn => save(await withDefaultGroup(id, isOn)))))
+  const boxes = new Map([...groups].map(([id, name]) =>
+    [id, setting(name, chosen.includes(id), async isOn => save(await withDefaultGroup(id, isOn)))]))
+  return following(element('div', {}, element('small', {}, hint), ...boxes.values()),
+    told => boxes.forEach((box, id) => box.show(told.defaultGroups.includes(id))))
 }
 
 /**

@@ -123,6 +123,23 @@ suite('a team in the chat', { skip }, () => {
     await page.see('.team-bar', 'Manage team')
   })
 
+  test('the open Team page shows what is changed elsewhere', async () => {
+    await ann.login('ann', PASSWORD, { code: recoveryCodes[1] })
+    await page.click('.team-bar button', 'Manage team')
+    await page.click('summary', 'Name and logo')
+    await page.see('dialog [name=name]')
+    await ann.team.update({ name: 'Фирма' })
+    await page.until(() => $('dialog [name=name]').value === 'Фирма')
+    await page.click('summary', 'Sign-up and security')
+    await page.see('.option', 'Members can invite')
+    const { membersInvite } = await ann.team.settings()
+    for (const isOn of [!membersInvite, membersInvite]) {
+      await ann.team.update({ membersInvite: isOn })
+      await page.until(isOn => $$('.option input')[1].checked === isOn, isOn)
+    }
+    await closeDialogs()
+  })
+
   test('the Team page changes people and settings', async () => {
     await page.click('.team-bar button', 'Manage team')
     await page.click('summary', 'Sign-up and security')
