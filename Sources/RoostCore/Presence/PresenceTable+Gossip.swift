@@ -106,7 +106,7 @@ extension PresenceTable {
         let outcome = parts[index].apply(from: from, to: to, changes: changes) { old, change in
             if !change.online {
                 gone.append(change.entry)
-                if tells, let old { actions.append(.disappeared(old, node: node)) }
+                if tells { actions.append(old.map { .disappeared($0, node: node) } ?? .visited(change.entry.user)) }
             } else if tells, old != change.entry {
                 actions.append(.appeared(change.entry, node: node))
             }

@@ -45,6 +45,8 @@ package struct PresenceTable: Sendable {
         /// A device is connected at another node, visible; also where its session there was replaced by a newer one.
         case appeared(PresenceEntry, node: NodeID)
         case disappeared(PresenceEntry, node: NodeID)
+        /// A device has come and gone between two messages, so only its last time online has changed.
+        case visited(UserID)
         /// A node's whole part was hidden, shown or replaced by a new epoch. Its entries get no `appeared` or
         /// `disappeared`.
         case partChanged(NodeID)

@@ -208,6 +208,7 @@ final class Gossip: NodePart {
                 }
                 report { $0.watchers.reread() }
             case .disappeared(let entry, _): report { $0.watchers.changed(entry.user, isGone: true) }
+            case .visited(let user): report { $0.watchers.visited(user) }
             }
         }
         schedulePresenceFlush()

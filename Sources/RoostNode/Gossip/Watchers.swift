@@ -60,6 +60,12 @@ final class Watchers: NodePart {
         scheduleTelling()
     }
 
+    /// A device of the user was connected too briefly for this node to see it.
+    func visited(_ user: UserID) {
+        watch.doubtLastSeen(of: user)
+        scheduleTelling()
+    }
+
     /// A node came or went.
     func reread() {
         watch.manyGone(now: now)

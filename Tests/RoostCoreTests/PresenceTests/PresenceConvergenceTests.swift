@@ -37,6 +37,7 @@ private struct PresenceModel {
                 if mirrors[index][node]?.removeValue(forKey: key) == nil {
                     failures.append("\(entry) disappeared, and was not there")
                 }
+            case .visited: break
             case .partChanged(let node):
                 let devices = tables[index].devices(on: node)
                 mirrors[index][node] = Dictionary(uniqueKeysWithValues: devices.map { (key($0), $0) })

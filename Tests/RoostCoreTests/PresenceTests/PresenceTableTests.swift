@@ -102,6 +102,15 @@ struct PresenceTableTests {
         #expect(pair.a.lastOnline(user: presenceUser(1), device: presenceEntry(1).device) == 9)
     }
 
+    @Test("a delta tells of a device that has come and gone")
+    func visit() {
+        var pair = Pair()
+        pair.a.announce(presenceEntry(1), now: 0)
+        pair.a.withdraw(user: presenceUser(1), device: presenceEntry(1).device, session: SessionID(1), at: 77, now: 0)
+        pair.deliver(pair.a.flush())
+        #expect(pair.takeTold() == [.visited(presenceUser(1))])
+    }
+
     @Test("deltas tell what appeared, was replaced, and disappeared")
     func deltas() {
         var pair = Pair()
