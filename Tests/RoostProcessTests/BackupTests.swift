@@ -122,6 +122,7 @@ extension ProcessSuite {
                     #""content":"regrettable""#, #""op":"delete","seq":1"#, #""content":"regrettable too""#,
                     #""op":"edit","seq":3,"type":"text","content":"early""#, #""op":"react","seq":3,"emoji":["👍"]"#,
                     "\"content\":{\n\"n\":1.50},\"reply_to\":3",
+                    #""op":"edit","seq":3,"type":"text","content":"early, and edited last""#,
                 ] { try await old.say(fields, in: talk, by: eve) }
                 for (action, user) in [("remove", eve), ("add", bob)] {
                     let body = #"{"action":"\#(action)","user_ids":["\#(user.id)"]}"#

@@ -29,7 +29,7 @@ extension ProcessSuite {
             }
             let manifests: [Data] = try FileManager.default.subpathsOfDirectory(atPath: restored.directory + "/backup")
                 .compactMap { FileManager.default.contents(atPath: "\(restored.directory)/backup/\($0)") }
-            #expect(manifests.contains { $0.range(of: Data(#""format":5"#.utf8)) != nil })
+            #expect(manifests.contains { $0.range(of: Data(#""format":6"#.utf8)) != nil })
             try await restored.roost("restore", "--from", restored.directory + "/backup")
             try await restored.startAll()
             try await scene.expect(views, in: restored)
@@ -111,7 +111,12 @@ private struct Scene {
                 views.append([thread["root"]["id"], thread["unread"], thread["mentions"]])
             }
             views.append([try await cluster.get("conversations/\(talk)", as: user)["thread_unread"]])
-            views.append([try await cluster.get("conversations/\(talk)/messages/1/votes", as: user)])
+            let page: JSON = try await cluster.get("conversations/\(talk)/messages/1/votes", as: user)
+            // A restore raises the revisions of profiles.
+            let votes: [JSON] = page["votes"].array.map { vote in
+                if case .object(let fields) = vote { .object(fields.filter { $0.key != "revision" }) } else { vote }
+            }
+            views.append([page["next_cursor"]] + votes)
         }
         return views
     }

@@ -152,12 +152,15 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
             after: max(after, state.retention(of: conversation).floor), through: state.lastSeq(of: conversation))
         let ranges = reader.map { state.history(for: $0, of: conversation, after: after) } ?? [all]
         let queries = ranges.map { range in
-            MessageQuery(
+            var query = MessageQuery(
                 partition: replica.partition, conversation: conversation, wanted: .messages(for: reader),
                 at: replica.time, after: range.after, before: (range.through ?? 0) + 1, limit: 500,
                 maxBytes: archivePageBytes,
                 changesEnd: reader.map { state.changesEnd(for: $0, in: conversation) } ?? .max,
                 hidden: reader.map { state.hidden(by: $0, in: conversation) } ?? [])
+            // An import learns from the revision whether an edit was made before somebody left.
+            if reader == nil { query.maxRevision = replica.maxRevision }
+            return query
         }
         return .fromArchive(.messages(in: [conversation])) { store in
             var (found, room) = ([ArchivedMessage](), archivePageBytes)

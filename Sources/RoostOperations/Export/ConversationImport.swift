@@ -21,6 +21,8 @@ struct ConversationImport {
     private(set) var seqs: [UInt64: UInt64] = [:]
     /// The keys of `seqs` in ascending order, once all messages are sent.
     private var numbers: [UInt64] = []
+    /// For seqs of the file, the cluster's seq of the last edit that had been made by then.
+    private var edits: [(revision: Int128, seq: UInt64)] = []
     private var batch: [(send: SendCommand, place: Place)] = []
     private var time: Int64 = 0
     /// The numbers of the messages that lie above their senders' own read marks.
@@ -68,6 +70,8 @@ struct ConversationImport {
         for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }
         try await flush()
         numbers = seqs.keys.sorted()
+        edits.sort { $0.revision < $1.revision }
+        for index in edits.indices.dropFirst() { edits[index].seq = max(edits[index].seq, edits[index - 1].seq) }
         for part in lineExtensions { try await job.apply(part.commands(after: self), subject) }
         if job.role == .earlierPart {
             job.ends.withLockedValue { [id = plan.head.id, end] in $0[id] = end }
@@ -209,6 +213,7 @@ struct ConversationImport {
             let (isMessage, place) = (entry.send.change == nil, entry.place)
             if case .sent(_, let seq, let sentAt, _) = result {
                 if isMessage { seqs[place.number] = seq }
+                if case .edit? = entry.send.change?.kind, let revision = place.revision { edits.append((revision, seq)) }
                 if seq > end?.seq ?? .max { end = (seq, sentAt) }
             } else {
                 if isMessage { seqs[place.number] = nil }
@@ -228,15 +233,28 @@ struct ConversationImport {
         numbers[..<numbers.lowerBound { $0 <= number }].last.flatMap { seqs[$0] } ?? 0
     }
 
+    /// Where the member's view begins or ends after this message. A message whose edit lies beyond that shows as deleted, so
+    /// it takes in the edits that were made before.
+    private func edge(after number: UInt64, of given: MemberLine) -> UInt64 {
+        let edges = (given.memberships ?? []).flatMap { [$0.after, $0.through] } + [given.blockedAfter]
+        guard let edge = edges.compactMap({ $0 }).filter({ plan.number(ofMark: $0) == number }).min(),
+            let edit = edits[..<edits.lowerBound { $0.revision <= edge }].last
+        else { return seq(upTo: number) }
+        let next = numbers[numbers.lowerBound { $0 <= number }...].first.flatMap { seqs[$0] } ?? .max
+        return max(seq(upTo: number), min(edit.seq, next - 1))
+    }
+
     private func translatedMembers() -> [ArchivedMember] {
-        plan.members.map(\.member).map { old in
+        plan.members.map { entry in
+            let old = entry.member
             var new = old
+            let translate: (UInt64) -> UInt64 = { edge(after: $0, of: entry.given) }
             new.memberships = old.memberships.map {
-                .init(after: seq(upTo: $0.after), through: $0.through.map(seq(upTo:)))
+                .init(after: translate($0.after), through: $0.through.map(translate))
             }
             new.readSeq = seq(upTo: old.readSeq)
             new.settings.clearedTo = seq(upTo: old.settings.clearedTo)
-            new.settings.hiddenAbove = old.settings.hiddenAbove.map(seq(upTo:))
+            new.settings.hiddenAbove = old.settings.hiddenAbove.map(translate)
             new.settings.hidden = Set(old.settings.hidden.compactMap { seqs[$0] }).sorted()
             return new
         }

@@ -25,6 +25,8 @@ struct ConversationPlan: Sendable {
         var sender: UserID
         var sentAt: Int64
         var editedAt: Int64?
+        /// The file's seq of the message's last change, if it tells one.
+        var revision: Int128?
         var mentions: [UserID] = []
         var hasMarkings: Bool = false
         /// Set if the message is gone. It is imported only if others need it, without its text, and is deleted at once.

@@ -269,6 +269,11 @@ package struct ImportFile: Sendable {
         for (topic, text) in item.notes { report.note(topic, line: line, text) }
         (place.replyTo, place.root, place.mentions) = (given.replyTo, item.root, item.details.mentions)
         (place.editedAt, place.hasMarkings) = (message.state?.editedAt, !item.markings.isEmpty)
+        if place.editedAt != nil, let revision: UInt64 = try JSONBody(ByteBuffer(bytes: data[bytes]))["revision"],
+            Int128(revision) > given.seq ?? .max
+        {
+            place.revision = Int128(revision)
+        }
         return place
     }
 
