@@ -21,6 +21,13 @@ export function isExcepted({ path, value, other }, { user, chats, members, unfoc
   return wasSeenBeforeHidden || wasOfRemovedDevice || (lean && (isOtherTick || isUnloadedMember))
 }
 
+/** No frame tells of a member's mark that has passed only their own messages. Only Python shows marks as numbers. */
+export function isOverOwnMessages({ path, value, other }, fresh) {
+  const [, chat, member] = /^list\.([^.]+)\.members\.([^.]+)\.(?:delivered|read)_seq$/.exec(path) ?? []
+  const isPassed = ({ seq, sender_id }) => sender_id === member && value < seq && seq <= other
+  return Boolean(chat) && value < other && fresh.chats[chat]?.filter(isPassed).length === other - value
+}
+
 /** A device keeps a group that its user has left, but the nodes do not list it to a new one. Its messages count. */
 export function withoutLeftGroups(snapshot, fresh = snapshot) {
   const isMember = ({ role }) => role !== null

@@ -200,6 +200,7 @@ export class Timeline {
   /** @param {number} from @param {number} to both included */
   remove(from, to) {
     for (const thread of this.threads.values()) thread.remove(from, to)
+    if (from <= 1 && to >= (this.first?.seq ?? Infinity)) this.hasOlder = false
     this.messages.splice(this.#place(from), this.#place(to + 1) - this.#place(from))
     this.#beyond = this.#beyond.filter(({ seq }) => seq < from || seq > to)
     for (const seq of this.quoted.keys()) if (from <= seq && seq <= to) this.quoted.set(seq, null)

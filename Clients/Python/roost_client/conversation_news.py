@@ -25,7 +25,9 @@ class ConversationNews:
         """Each current copy of the user's own profile passes, and `is_account_news` decides about it."""
         match signal:
             case ConversationChanged(told):
-                return self._is_current("conversation", told.id, told.revision) and self._has_changed(told)
+                if self._is_current("conversation", told.id, told.revision):
+                    return self._has_changed(told)
+                return self._brings_members_late(told)
             case ConversationLeft(id, settings):
                 settings = settings or ConversationSettings(id=id, left=True)
                 is_current = not settings.revision or self._is_current("conversation", id, settings.revision)
@@ -58,6 +60,10 @@ class ConversationNews:
         """Revisions begin anew. A copy that was fetched from the restored cluster may have been given already."""
         self._known = {key: value for key, value in self._known.items() if key[0] == "given"}
 
+    def came_late(self, told: Conversation) -> bool:
+        """Whether only the members of this copy are current."""
+        return told.revision == self._known.get(("late", told.id))
+
     def is_overtaken(self, told: Conversation) -> bool:
         return 0 < told.revision <= self._known.get(("fetched", told.id), 0)
 
@@ -80,10 +86,21 @@ class ConversationNews:
     def _has_changed(self, told: Conversation) -> bool:
         is_read = self._rises(("read", told.id), told.read_seq)
         is_described = self._differs(("description", told.id), [getattr(told, name) for name in DESCRIPTION])
-        roles = sorted((member.user_id, member.role) for member in told.members)
-        has_other_members = bool(roles) and self._differs(("members", told.id), roles)
+        has_other_members = self._has_other_members(told)
         has_returned = self._known.pop(("left", told.id), None) is not None
         return has_returned or is_read or is_described or has_other_members
+
+    def _has_other_members(self, told: Conversation) -> bool:
+        roles = sorted((member.user_id, member.role) for member in told.members)
+        is_current = bool(roles) and self._is_current("listed", told.id, told.revision)
+        return is_current and self._differs(("members", told.id), roles)
+
+    def _brings_members_late(self, told: Conversation) -> bool:
+        """A copy without members may overtake the one that tells of a change of them."""
+        if ("left", told.id) in self._known or not self._has_other_members(told):
+            return False
+        self._keep(("late", told.id), told.revision)
+        return True
 
     def _is_current(self, kind: str, id: str, revision: int) -> bool:
         """Whether no later copy has come. A copy without a revision has revision 0."""

@@ -230,7 +230,7 @@ class Roost:
                         self._endings.handled(event)
             elif isinstance(event, ConversationChanged):
                 conversation = await self._whole(event.conversation)
-                if conversation and self._news.hands_over(conversation):
+                if conversation and (not event.conversation.revision or self._news.hands_over(conversation)):
                     yield ConversationChanged(conversation.of_client(self.stream))
             elif not isinstance(event, UserChanged) or await self._is_no_repetition(event):
                 yield event
@@ -249,7 +249,7 @@ class Roost:
         """A frame about counts has no members, and the last message may have changed while the frame waited."""
         if self._news.is_overtaken(told):
             return None
-        if not told.members:
+        if not told.members or self._news.came_late(told):
             copy = await self._deliveries.patiently(lambda: self.conversations.get(told.id))
             return None if copy and told.revision and not self._news.fetched(copy) else copy
         last = told.last_message

@@ -86,6 +86,18 @@ def test_a_fetched_copy_stands_for_the_frames_that_it_has_overtaken() -> None:
     asyncio.run(test())
 
 
+def test_a_change_of_members_is_told_although_new_counts_have_overtaken_it() -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost, aclosing(roost.events()) as events:
+            session = await node.session()
+            promoted = GROUP | {"revision": 6, "members": [BOB | {"role": "admin"}]}
+            node.answers["/api/conversations/c"] = latest = promoted | {"revision": 7, "unread": 1}
+            copies = [GROUP, latest | {"members": []}, promoted, promoted]
+            assert [await count_events(events, session, conversation(copy)) for copy in copies] == [1, 0, 1, 0]
+
+    asyncio.run(test())
+
+
 def test_a_copy_that_was_fetched_from_a_restored_cluster_comes_once() -> None:
     news, copy = ConversationNews(), Conversation.of(GROUP)
     assert news.hands_over(copy)

@@ -317,8 +317,12 @@ extension ChatState {
         case .presence(let news) where news.status != .online && refusedUsers.contains(news.user): break
         case .presence(let news):
             presence[news.user] = news
-            effects.changed.formUnion(
-                conversations.values.filter { $0.members?.contains { $0.id == news.user } == true }.map(\.id))
+            // Messages and events also show people who are members no longer.
+            let showing = conversations.values.filter { known in
+                timelines[known.id] != nil || known.lastMessage?.sender == news.user
+                    || known.members?.contains { $0.id == news.user } == true
+            }
+            effects.changed.formUnion(showing.map(\.id))
         case .answer(let id, let frame, .success(let answer)):
             let operation = pending.first { $0.operation.id == id }?.operation
             guard let operation = operation ?? frame.flatMap({ try? APICoding.value(OperationRecord.self, of: $0) })

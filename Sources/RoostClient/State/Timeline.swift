@@ -108,6 +108,7 @@ struct Timeline: Sendable {
 
     mutating func remove(_ seqs: ClosedRange<UInt64>) {
         for root in Array(threads.keys) { threads[root]?.remove(seqs) }
+        if seqs.lowerBound <= 1, let first = messages.first, seqs.contains(first.seq) { hasOlder = false }
         messages.removeAll { seqs.contains($0.seq) }
         beyond.removeAll { seqs.contains($0.seq) }
         for seq in quoted.keys where seqs.contains(seq) { quoted[seq] = .some(nil) }

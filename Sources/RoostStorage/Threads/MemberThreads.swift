@@ -12,12 +12,15 @@ struct MemberThreads {
     private let reader: ConversationReader
     private let replies: ReplyRows
     private let query: MessageQuery
+    /// The member's mark for all threads.
+    private let allRead: UInt64
     /// No reply up to this seq is unread in any thread.
     private let floor: UInt64
 
     init(_ reader: ConversationReader, _ replies: ReplyRows) throws {
         (self.reader, self.replies, query) = (reader, replies, reader.newest(in: reader.received))
-        floor = max(reader.received.after, try Self.follow(ThreadFollow.allThreads, reader, replies)?.read ?? 0)
+        allRead = try Self.follow(ThreadFollow.allThreads, reader, replies)?.read ?? 0
+        floor = max(reader.received.after, allRead)
     }
 
     private static func follow(_ root: UInt64, _ reader: ConversationReader, _ replies: ReplyRows) throws
@@ -176,7 +179,7 @@ struct MemberThreads {
         if !reader.history.isEmpty { thread.replies = try replies.summary(of: root, query) }
         // What the member has read without following is only in their sighting.
         let sql: String = "SELECT " + ReplyRows.sighted(by: "?2", in: "?3")
-        thread.readSeq = try replies.db.rows(sql, replies.key, reader.user, root).next()?.bits(0) ?? 0
+        thread.readSeq = try max(allRead, replies.db.rows(sql, replies.key, reader.user, root).next()?.bits(0) ?? 0)
         guard let follow = try Self.follow(root, reader, replies) else { return thread }
         (thread.isFollowing, thread.readSeq) = (follow.isFollowing, max(follow.read, floor, thread.readSeq))
         let unread: UnreadCount = try counts(of: root, blocked: blocked)[root]?.unread ?? UnreadCount()

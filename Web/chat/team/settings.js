@@ -33,7 +33,8 @@ function following(place, show) {
     await before
     const settings = await roost.team.settings()
     // A change that was made here meanwhile is newer than the response.
-    return saving === before ? show(settings) : load()
+    if (saving === before) show(settings)
+    else await load()
   }, place)
   return place
 }
