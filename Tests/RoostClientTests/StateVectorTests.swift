@@ -172,6 +172,16 @@ import Testing
         #expect(timeline.messages.map(\.seq) == [6, 7, 8])
     }
 
+    @Test func aTimelineThatIsClearedFromTheBeginningHasNothingOlder() {
+        let send = OperationRecord(op: "send", conversation: id)
+        var timeline = Timeline()
+        timeline.prepend([6, 7].map { send.message(of: ann, seq: $0, sentAt: 1_000, lifetime: nil) }, hasOlder: true)
+        timeline.remove(1...4)
+        #expect(timeline.hasOlder)
+        timeline.remove(1...6)
+        #expect(!timeline.hasOlder)
+    }
+
     @Test func progressCountsAllFilesOfAMessage() throws {
         var state = try openChat()
         let done = Attachment(file: FileID(id.uuid), name: "a", type: "text/plain", size: 2)

@@ -137,6 +137,15 @@ suite('a timeline', () => {
     assert.deepEqual(timeline.messages.map(({ seq }) => seq), [6, 7, 8])
   })
 
+  test('has nothing older once it is cleared from the beginning', () => {
+    const timeline = new Timeline()
+    timeline.prepend([message(6), message(7)], true)
+    timeline.remove(1, 4)
+    assert.equal(timeline.hasOlder, true)
+    timeline.remove(1, 6)
+    assert.equal(timeline.hasOlder, false)
+  })
+
   test('keeps what the user has scrolled back to when a message arrives', () => {
     const timeline = new Timeline()
     timeline.prepend(Array.from({ length: 10_000 }, (_, index) => message(index + 1)), false)

@@ -26,6 +26,8 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     var extendedConversation: ConversationID? { get }
     /// Everybody whom it may make a member. Their sessions and lists would miss a membership that is not named here.
     var entrants: (conversation: ConversationID, users: [UserID])? { get }
+    /// The send that it prepares. The command is refused with `idReused` if a message already has that send's id.
+    var plannedSend: SendCommand? { get }
 
     /// Decides it from the state and its fields alone. `stamp` is the time of its entry.
     func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult
@@ -50,6 +52,7 @@ extension StoredCommand {
     package var accounts: [UserID] { [] }
     package var extendedConversation: ConversationID? { nil }
     package var entrants: (conversation: ConversationID, users: [UserID])? { nil }
+    package var plannedSend: SendCommand? { nil }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
     package var stripped: Self? { nil }
 

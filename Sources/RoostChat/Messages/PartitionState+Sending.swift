@@ -87,6 +87,11 @@ extension PartitionState {
             conversation: command.conversation, seq: first.seq, sentAt: first.sentAt, expiresAt: first.expiresAt)
     }
 
+    func isIDUsed(by send: SendCommand?, before index: UInt64, known: some KnownMessages) -> Bool {
+        guard let send else { return false }
+        return answer(toKnown: send, hash: hash(of: send), before: index, known: known) != nil
+    }
+
     @discardableResult
     private mutating func takeTurn(_ command: SendCommand, index: UInt64, into output: inout ApplyOutput) -> Bool {
         if limits.planted.contains(.orderIgnored) { return true }

@@ -2,21 +2,26 @@ package import RoostCore
 package import RoostModel
 
 /// Adds a scheduled message, or replaces one.
-package struct ScheduleCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     var message: ScheduledMessage
     /// Whether the caller has found an earlier version. The answer is `conflict` if that no longer holds, because the
     /// earlier version may have been sent meanwhile.
     var replaces: Bool
+    /// From revision 6 on, a new message is refused if its id is in use.
+    var revision: UInt16 = News.since
 
     package init(_ message: ScheduledMessage, replaces: Bool) { (self.message, self.replaces) = (message, replaces) }
 
     package static let tag: CommandTag = CommandTag(118, "schedule")
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(124, "schedule6"))]
     package static var since: UInt16 { ScheduledLabel.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(message.send.conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? {
         (message.send.conversation, message.send.sender)
     }
+    /// A delayed copy of a request can reach the log after its message was sent, and must not schedule it again.
+    package var plannedSend: SendCommand? { revision >= News.since && !replaces ? message.send : nil }
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.replaces) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {

@@ -97,6 +97,8 @@ package struct PartitionState {
         let result =
             switch stamped.command {
             case .send(let command): send(command, index: index, stamp: stamped.stamp, known: known, into: &output)
+            case .other(let command) where isIDUsed(by: command.plannedSend, before: index, known: known):
+                CommandResult.rejected(.idReused)
             case .other(let command): command.apply(to: &self, stamp: stamped.stamp, into: &output)
             }
         journal.note(output.changes, from: firstChange, at: lastStamp)

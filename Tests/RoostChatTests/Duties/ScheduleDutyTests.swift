@@ -43,6 +43,13 @@ import Testing
         #expect(schedule(1, replaces: true) == .rejected(.conflict))
     }
 
+    @Test mutating func aLateCopyOfARequestDoesNotScheduleItsMessageAgain() {
+        schedule(1)
+        #expect(tick() == ["1"])
+        #expect(schedule(1) == .rejected(.idReused))
+        #expect(tick() == [] && failures == [])
+    }
+
     @Test mutating func aCorrectedMessageKeepsItsPlace() {
         schedule(1, "0")
         schedule(2, "2")
