@@ -21,6 +21,7 @@ extension PartitionState {
     package var heavyConversations: [ConversationState] { conversations.values.filter(isHeavy) }
 
     func isHeavy(_ conversation: ConversationState) -> Bool { conversation.rowCount > limits.rowsAtOnce }
+    func isHeavy(_ id: ConversationID) -> Bool { position(of: id).map { isHeavy(conversations[$0]) } ?? false }
 
     /// Looks at a sixteenth of the cache, and evicts what is written and was not used lately. Heavy conversations are
     /// left to `evictHeavy`.

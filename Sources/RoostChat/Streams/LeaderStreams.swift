@@ -50,6 +50,11 @@ package struct LeaderStreams: Sendable {
         deliver(applied.committed, state, &cursors, into: &output)
         if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
         for (conversation, user) in applied.readBySending {
+            // A heavy conversation may be evicted before the next step, and loading it again would block the node.
+            guard !state.isHeavy(conversation) else {
+                tellReceipts(of: [conversation: [user]], state, into: &output)
+                continue
+            }
             if senders == nil { senders = SendersMarks(firstIndex: applied.results.first?.index ?? 1, now: now) }
             senders?.moved[conversation, default: []].insert(user)
         }
