@@ -31,6 +31,12 @@ export class Recent {
     keep(this.#messages, key, { heard: ++this.heard, message: copy, isNew: isNew || Boolean(known?.isNew) })
   }
 
+  /** @param {MessageRecord} message */
+  isGone(message) {
+    const known = this.#messages.get(keyOf(message))?.message
+    return Boolean(known?.deleted || known?.hidden)
+  }
+
   /** @param {string} id of a conversation @param {number} seq @param {(held: MessageRecord) => MessageRecord} change */
   update(id, seq, change) {
     const known = this.#messages.get(`${id}/${seq}`)

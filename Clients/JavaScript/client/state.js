@@ -179,10 +179,11 @@ export class State {
   #updated(told) {
     const { conversation_id: id, seq } = told
     const copy = erased(told, this.now)
+    const hasJustGone = (copy.deleted || copy.hidden) && !this.recent.isGone(copy)
     this.recent.add(copy, false)
     const changes = this.recent.takeChanges(id, seq)
     // No `changed` frame reaches a user who is cut off.
-    const isWithheld = changes.length === 0 && (copy.deleted || copy.hidden) && conversations.isCutOff(this, id)
+    const isWithheld = changes.length === 0 && hasJustGone && conversations.isCutOff(this, id)
     if (isWithheld) changes.push({ kind: 'delete', conversation_id: id, target: seq })
     this.#take(id, [copy])
     for (const change of changes) this.#announce(change)

@@ -113,6 +113,7 @@ export interface UserRecord {
   name?: string | null
   avatar?: string | null
   meta?: Json
+  revision?: number
   role?: string
   max_file_bytes?: number
   group_call_url?: string | null

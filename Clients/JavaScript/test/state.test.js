@@ -28,6 +28,15 @@ suite('a conversation', () => {
     assert.deepEqual([withMessage(after, message(4, 'ann'), 'ann').unread], [0])
   })
 
+  test('that the user has left tells once that a message is gone', () => {
+    const gone = []
+    const state = new State(undefined, ({ from }) => gone.push(from))
+    state.receive({ op: 'me', user: { user_id: 'ann' } })
+    state.receive({ op: 'conversation', conversation: conversation({ left: true }) })
+    for (const revision of [2, 3]) state.receive({ op: 'updated', message: { ...message(1), revision, deleted: true } })
+    assert.deepEqual(gone, [1])
+  })
+
   test('with a deleted account has no presence and takes no messages', () => {
     const [state, people] = [new State(), new People(async () => [], () => {})]
     const views = new Views(state, people)
