@@ -38,6 +38,8 @@ export class Hits {
       this.#prune()
     }),
     roost.on('edited', edited => this.#edit(edited)),
+    // A request fails at once while the client moves to another node.
+    roost.on('status', () => { if (this.problem && roost.status === 'online') this.loadMore() }),
   ]
   #ask
   #changed
