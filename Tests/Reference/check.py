@@ -53,7 +53,7 @@ def upload(client, headers):
     return call("PUT", file["upload"]["url"], {})
 
 
-def check_frames(client, headers, file):
+def check_frames(client, admin, headers, file):
     """Lets two users talk, and validates each frame in both directions. Returns their first message."""
     reference = call("GET", f"{client}/asyncapi.json")
     messages = reference["channels"]["session"]["messages"]
@@ -75,7 +75,7 @@ def check_frames(client, headers, file):
 
     def session(user):
         url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=calls,changes,polls,signals,streams"
-        url += ",buttons,notices,state" if user == "bob" else ""
+        url += ",buttons,notices,state" if user != "alice" else ""
         return connect(url, subprotocols=["roost.v1"], additional_headers={**headers, "Roost-As": user})
 
     with session("alice") as alice, session("bob") as bob:
@@ -124,6 +124,13 @@ def check_frames(client, headers, file):
         send(bob, "read", **there, thread=first["seq"], seq=poll["seq"])
         send(bob, "ack", n=0)
         send(bob, "subscribe", presence=[member["user_id"] for member in group["members"]])
+        call("POST", f"{admin}/admin/team", {"name": "Reference", "username": "alice"})
+        call("PUT", f"{client}/api/server/users/eve", {}, headers)
+        with session("eve") as eve:
+            send(eve, "ping", "caught_up")
+            call("PUT", f"{client}/api/server/users/eve", {"disabled": True}, headers)
+            while valid("server", json.loads(eve.recv(60)))["op"] != "signed_out":
+                pass
         while unseen:
             try:
                 valid("server", json.loads(bob.recv(60)))
@@ -154,7 +161,7 @@ def main():
         call("POST", f"{admin}/admin/users", {"username": "alice", "password": "long enough", "role": "admin"})
         bob = call("PUT", f"{client}/api/server/users/bob", {}, headers)
         file = upload(client, headers)
-        message = check_frames(client, headers, file)
+        message = check_frames(client, admin, headers, file)
         place = {"conversation_id": message["conversation_id"], "seq": message["seq"]}
         call("POST", f"{client}/api/reports", place, headers)
         known = {**place, "message_id": message["id"], "user": "bob", "user_id": bob["user_id"], "key": "reference"}
@@ -164,7 +171,6 @@ def main():
         # Two invites, so that revoking the one does not end the other.
         known["invite"] = call("POST", f"{path}/invites", {}, headers)["id"]
         known["code"] = call("POST", f"{path}/invites", {}, headers)["code"]
-        call("POST", f"{admin}/admin/team", {"name": "Reference", "username": "alice"})
         call("PUT", f"{client}/api/team", {"registration": "open"}, headers)
         call("POST", f"{client}/api/team/invites", {}, headers)
         # Each of the skipped calls would make all later ones fail.

@@ -45,7 +45,7 @@ extension ProcessSuite {
                 if release.isAtLeast("1.2") { try await node.carryOnWithThreadsAndCalls(kept["threads_and_calls"]) }
                 if release.isAtLeast("1.3") { try await node.carryOnWithPrograms(kept["programs"]) }
                 if release.isAtLeast("1.4") { try await node.carryOnWithTeam(kept["team"]) }
-                let isMigrated = source != .backup && !release.isAtLeast("1.4")
+                let isMigrated = source != .backup && !release.isAtLeast("1.5")
                 #expect(node.cluster.local.child(0)?.errors.contains("migrated from format \(release)") == isMigrated)
                 #expect(node.cluster.logs.contains("damaged") == (source == .log), "\(node.cluster.logs)")
             }

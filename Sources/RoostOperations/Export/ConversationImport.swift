@@ -213,7 +213,9 @@ struct ConversationImport {
             let (isMessage, place) = (entry.send.change == nil, entry.place)
             if case .sent(_, let seq, let sentAt, _) = result {
                 if isMessage { seqs[place.number] = seq }
-                if case .edit? = entry.send.change?.kind, let revision = place.revision { edits.append((revision, seq)) }
+                if case .edit? = entry.send.change?.kind, let revision = place.revision {
+                    edits.append((revision, seq))
+                }
                 if seq > end?.seq ?? .max { end = (seq, sentAt) }
             } else {
                 if isMessage { seqs[place.number] = nil }
