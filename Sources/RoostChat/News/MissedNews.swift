@@ -29,6 +29,8 @@ extension PartitionState {
         of session: SubscribedSession, in conversation: ConversationState, after index: UInt64
     ) -> [SessionNews.Kind] {
         let user = session.user
+        // A direct chat that was blocked before its first message is in no list, and a frame would put it there.
+        guard conversation.members.settings(of: user).hiddenAbove != 0 else { return [] }
         let wantsState = session.untoldMilliseconds != nil
         var kinds: [SessionNews.Kind] = []
         if wantsState, conversation.hasWithheldChanges(from: user, on: session.device) {

@@ -19,7 +19,9 @@ extension Device {
         {
             part = .profile(frame.user)
         }
-        if socket?.isWritable == true { write(text, as: part) } else { refresh(part) }
+        // A description that is being read may have older marks, so the receipts must come after it.
+        let isBehind = part == .receipts(conversation) && outdated.current == .conversation(conversation)
+        if socket?.isWritable == true, !isBehind { write(text, as: part) } else { refresh(part) }
     }
 
     /// Sends the whole conversation, with its members.

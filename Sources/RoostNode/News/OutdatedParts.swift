@@ -19,7 +19,8 @@ struct OutdatedParts: Sendable {
     static let limit = 4_096
 
     private var waiting = UniqueQueue<ShownPart>()
-    private var isBusy = false
+    /// The part that is being looked up.
+    private(set) var current: ShownPart?
     /// The session has joined these partitions since it opened, and has not listed their conversations yet.
     private var unlisted = PartitionSet()
     private var listsUnderWay = 0
@@ -39,12 +40,12 @@ struct OutdatedParts: Sendable {
 
     /// Returns the part to look up now. `done` must follow.
     mutating func next() -> ShownPart? {
-        guard !isBusy, let next = waiting.popFirst() else { return nil }
-        isBusy = true
-        return next
+        guard current == nil else { return nil }
+        current = waiting.popFirst()
+        return current
     }
 
-    mutating func done() { isBusy = false }
+    mutating func done() { current = nil }
 
     // MARK: Partitions that are new to the session
 
