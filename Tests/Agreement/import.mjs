@@ -22,17 +22,15 @@ const lost = new Set(Object.values(LOST).flat())
 /** The properties that hold a seq. */
 const SEQS = /^(seq|thread|reply_to|(last|read)(Seq|_seq)|clearedTo|cleared_to)$/
 
-/** Exports a cluster. Beside the file, this resolves with the messages of each conversation, and the members. */
+/** Exports a cluster. Beside the file, this resolves with the messages of each conversation. */
 async function exportOf(cluster) {
   const text = await cluster.run('export', '--passwords', '--files', 'files', '--rate', '100')
   const messages = {}
-  const members = []
   for (const record of text.trim().split('\n').map(line => JSON.parse(line))) {
     if (record.record === 'conversation') messages[record.id] = []
     if (record.record === 'message') messages[record.conversation_id].push(record)
-    if (record.record === 'member') members.push(record)
   }
-  return { text, messages, members }
+  return { text, messages }
 }
 
 /** An import leaves out deleted messages, except for the roots of threads. */
@@ -65,20 +63,13 @@ function followsFromLoss({ path, value, other }, messages) {
   // For somebody who has blocked the other, the last message is an earlier one. Times are in seconds or milliseconds.
   const isTimeOf = ({ sent_at }) => [1, 1_000].some(unit => Math.abs(other / unit - sent_at) < 0.001)
   const hasLostLast = (all.findLast(({ thread }) => !thread)?.deleted && /\.(lastMessage\b|activeAt$)/.test(path)) ||
+    (path.endsWith('.lastMessage') && isLeftOut(other)) ||
     (path.endsWith('.activeAt') && all.some(each => each.deleted && isTimeOf(each)))
   // The order of the list follows from `activeAt`, which is compared.
   const isOrderOfList = /^(list\.items|client\.conversations)\.firstOutOfOrder$/.test(path)
-  return hasLostLast || isOrderOfList || (value === 'sent' && other === 'delivered')
-}
-
-/** Whether a count is higher because of a reply in the main line that somebody has read only in its thread. */
-function isUnreadAgain({ path, value, other }, { messages, members }) {
-  const isCount = /\.(\w*[uU]nread|badge|mentions)$/.test(path) && value > other
-  const chat = Object.keys(messages).find(id => path.includes(id))
-  const hasSuchReply = ({ conversation_id: id, user_id, read_seq, threads = [] }) => (chat ?? id) === id &&
-    messages[id].some(({ seq, sender_id, thread, also_in_main }) => also_in_main && sender_id !== user_id &&
-      seq > read_seq && threads.some(each => each.seq === thread && seq <= each.read_seq))
-  return (isCount || (chat && path.includes('.firstUnread'))) && members.some(hasSuchReply)
+  // An answer that is still being streamed is exported empty.
+  const isOpenAnswer = all.some(({ id, streaming }) => streaming && path.includes(id))
+  return hasLostLast || isOrderOfList || isOpenAnswer || (value === 'sent' && other === 'delivered')
 }
 
 /** Two read marks of a thread say the same if both have passed its last reply. */
@@ -101,8 +92,7 @@ export async function compareWithImport(cluster, each) {
       const [one, other] = [[after, imported], [before, original]]
         .map(([snapshot, { messages }]) => comparable(withoutLeftGroups(snapshot), messages))
       const found = snapshotDifferences(twin.sdk, one, other).filter(each =>
-        !followsFromLoss(each, original.messages) && !isUnreadAgain(each, original) &&
-        !areBothAtEnd(each, original.messages))
+        !followsFromLoss(each, original.messages) && !areBothAtEnd(each, original.messages))
       return sentencesOf(found, 'before the export').map(text => `${twin.label}, after an import: ${text}`)
     }
     await each(trial => trial.compareElsewhere(copy.url(0), differences))

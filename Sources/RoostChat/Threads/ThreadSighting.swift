@@ -1,3 +1,4 @@
+package import RoostCore
 package import RoostModel
 
 /// What a user has done in a thread, whether they follow it or not.
@@ -42,5 +43,34 @@ package struct ThreadSighting: MergedRow {
         var row: Self = stored
         (row.seen, row.hidAt) = (max(seen, stored.seen), max(hidAt, stored.hidAt))
         return row == stored ? nil : row
+    }
+}
+
+/// A page of the marks that a conversation's sightings hold, sorted by user and root.
+package struct ArchivedSightingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package static let limit = ArchivedFollowsRead.limit
+
+    package var conversation: ConversationID
+    /// If it is set, the page has only this user's.
+    package var user: UserID?
+    package var after: ThreadMark?
+
+    package init(of conversation: ConversationID, for user: UserID?, after: ThreadMark?) {
+        self.conversation = conversation
+        self.user = user
+        self.after = after
+    }
+
+    static var tag: UInt8 { 69 }
+    static var since: UInt16 { News.since }
+    static var isExport: Bool { true }
+    var home: HomePartition { .of(conversation) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.user, $0.after) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ThreadMark]> {
+        let partition = replica.partition
+        return .fromArchive(.messages(in: [conversation])) { try $0.sightings(self, partition: partition) }
     }
 }

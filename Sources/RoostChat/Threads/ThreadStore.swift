@@ -63,6 +63,7 @@ package protocol ThreadStore {
         in root: UInt64, of conversation: ConversationID, partition: PartitionID
     ) throws(StoreError) -> [UserID: Attention.ThreadPart]
     func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow]
+    func sightings(_ read: ArchivedSightingsRead, partition: PartitionID) throws(StoreError) -> [ThreadMark]
     /// A page of the replies to `root`, or of the main line if that is nil.
     func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage
 }

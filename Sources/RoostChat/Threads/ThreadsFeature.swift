@@ -10,7 +10,7 @@ enum ThreadsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self, ArchivedFollowsRead.self,
-        WithRepliesRead.self,
+        WithRepliesRead.self, ArchivedSightingsRead.self,
     ]
     static let tables: [CheckedTable] = [ThreadReplyRow.table, ThreadFollow.table, ThreadSighting.table]
     static let extensions: [any MessageExtension.Type] = [ThreadsExtension.self]

@@ -90,6 +90,8 @@ struct ConversationImport {
         }
         let hooks: [IncomingHook] = present?.members.isEmpty ?? true ? try plan.given.hooks(of: plan.head) : []
         try await job.add(hooks, andMembers: parts, of: plan, subject)
+        let sightings = try ImportedFollows(self).sightings().chunks(of: 500)
+        try await job.apply(sightings.map { Command(MarkThreadsCommand($0)) }, subject)
         try await addScheduledMessages(in: job)
         let avatar: String? = (present ?? plan.head).avatar
         try await job.addPhoto(avatar, of: .conversation(plan.head.id), by: plan.head.creator, line: plan.line)

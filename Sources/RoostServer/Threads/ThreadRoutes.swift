@@ -6,7 +6,8 @@ internal import RoostProtocol
 
 extension ServerFeature {
     package static let threads: ServerFeature = ServerFeature(
-        parts: [ThreadRoutes.self], imports: { $0.as(ImportFollowsCommand.self) != nil })
+        parts: [ThreadRoutes.self],
+        imports: { $0.as(ImportFollowsCommand.self) != nil || $0.as(MarkThreadsCommand.self) != nil })
 }
 
 /// Lists threads, and changes who follows them. Replies and their read marks are sent over the WebSocket.

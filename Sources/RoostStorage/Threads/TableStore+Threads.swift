@@ -62,23 +62,36 @@ extension TableStore {
     }
 
     package func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow] {
-        let table: CheckedTable = ThreadFollow.table
-        let sql: String = table.select(
+        let after = read.after.map { ($0.user, $0.root) }
+        return try page(of: ThreadFollow.table, in: read.conversation, partition, for: read.user, after: after) {
+            try ArchivedFollow(
+                user: UserID($0.uuid(1)), root: $0.bits(2), isFollowing: $0.integer(3) != 0, read: $0.bits(4))
+        }
+    }
+
+    package func sightings(_ read: ArchivedSightingsRead, partition: PartitionID) throws(StoreError) -> [ThreadMark] {
+        let after = read.after.map { ($0.user, $0.root) }
+        return try page(of: ThreadSighting.table, in: read.conversation, partition, for: read.user, after: after) {
+            try ThreadMark(user: UserID($0.uuid(1)), conversation: read.conversation, root: $0.bits(2), seq: $0.bits(3))
+        }
+    }
+
+    /// Reads a page of a table whose key is a conversation, a user and a root.
+    private func page<Value>(
+        of table: CheckedTable, in conversation: ConversationID, _ partition: PartitionID, for user: UserID?,
+        after: (user: UserID, root: UInt64)?, _ value: (Row) throws -> Value
+    ) throws(StoreError) -> [Value] {
+        let sql = table.select(
             """
             conversation = ?1 AND (user, root) > (coalesce(?2, x''), ?3) AND user <= coalesce(?4, ?5)
             ORDER BY user, root LIMIT ?6
             """)
-        let (user, root): (UserID?, Int64) = (
-            read.after?.user ?? read.user, read.after.map { Int64(clamping: $0.root) } ?? -1
-        )
-        let last: UserID = UserID(UUID128(high: .max, low: .max))
-        return try withRows(of: read.conversation, partition) { replies in
-            let rows: RowCursor = try replies.db.rows(
-                sql, replies.key, user, root, read.user, last, ArchivedFollowsRead.limit)
-            return try StateReader(replies.db, partition).all(table, rows) {
-                try ArchivedFollow(
-                    user: UserID($0.uuid(1)), root: $0.bits(2), isFollowing: $0.integer(3) != 0, read: $0.bits(4))
-            }
+        let root = after.map { Int64(clamping: $0.root) } ?? -1
+        let lastUser = UserID(UUID128(high: .max, low: .max))
+        return try withRows(of: conversation, partition) { replies in
+            let rows = try replies.db.rows(
+                sql, replies.key, after?.user ?? user, root, user, lastUser, ArchivedFollowsRead.limit)
+            return try StateReader(replies.db, partition).all(table, rows, value)
         } ?? []
     }
 

@@ -12,6 +12,8 @@ struct MemberFollows: LineFields {
 
     var threads: [Follow]?
     var threadsReadSeq: Int128?
+    /// How far the member has read in each thread itself, whether they follow it or not.
+    var threadsSeen: [Follow]?
 }
 
 /// Works out who follows the threads of an imported conversation, and how far they have read, in the cluster's seqs.
@@ -43,6 +45,16 @@ struct ImportedFollows {
         guard !usual.isEmpty else { return rows }
         let last: UInt64 = job.seq(upTo: UInt64(job.plan.messages.count))
         return rows + job.readers.map { ArchivedFollow(ofAllThreads: $0, read: last) }
+    }
+
+    /// The marks of `threads_seen`. They count only for those who are members by then.
+    func sightings() throws -> [ThreadMark] {
+        try job.plan.members.flatMap { entry in
+            let seen = try entry.extended.flatMap { try MemberFollows($0).threadsSeen } ?? []
+            return seen.compactMap { row(for: $0, of: entry.member.user) }.map {
+                ThreadMark(user: $0.user, conversation: job.plan.head.id, root: $0.root, seq: $0.read)
+            }
+        }
     }
 
     /// Nil if the root is not imported, as when it was deleted with all its replies.

@@ -12,7 +12,7 @@ struct ThreadLines: LineExtension {
     }
 
     let messageFields: [String] = ["thread", "also_in_main", "replies"]
-    let memberFields: [String] = ["threads", "threads_read_seq"]
+    let memberFields: [String] = ["threads", "threads_read_seq", "threads_seen"]
 
     /// If anybody has a row, every member gets `threads`, because a line without it stands for the usual follows.
     func fields(ofMembers users: [UserID], in conversation: ConversationID, from client: DataClient) async throws
@@ -25,10 +25,24 @@ struct ThreadLines: LineExtension {
             for row in page { rows[row.user, default: []].append(row) }
         } while page.count == ArchivedFollowsRead.limit
         guard !rows.isEmpty else { return [:] }
-        return Dictionary(users.map { ($0, Self.fields(of: rows[$0] ?? [])) }) { first, _ in first }
+        let seen = try await sightings(in: conversation, of: only, from: client)
+        return Dictionary(users.map { ($0, Self.fields(of: rows[$0] ?? [], seen[$0] ?? [])) }) { first, _ in first }
     }
 
-    private static func fields(of rows: [ArchivedFollow]) -> JSONText {
+    private func sightings(in conversation: ConversationID, of user: UserID?, from client: DataClient) async throws
+        -> [UserID: [ThreadMark]]
+    {
+        guard try await client.isUpgraded(to: News.since) else { return [:] }
+        var marks: [UserID: [ThreadMark]] = [:]
+        var page: [ThreadMark] = []
+        repeat {
+            page = try await client.ask(ArchivedSightingsRead(of: conversation, for: user, after: page.last))
+            for mark in page where mark.seq > 0 { marks[mark.user, default: []].append(mark) }
+        } while page.count == ArchivedSightingsRead.limit
+        return marks
+    }
+
+    private static func fields(of rows: [ArchivedFollow], _ seen: [ThreadMark]) -> JSONText {
         .object { json in
             json.objects("threads", rows.filter { $0.root != ThreadFollow.allThreads }) {
                 $0.field("seq", $1.root)
@@ -36,6 +50,11 @@ struct ThreadLines: LineExtension {
                 $0.field("read_seq", $1.read)
             }
             json.field("threads_read_seq", ifPresent: rows.first { $0.root == ThreadFollow.allThreads }?.read)
+            guard !seen.isEmpty else { return }
+            json.objects("threads_seen", seen) {
+                $0.field("seq", $1.root)
+                $0.field("read_seq", $1.seq)
+            }
         }
     }
 
