@@ -22,15 +22,19 @@ const lost = new Set(Object.values(LOST).flat())
 /** The properties that hold a seq. */
 const SEQS = /^(seq|thread|reply_to|(last|read)(Seq|_seq)|clearedTo|cleared_to)$/
 
-/** Exports a cluster. Beside the file, this resolves with the messages of each conversation. */
+/** Exports a cluster. Beside the file, this resolves with the messages of each conversation, and its absences. */
 async function exportOf(cluster) {
   const text = await cluster.run('export', '--passwords', '--files', 'files', '--rate', '100')
   const messages = {}
+  const absences = {}
   for (const record of text.trim().split('\n').map(line => JSON.parse(line))) {
     if (record.record === 'conversation') messages[record.id] = []
     if (record.record === 'message') messages[record.conversation_id].push(record)
+    if (record.memberships?.length > 1) {
+      absences[record.conversation_id] = (absences[record.conversation_id] ?? 0) + record.memberships.length - 1
+    }
   }
-  return { text, messages }
+  return { text, messages, absences }
 }
 
 /** An import leaves out deleted messages, except for the roots of threads. */
@@ -57,19 +61,35 @@ function comparable(value, messages, chat) {
   }))
 }
 
-/** Whether a difference follows from a loss. `value` is what the import shows. */
-function followsFromLoss({ path, value, other }, messages) {
+/** The ids of the conversations whose last message, as a snapshot shows it, is one that an import leaves out. */
+function endingInLoss(value) {
+  if (typeof value !== 'object' || value === null) return []
+  return isLeftOut(value.lastMessage) ? [value.id] : Object.values(value).flatMap(endingInLoss)
+}
+
+/** Whether a difference follows from a loss. `value` is what the import shows, and `before` the snapshot of `other`. */
+function followsFromLoss({ path, value, other }, messages, before) {
   const all = Object.entries(messages).find(([id]) => path.includes(id))?.[1] ?? []
-  // For somebody who has blocked the other, the last message is an earlier one. Times are in seconds or milliseconds.
+  // Times are in seconds or milliseconds.
   const isTimeOf = ({ sent_at }) => [1, 1_000].some(unit => Math.abs(other / unit - sent_at) < 0.001)
-  const hasLostLast = (all.findLast(({ thread }) => !thread)?.deleted && /\.(lastMessage\b|activeAt$)/.test(path)) ||
-    (path.endsWith('.lastMessage') && isLeftOut(other)) ||
+  const endsInLoss = () =>
+    all.findLast(({ thread }) => !thread)?.deleted || endingInLoss(before).some(id => path.includes(id))
+  const hasLostLast = (/\.(lastMessage\b|activeAt$)/.test(path) && endsInLoss()) ||
     (path.endsWith('.activeAt') && all.some(each => each.deleted && isTimeOf(each)))
   // The order of the list follows from `activeAt`, which is compared.
   const isOrderOfList = /^(list\.items|client\.conversations)\.firstOutOfOrder$/.test(path)
   // An answer that is still being streamed is exported empty.
   const isOpenAnswer = all.some(({ id, streaming }) => streaming && path.includes(id))
   return hasLostLast || isOrderOfList || isOpenAnswer || (value === 'sent' && other === 'delivered')
+}
+
+/** Whether a read mark is lower, or a count higher, because an absence in which no message was missed is lost. */
+function followsFromLostAbsence({ path, value, other }, original, imported) {
+  const chat = Object.keys(original.messages).find(id => path.includes(id))
+  const isLost = id => (chat ?? id) === id && (imported.absences[id] ?? 0) < original.absences[id]
+  const isLessRead = (/\.(readSeq|read_seq)$/.test(path) && value < other) || path.includes('.firstUnread') ||
+    (/\.(\w*[uU]nread|\w*[mM]entions|badge)$/.test(path) && value > other)
+  return isLessRead && Object.keys(original.absences).some(isLost)
 }
 
 /** Two read marks of a thread say the same if both have passed its last reply. */
@@ -92,7 +112,8 @@ export async function compareWithImport(cluster, each) {
       const [one, other] = [[after, imported], [before, original]]
         .map(([snapshot, { messages }]) => comparable(withoutLeftGroups(snapshot), messages))
       const found = snapshotDifferences(twin.sdk, one, other).filter(each =>
-        !followsFromLoss(each, original.messages) && !areBothAtEnd(each, original.messages))
+        !followsFromLoss(each, original.messages, before) && !followsFromLostAbsence(each, original, imported) &&
+        !areBothAtEnd(each, original.messages))
       return sentencesOf(found, 'before the export').map(text => `${twin.label}, after an import: ${text}`)
     }
     await each(trial => trial.compareElsewhere(copy.url(0), differences))

@@ -73,19 +73,26 @@ class Program:
         public = {name: getattr(self._roost, name) for name in dir(self._roost) if not name.startswith("_")}
         # The other attributes are methods, or collections of methods that ask a node each time.
         values = {name: value for name, value in public.items() if is_dataclass(value) or is_json(value)}
+        listed = {id: each for id, each in self._list.items() if self._is_listed(each)}
         chats = {
             id: [each for seq, each in sorted(messages.items()) if seq > self._list[id].cleared_to and not each.hidden]
             for id, messages in self._chats.items()
+            if id in listed
         }
         return copy_of(
             {
                 "client": values | self._account,
-                "list": {id: self._as_asked_for(self._with_profiles(each)) for id, each in self._list.items()},
+                "list": {id: self._as_asked_for(self._with_profiles(each)) for id, each in listed.items()},
                 "chats": chats,
                 "people": {id: self._presence_of(id) for id in self._watched},
                 "wrongEvents": self._wrong_events,
             }
         )
+
+    def _is_listed(self, chat: Conversation) -> bool:
+        """A direct chat with a blocked user is in the list only while it has a message."""
+        is_blocked = chat.type == "direct" and any(each.user_id in self._account["blocked"] for each in chat.members)
+        return not is_blocked or chat.last_message is not None
 
     def _presence_of(self, id: str) -> Any:
         """No event tells a program whom it may not watch, so it shows them as offline."""
