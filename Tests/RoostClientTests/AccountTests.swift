@@ -160,7 +160,18 @@ import Testing
         var journal = SessionJournal()
         let late = SubscribedFrame(id: MachineHarness.id(1))
         journal.add(late.text, [.received(.subscribed(late))], watched: PresenceSubscription())
-        #expect(journal.items.isEmpty)
+        var state = ChatState(me: .everybody)
+        _ = state.take(.presence(UserPresence(user: Self.ann, status: .online)))
+        for item in journal.items { _ = state.take(item) }
+        #expect(state.person(Self.ann).presence == .online)
+    }
+
+    @Test func theAnswerToAnOlderSubscriptionEndsARefusal() {
+        var state = ChatState(me: .everybody)
+        _ = state.take(.subscribed([Self.ann], refused: [Self.ann]))
+        _ = state.take(.subscribed(nil, refused: []))
+        _ = state.take(.presence(UserPresence(user: Self.ann, status: .offline(lastSeen: nil))))
+        #expect(state.person(Self.ann).presence != nil)
     }
 
     @Test func aReplacedNameLeavesTheEarlierEventsAsItLeavesHistory() async throws {

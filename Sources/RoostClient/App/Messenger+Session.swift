@@ -309,7 +309,7 @@ extension ChatState {
         case .notice, .accountEnded: break
         case .subscribed(let users, let refused):
             refusedUsers = Set(refused)
-            let watched: Set<UserID> = Set(users).subtracting(refused)
+            let watched: Set<UserID> = Set(users ?? Array(presence.keys)).subtracting(refused)
             let current = presence.filter { watched.contains($0.key) }
             if current.count != presence.count { effects.changed.formUnion(conversations.keys) }
             presence = current

@@ -11,8 +11,9 @@ struct SessionJournal: Sendable {
         case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
-        /// A node has answered the last subscription. It watches these users, except those whom it has refused.
-        case subscribed([UserID], refused: [UserID])
+        /// A node has answered a subscription. It watches these users, except those whom it has refused. The users are nil if
+        /// a newer subscription is on its way.
+        case subscribed([UserID]?, refused: [UserID])
         case accountEnded(AccountEnd)
         /// With the frame of the operation.
         case answer(MessageID, ByteBuffer?, Result<Accepted, RoostError>)
@@ -44,7 +45,7 @@ struct SessionJournal: Sendable {
             nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
             items.append(.features(welcome.features))
         case .received(.subscribed(let frame))?:
-            if frame.id == watched.id { items.append(.subscribed(watched.users, refused: frame.refused)) }
+            items.append(.subscribed(frame.id == watched.id ? watched.users : nil, refused: frame.refused))
         case .received(.presence(let news))?:
             items.append(.presence(UserPresence(user: news.user, status: news.status, isQuiet: news.isQuiet)))
         case .received(.message)?, .received(.signal)?, .received(.conversation)?, .received(.skipped)?,
