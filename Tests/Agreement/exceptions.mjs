@@ -28,6 +28,13 @@ export function isOverOwnMessages({ path, value, other }, fresh) {
   return Boolean(chat) && value < other && fresh.chats[chat]?.filter(isPassed).length === other - value
 }
 
+/** Only the leader's memory has the text of an answer that has not ended, and a writer who has stopped cannot repeat it. */
+export function isOfOpenAnswer({ path, other }, fresh) {
+  const [, chat, id] = /^chats\.([^.]+)\.(?:messages|timeline)\.([^.]+)\.(?:content|text)$/.exec(path) ?? []
+  const message = other === '' && fresh.chats[chat]?.messages?.find(each => each.id === id)
+  return Boolean(message && (message.streaming || message.stream === 'open'))
+}
+
 /** A device keeps a group that its user has left, but the nodes do not list it to a new one. Its messages count. */
 export function withoutLeftGroups(snapshot, fresh = snapshot) {
   const isMember = ({ role }) => role !== null

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { seeded } from '../../Clients/JavaScript/test/support/seeded.js'
 import { PROFILE_CHANGES } from './account-changes.mjs'
 import { CHANGES, gapsInCoverage } from './changes.mjs'
-import { isExcepted, isOverOwnMessages, withoutLeftGroups } from './exceptions.mjs'
+import { isExcepted, isOfOpenAnswer, isOverOwnMessages, withoutLeftGroups } from './exceptions.mjs'
 import { Office } from './office.mjs'
 import { GUARANTEE, repeat, SETTLING, until } from './patience.mjs'
 import { missingProperties } from './properties.mjs'
@@ -169,7 +169,7 @@ export class Trial {
     device.lastOfTwin = fresh
     const found = snapshotDifferences(sdk, withoutLeftGroups(kept, fresh), withoutLeftGroups(fresh))
       .filter(difference => !isExcepted(difference, this.#screens[name], this.office, options))
-      .filter(difference => !isOverOwnMessages(difference, fresh))
+      .filter(difference => !isOverOwnMessages(difference, fresh) && !isOfOpenAnswer(difference, fresh))
     return [
       ...(gate.hasSession ? [] : ['its session has ended']),
       ...missingProperties(sdk, fresh),
