@@ -91,14 +91,6 @@ package final class History {
 
     package var messageCount: Int { chats.reduce(0) { $0 + $1.count } }
 
-    /// Whether the records have threads or polls, which nodes of version 1.1 do not know.
-    package var hasExtensions: Bool {
-        chats.contains { chat in
-            chat.continuation?.isComplete != true
-                && (chat.entries.contains(where: \.isPoll) || chat.threads(of: product).contains { $0 != 0 })
-        }
-    }
-
     /// The export may end here. An edit with a later time would leave no place for the messages of the next export.
     package var lastMessageTime: Int64 { chats.compactMap { $0.times?.upperBound }.max() ?? 0 }
 

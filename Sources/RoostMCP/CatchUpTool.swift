@@ -77,15 +77,14 @@ struct CatchUpTool {
     /// The user's sorted list would ask every partition for each page, and load the profiles of all members.
     private func conversations() async throws -> (all: [ConversationSnapshot], isComplete: Bool) {
         if let ids = agent.token.conversations { return (try await agent.describe(ids), true) }
-        let isLean = await agent.node.speaks(LeanConversationsRead.since)
         // Only a few reads run at once, so that none times out while it waits for the others.
         let shares = try await concurrently(agent.node.footprint(of: agent.user), width: 2) {
-            try await conversations(in: $0, isLean: isLean)
+            try await conversations(in: $0)
         }
         return (shares.flatMap { $0.all }, shares.allSatisfy { $0.isComplete })
     }
 
-    private func conversations(in partition: PartitionID, isLean: Bool) async throws -> (
+    private func conversations(in partition: PartitionID) async throws -> (
         all: [ConversationSnapshot], isComplete: Bool
     ) {
         var list = ConversationListRead(of: agent.user, after: nil, limit: UInt32(ReadLimits.conversations))
@@ -94,7 +93,7 @@ struct CatchUpTool {
             let places = try await agent.node.ask(list, of: partition)
             let ids = places.map(\.conversation)
             // Lean rows would count the mentions by blocked users.
-            if isLean, agent.account.blocked.isEmpty {
+            if agent.account.blocked.isEmpty {
                 found += try await agent.node.ask(
                     LeanConversationsRead(ConversationsRead(ids, for: agent.user)), of: partition)
             } else {

@@ -6,7 +6,6 @@ package struct EditScope: ExtensionValue {
     package init(tags: [UInt8], namesMentions: Bool) { (self.tags, self.namesMentions) = (tags, namesMentions) }
 
     package static var tag: UInt8 { 23 }
-    package var neededVersion: UInt16 { 4 }
 }
 
 /// Marks an edit that has changed only extensions. Its message does not count as edited because of it.
@@ -17,7 +16,6 @@ package struct UnchangedText: ExtensionValue {
     package init(editedAt: Int64?) { self.editedAt = editedAt }
 
     package static var tag: UInt8 { 24 }
-    package var neededVersion: UInt16 { 4 }
     package var asSent: Self? { nil }
 }
 

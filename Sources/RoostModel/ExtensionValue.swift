@@ -10,8 +10,6 @@ package protocol ExtensionValue: Sendable, Equatable {
     var payloadBytes: Int { get }
     /// Whether its message shows that the sender has read the main line up to there.
     var movesReadMark: Bool { get }
-    /// The version of the peer protocol that can carry it.
-    var neededVersion: UInt16 { get }
 }
 
 extension ExtensionValue {
@@ -19,7 +17,6 @@ extension ExtensionValue {
     package var remnant: Self? { nil }
     package var payloadBytes: Int { 0 }
     package var movesReadMark: Bool { true }
-    package var neededVersion: UInt16 { 3 }
 
     package var tag: UInt8 { Self.tag }
 

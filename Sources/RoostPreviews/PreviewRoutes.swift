@@ -44,8 +44,7 @@ struct PreviewRoutes: FeaturePart {
         }
         request.held.set(try memory.take(PageFetcher.maxPictureBytes, for: user))
         // One error stands for all causes, so that nobody can explore a network through this call.
-        // Until all nodes are upgraded, a message with a preview would have to wait.
-        guard await node.clusterVersion().spoken >= 3, let preview = await preview(of: link, for: user) else {
+        guard let preview = await preview(of: link, for: user) else {
             throw Problem(.unprocessableEntity, "no_preview", "this page gives no preview: send the plain link")
         }
         return .object { preview.writeFields(to: &$0) }

@@ -127,7 +127,7 @@ struct PushDispatcher: FeaturePart {
             }
         }
         let answers =
-            if users.contains(where: { preferences[$0] != .standard }), await node.speaks(NotifyLevel.since) {
+            if users.contains(where: { preferences[$0] != .standard }) {
                 await node.gather(from: asked.keys.sorted()) { [asked] partition in
                     let members = asked[partition] ?? []
                     return PriorityBadgesRead(of: members, preferences: members.map { preferences[$0] ?? .standard })

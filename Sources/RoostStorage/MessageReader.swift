@@ -211,7 +211,7 @@ struct MessageReader {
         let rows: TallyRows = TallyRows(table: logged.table, db: db, partition: partition, key: key)
         var users: [UserID] = logged.choices.map(\.user)
         if let reader, type(of: logged).repeatsOwnChoice, !users.contains(reader) { users.append(reader) }
-        let stored: (any Tally)? = try changes(of: target)[logged.kind.traits.tag].flatMap {
+        let stored: (any Tally)? = try changes(of: target)[logged.kind.tag].flatMap {
             try decode($0.value).kind.tally
         }
         let choices: [Choice] = try users.map { Choice(of: $0, try rows.values(of: $0, for: target)) }
@@ -277,7 +277,7 @@ struct MessageReader {
         case .events(let reader): if change.target > query.after, change.author != reader { return true }
         }
         let changes = try changes(of: change.target)
-        let kind = change.kind.traits.tag
+        let kind = change.kind.tag
         // No press replaces another: a bot that was away must get them all.
         if changes[kind]?.seq != seq, change.press == nil { return true }
         guard kind != .delete else { return false }

@@ -12,12 +12,11 @@ import Testing
         #expect(numbers.allSatisfy { SendCommand.Tag(rawValue: $0) == nil })
     }
 
-    /// `since` is 1 unless a type says otherwise, and a released node stops at an entry that it cannot read.
+    /// `since` is the oldest version unless a type says otherwise, and a released node stops at an entry that it cannot read.
     @Test func nothingNewClaimsAReleasedVersion() {
-        func counts(_ versions: [UInt16]) -> [Int] { (1...3).map { released in versions.count { $0 == released } } }
         let revised = Features.commands.flatMap { ($0 as? any RevisedCommand.Type)?.revisions.map(\.version) ?? [] }
-        #expect(counts(Features.commands.map { $0.since } + revised) == [32, 16, 18])
-        #expect(counts(Features.all.flatMap { $0.reads }.map { $0.since }) == [50, 24, 21])
+        #expect((Features.commands.map { $0.since } + revised).count { $0 <= 5 } == 0)
+        #expect(Features.all.flatMap { $0.reads }.count { $0.since <= 5 } == 0)
     }
 
     @Test func commandsOfTwoKindsDiffer() {

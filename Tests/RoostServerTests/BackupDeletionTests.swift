@@ -9,7 +9,7 @@ import Testing
     private let cluster: ScriptedCluster
 
     init() throws {
-        cluster = try ScriptedCluster(speaks: DeletionsRead.since)
+        cluster = try ScriptedCluster()
         try cluster.apply(ScriptedCluster.account("ada"), ScriptedCluster.account("cyd"))
     }
 

@@ -134,20 +134,20 @@ import Testing
         #expect(try await cluster.backUp().isFull)
     }
 
-    @Test("A cluster with a node of 1.0 is refused")
+    @Test("A cluster with a node before 1.4 is refused")
     func duringAnUpgrade() async throws {
-        let error = await #expect(throws: NodeRunError.self) { try await ScriptedCluster(speaks: 1).backUp() }
+        let error = await #expect(throws: NodeRunError.self) { try await ScriptedCluster(speaks: 4).backUp() }
         #expect(error?.message.contains("finish the upgrade") == true)
     }
 
-    @Test("An export blames the upgrade only if that is unfinished", arguments: [UInt16(1), 2])
+    @Test("An export blames the upgrade only if that is unfinished", arguments: [UInt16(4), 5])
     func exportDuringAnUpgrade(speaks: UInt16) async throws {
         let client = try ScriptedCluster(speaks: speaks).client { read in
-            if speaks == 2, read is RingRead { throw DataClient.Refusal(status: 503, detail: "no leader") }
+            if speaks == 5, read is RingRead { throw DataClient.Refusal(status: 503, detail: "no leader") }
         }
         var export = Export(from: client) { _ in }
         let error = await #expect(throws: NodeRunError.self) { try await export.write(.cluster) }
-        #expect(error?.message.contains(speaks == 1 ? "finish the upgrade" : "not available") == true)
+        #expect(error?.message.contains(speaks == 4 ? "finish the upgrade" : "not available") == true)
     }
 
     // MARK: Trouble

@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["nothing", "user", "filter", "cluster", "version"])
+    @Test(arguments: ["nothing", "user", "filter", "cluster"])
     func aStateIsGoodOnlyForItsList(differing: String) async throws {
         try await TestServer.run { server in
             let (alice, bob) = (try await server.user("alice").token, try await server.user("bob").token)
@@ -33,7 +33,6 @@ import Testing
             #expect(first["reset"] == nil && first["removed"] == nil)
             server.node.state.withLockedValue {
                 if differing == "cluster" { $0.view.clusterID = UUID128(high: 3, low: 4) }
-                if differing == "version" { $0.spoken = 2 }
             }
             let query = "since=\(try #require(first["state"] as? String))&pinned=\(differing == "filter")"
             let second = try await list(query, differing == "user" ? bob : alice, server).object

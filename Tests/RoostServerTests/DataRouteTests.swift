@@ -13,13 +13,9 @@ import Testing
         return try await server.connectAdmin().call("POST", "/admin/data/" + route, body: body).status
     }
 
-    @Test(arguments: [(1 as UInt16, 200), (2, 400)])
-    func theLogIsGivenOutOnlyDuringAnUpgrade(speaks: UInt16, status: Int) async throws {
+    @Test func theLogIsNotGivenOut() async throws {
         try await TestServer.run { server throws in
-            let member = RingMember(node: "a", host: "a", peerPort: 1, clientPort: 2, adminPort: 3, speaks: speaks)
-            let (ring, log) = (RingRead().answer(Ring(version: 1, members: [member])), LogRead(after: 0))
-            server.node.state.withLockedValue { $0.onRead = { $0.read is RingRead ? ring : log.answer(LogPage()) } }
-            #expect(try await post("read?partition=0", log.request, to: server) == status)
+            #expect(try await post("read?partition=0", LogRead(after: 0).request, to: server) == 400)
         }
     }
 

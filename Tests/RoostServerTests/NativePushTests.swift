@@ -193,12 +193,4 @@ import Testing
         }
         for entry in [#""*""#, #""https://ntfy.lan""#] { #expect(throws: ConfigError.self) { try parse(entry) } }
     }
-
-    @Test func nodesOfVersionOneGetNoTokenOfAPhone() {
-        let registration = RegisterDeviceCommand(user: user(1), device: target().device, startAt: 0, token: nil)
-        let versions = PushSubscription.Provider.allCases.map {
-            Command(SubscribePushCommand(registration, PushSubscription($0, token: "t"))).since
-        }
-        #expect(versions == [1, 1, 2, 2])
-    }
 }

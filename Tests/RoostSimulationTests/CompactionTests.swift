@@ -39,25 +39,6 @@ import Testing
         #expect(frames == 0)
     }
 
-    @Test func nothingIsCompactedWhileANodeOfTheFirstReleaseIsThere() throws {
-        let cluster = try SimulationCluster(seed: 1, nodes: 3, partitions: 1) {
-            ($0.durability.compactionMilliseconds, $0.durability.logHoldSeconds) = (100, 0)
-        }
-        let old = cluster.nodeIDs[2]
-        func bases() throws -> [UInt64] {
-            try cluster.nodeIDs.compactMap { try cluster.disk(of: $0)?.base(of: 0).index }
-        }
-        cluster.builds[old] = 1
-        try cluster.startAll()
-        cluster.run(milliseconds: 8_000)
-        #expect(try cluster.isServing && bases() == [0, 0, 0])
-        cluster.kill(old)
-        cluster.builds[old] = nil
-        try cluster.start(old)
-        cluster.run(milliseconds: 8_000)
-        #expect(try !bases().contains(0))
-    }
-
     @Test(arguments: [(60, 0), (1, 1)])
     func aNodeThatIsAwayNeedsASnapshotOnlyAfterTheHold(hold: Int, snapshots: UInt64) throws {
         let world = try make(hold: hold)

@@ -11,9 +11,8 @@ import Testing
 
 /// Messages that disappear, while nodes die about that time.
 @Suite(.simulated) struct ExpiryTests {
-    /// A cluster of version 2 keeps the former rule, and its nodes cannot tell each other the expiry.
-    @Test(arguments: [UInt16(3), 2]) func theWriterIsToldWhenItsMessageDisappears(version: UInt16) throws {
-        let world: World = try World(seed: 1, partitions: 1) { $0.speaks = version }
+    @Test func theWriterIsToldWhenItsMessageDisappears() throws {
+        let world: World = try World(seed: 1, partitions: 1)
         let group: ConversationID = try world.conversation(.group, "ada", "bob")
         let (ada, bob) = (try world.device("ada", "phone"), try world.device("bob", "phone"))
         #expect(world.propose(Command(ChangeConversationCommand(group, by: ada.user, ttl: 600))) == .done)
@@ -25,8 +24,8 @@ import Testing
 
         let accepted: AcceptedFrame = try #require(ada.accepted[id])
         let expiresAt: Int64? = bob.message(accepted.seq, in: group)?.expiresAt
-        #expect(expiresAt == accepted.sentAt + (version == 3 ? 600 : 7_776_000) * 1_000_000)
-        #expect(accepted.expiresAt == (version == 3 ? expiresAt : nil))
+        #expect(expiresAt == accepted.sentAt + 600 * 1_000_000)
+        #expect(accepted.expiresAt == expiresAt)
 
         send.id = id
         ada.repeatSend(send, answered: accepted)

@@ -128,27 +128,6 @@ extension World {
         world.expectWhole()
     }
 
-    @Test(arguments: [false, true]) func olderMembershipsAreSweptAfterTheUpgrade(isPlanted: Bool) throws {
-        let world = try World(seed: 1, partitions: 8) {
-            $0.speaks = 1
-            if isPlanted { $0.planted = .footprintsNotSwept }
-        }
-        let old = try world.group(in: 3, "ada", "bob")
-        // More than a page of the sweep comes before them.
-        for _ in 0..<3 { try world.addCrowd(700, to: world.group(in: 3, "cyd"), by: "cyd") }
-        for (number, node) in world.cluster.nodeIDs.enumerated() {
-            #expect(try world.footprint(of: "bob") == world.partitions)
-            world.cluster.kill(node)
-            world.cluster.builds[node] = 2
-            try world.cluster.start(node)
-            world.run(10_000) { world.cluster.isServing }
-            _ = try world.group(in: PartitionID(UInt16(number)), "ada", "bob")
-        }
-        try world.completeFootprints()
-        #expect(try (world.footprint(of: "bob") == [0, 1, 2, 3]) != isPlanted)
-        #expect(try world.list(of: "bob").value.conversations.contains { $0.id == old } != isPlanted)
-    }
-
     /// The survivor has the membership, but may lack the note that came before it in another partition.
     @Test func aRecoveredClusterSweepsAgain() throws {
         let world = try World(seed: 1, partitions: 4)

@@ -189,12 +189,6 @@ private final class Chats {
         #expect(try chats.update("cyd") == .changes(changed: [], removed: []))
     }
 
-    @Test func untilTheUpgradeIsCompleteEveryListIsWhole() throws {
-        let chats = try Chats { $0.speaks = 2 }
-        try chats.change(accountOf: chats.bob, .profile(ProfileChange(name: "Боб")))
-        #expect(try chats.update("ada") == .whole && chats.lists["ada"]?.rows.count == 2)
-    }
-
     @Test func whatAPartitionMissedWhileItWasAwayComesLater() throws {
         let chats = try Chats(replication: 1)
         let cluster = chats.world.cluster

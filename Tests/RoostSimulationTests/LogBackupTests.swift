@@ -9,7 +9,7 @@ import RoostStorage
 import RoostTesting
 import Testing
 
-/// The two ends of a backup in format 1: the log as leaders hand it out during an upgrade, and its replay.
+/// The two ends of a backup in format 1: a log that is not compacted, and its replay.
 @Suite(.simulated) struct LogBackupTests {
     private func catchUp(_ pages: inout [[RaftEntry]], _ world: World) throws {
         for _ in 0..<50 {
@@ -37,7 +37,7 @@ import Testing
     @Test(arguments: World.seeds(2)) func incrementsAddUpWhileLeadersFail(seed: UInt64) throws {
         let hasRetention = seed % 2 == 0
         let world = try World(seed: seed, partitions: 1) {
-            $0.speaks = 1
+            $0.durability.compactionMilliseconds = 0
             $0.durability.cacheBytes = 0
             if hasRetention { $0.durability.retentionSeconds = 20 }
         }

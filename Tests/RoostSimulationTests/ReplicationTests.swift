@@ -69,12 +69,6 @@ import Testing
         #expect(try refusal(world, of: 1)?.reason.hasPrefix("start node-4 first") == true)
     }
 
-    @Test func itWaitsForTheUpgrade() throws {
-        let world = try World(seed: 1) { $0.speaks = 1 }
-        world.run(2_000)
-        #expect(try refusal(world, of: 1)?.reason.hasPrefix("finish the upgrade first") == true)
-    }
-
     @Test func aClusterThatIgnoresItIsCaught() throws {
         let world = try World(seed: 1, replication: 1) { $0.planted = .replicationAsFounded }
         world.cluster.setReplication(3)

@@ -156,42 +156,4 @@ import Testing
         world.expectWhole()
         #expect(try disk.dump(ThreadFollow.table, of: 0) == rows)
     }
-
-    /// The simulated network counts a frame that is too new for its receiver as a broken invariant.
-    @Test(arguments: World.seeds(3)) func threadsAndPollsWaitForTheLastNodeOfAnUpgrade(seed: UInt64) throws {
-        let world: World = try World(seed: seed, partitions: 1) { $0.speaks = 2 }
-        let group: ConversationID = try world.conversation(.group, "ada", "bob", "cyd")
-        try world.write(in: group, by: "ada")
-        func upgrade(_ number: Int) throws {
-            world.cluster.kill(world.node(number))
-            world.cluster.builds[world.node(number)] = 3
-            try world.cluster.start(world.node(number))
-            #expect(world.run(10_000) { world.cluster.isServing }, "seed \(seed)")
-        }
-        for number in 1...2 { try upgrade(number) }
-        let ada: SimulationDevice = try world.device("ada", "phone", at: world.node(1))
-        let bob: SimulationDevice = try world.device("bob", "phone", at: world.node(2))
-        let cyd: SimulationDevice = try world.device("cyd", "phone", at: world.node(1))
-        var details: MessageDetails = MessageDetails()
-        details.poll = Poll(options: ["Lake", "Hills"])
-        let poll: ClientSend = ClientSend(
-            id: nil, conversation: group, content: ByteBuffer(string: "\"Where to?\""), details: details)
-        let ids: [MessageID] = [ada.send(poll), bob.send(reply(to: 1, in: group))]
-        cyd.change(group, 1, .extended(ExtensionChange(poll: .vote(for: [0]))))
-        var mark: ClientRead = ClientRead(group, seq: 1)
-        mark.includesThreads = true
-        cyd.session?.say(mark)
-        let follow: Command = Command(
-            FollowThreadCommand(conversation: group, root: 1, user: cyd.user, isFollowing: true))
-        #expect(world.propose(follow) == .rejected(.unavailable), "seed \(seed)")
-        #expect(world.run(12_000) { ada.unknownAt[ids[0]] != nil && bob.unknownAt[ids[1]] != nil }, "seed \(seed)")
-        // What the old node knows goes on.
-        try world.write(in: group, by: "cyd")
-        let found: ConversationSnapshot? = try world.read(ConversationRead(group, for: cyd.user)).get()
-        #expect(found?.lastSeq == 2 && cyd.isChanging && world.cluster.checkInvariants().isEmpty, "seed \(seed)")
-        try upgrade(3)
-        world.expectWhole()
-        #expect(ada.accepted[ids[0]] != nil && bob.accepted[ids[1]] != nil, "seed \(seed)")
-        #expect(try thread(1, in: group, of: "ada", world).unread == 1, "seed \(seed)")
-    }
 }

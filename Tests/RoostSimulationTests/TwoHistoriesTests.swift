@@ -229,10 +229,9 @@ private struct Fork {
         #expect(try world.cluster.disk(of: "node-1")?.loadFacts()?.givenBack == [])
     }
 
-    /// Each node misses elections and compactions, while some nodes draw their terms and others count them.
-    @Test func aReplicaThatIsOnlyBehindIsNotReportedDuringAnUpgrade() throws {
+    /// Each node misses elections and compactions.
+    @Test func aReplicaThatIsOnlyBehindIsNotReported() throws {
         let world: World = try World(seed: 1, partitions: 2) {
-            $0.speaks = 2
             $0.durability.compactionMilliseconds = 500
             $0.durability.logHoldSeconds = 1
         }
@@ -244,7 +243,6 @@ private struct Fork {
             world.cluster.kill(id)
             ada.send(to: group, "missed")
             world.run(4_000)
-            world.cluster.builds[id] = 3
             try world.cluster.start(id)
             world.run(1_000)
             try #require(world.run(20_000) { world.isFilled })

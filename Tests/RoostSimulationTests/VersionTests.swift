@@ -1,4 +1,5 @@
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostSimulation
 import RoostTesting
@@ -50,27 +51,31 @@ import Testing
     }
 
     @Test(arguments: World.seeds(3)) func revisedRulesWaitForTheLastNode(seed: UInt64) throws {
-        let world = try World(seed: seed) { $0.speaks = 1 }
-        let channels = try (0..<2).map { _ in try world.conversation(.channel, "ada", "bob") }
-        let bob = try world.user("bob")
-        func role(in channel: ConversationID) throws -> MemberRole? {
-            let found = try world.read(ConversationRead(channel, for: bob)).get()
-            return found?.members.first { $0.user == bob }?.role
-        }
-        func promote(in channel: ConversationID) -> CommandResult? {
-            let actor = ChangeMembersCommand.theOperator
-            return world.propose(
-                Command(ChangeMembersCommand(conversation: channel, actor: actor, users: [bob], action: .promote)))
-        }
-        for number in 1...2 { try install(2, on: world.node(number), in: world) }
-        #expect(try world.change(channels[0], by: "ada", .remove, "ada") == .done, "seed \(seed)")
-        #expect(try role(in: channels[0]) == .owner, "seed \(seed): as the third node decides it")
-        #expect(promote(in: channels[1]) == .rejected(.unavailable), "seed \(seed)")
-        try install(2, on: world.node(3), in: world)
-        #expect(world.run(10_000) { spoken(world) == [2, 2, 2] }, "seed \(seed)")
-        #expect(try world.change(channels[1], by: "ada", .remove, "ada") == .done, "seed \(seed)")
-        #expect(try role(in: channels[1]) == .member, "seed \(seed)")
-        #expect(try promote(in: channels[1]) == .done && role(in: channels[1]) == .owner, "seed \(seed)")
+        let world = try World(seed: seed) { $0.speaks = PeerFrameCodec.oldest }
+        let ada = try world.user("ada")
+        let newest = PeerFrameCodec.versions.upperBound
+        let rename = Command(ChangeAccountCommand(ada, .profile(ProfileChange(name: "Ада"))))
+        let raise = Command(ChangeAccountCommand(ada, .raiseRevision(9)))
+        for number in 1...2 { try install(newest, on: world.node(number), in: world) }
+        #expect(world.propose(rename) == .done && world.propose(raise) == .rejected(.unavailable), "seed \(seed)")
+        try install(newest, on: world.node(3), in: world)
+        #expect(world.run(10_000) { spoken(world) == [newest, newest, newest] }, "seed \(seed)")
+        #expect(world.propose(raise) == .done, "seed \(seed)")
+        world.expectWhole()
+    }
+
+    /// The ring of a stopped cluster still lists the versions that its nodes spoke before.
+    @Test func aMemberThatIsTooOldHoldsNothingBack() throws {
+        let world = try World(seed: 1)
+        var ring = try #require(try world.read(RingRead()).get())
+        world.cluster.kill(world.node(3))
+        ring.version += 1
+        for place in ring.members.indices { ring.members[place].speaks = 1 }
+        #expect(world.propose(Command(ring)) == .done)
+        #expect(world.run(10_000) { spoken(world) == [PeerFrameCodec.oldest, PeerFrameCodec.oldest] })
+        #expect(world.propose(Command(SetUpTeamCommand(name: "Acme", link: nil))) == .done)
+        try world.cluster.start(world.node(3))
+        #expect(world.run(10_000) { spoken(world).allSatisfy { $0 == PeerFrameCodec.versions.upperBound } })
         world.expectWhole()
     }
 
@@ -79,7 +84,7 @@ import Testing
         let world = try World(seed: 1)
         for node in world.cluster.nodeIDs { try install(Self.later, on: node, in: world) }
         #expect(world.run(10_000) { spoken(world).allSatisfy { $0 == Self.later } })
-        try install(1, on: "node-2", in: world)
+        try install(PeerFrameCodec.versions.upperBound, on: "node-2", in: world)
         let failures = world.cluster.failures
         #expect(failures.count == 1 && failures[0].contains("Install the version"), "\(failures)")
     }

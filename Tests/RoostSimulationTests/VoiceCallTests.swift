@@ -220,16 +220,6 @@ import Testing
 }
 
 @Suite(.simulated) struct VoiceCallUpgradeTests {
-    @Test func aClusterThatIsHalfUpgradedSaysSo() throws {
-        let world: World = try World(seed: 1) { $0.speaks = 2 }
-        world.cluster.kill(world.node(1))
-        world.cluster.builds[world.node(1)] = 3
-        try world.cluster.start(world.node(1))
-        let ada: SimulationPhone = try world.phone("ada", at: 1)
-        ada.say(.start(MessageID(.zero), to: try world.user("bob").description, isVideo: false))
-        world.run(1_000)
-        #expect(ada.device.session?.errors.map(\.detail) == [Rejection.awaitsUpgrade])
-    }
 }
 
 /// Takes the pushes to one device that is not connected. Only the simulation's one thread touches it.

@@ -211,7 +211,7 @@ struct EarlierImports {
     private func continuation(of stored: StoredConversation, _ name: String, _ overlap: Overlap) async throws
         -> Import.Continuation
     {
-        guard let (lastEvent, lastMessage) = try await stored.end() else { return .init(lastEvent: 0, start: 0) }
+        let (lastEvent, lastMessage) = try await stored.end()
         let tolerance = history.product.precision + Self.second
         var continuation = Import.Continuation(lastEvent: lastEvent, start: lastEvent - tolerance)
         let overtaken = overlap.newMessages(from: lastMessage - tolerance, through: continuation.start - 1)
@@ -248,11 +248,7 @@ struct EarlierImports {
                     + #"reading: put their Slack ids into the channel's "members" in groups.json or channels.json; "#
                     + "nothing was imported")
         }
-        guard let end = try await stored.end() else {
-            throw InputFlaw(
-                "\(name) must become private or lose members, which nodes of version 1.1 cannot do for an import: "
-                    + "finish the upgrade; nothing was imported")
-        }
+        let end = try await stored.end()
         history.note("open groups that are private in the export, made private", count: isOpen ? 1 : 0, at: name)
         if isOpen || bringsMessages {
             try await restrict(stored, removing: unlisted)

@@ -36,7 +36,6 @@ struct ExportCommand: AsyncParsableCommand {
             let counts = ["user", "conversation", "message"].map { "\($0)s: \(export.counts[$0] ?? 0)" }
             Console.note("exported " + counts.joined(separator: ", "))
             if !export.omissions.isEmpty { Console.note("not exported: " + export.omissions.joined(separator: ", ")) }
-            // A cluster that is being upgraded cannot answer this, and has no links.
             if let user, let linked = try? await Import.accountLinked(to: user, in: client) {
                 Console.note(
                     "\(user) is linked to \(linked), which is not in this export: repeat it with --user \(linked)")

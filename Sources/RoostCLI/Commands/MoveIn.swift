@@ -142,7 +142,6 @@ struct MoveIn: ParsableArguments {
             throw InputFlaw("--into: there is no conversation \(id): copy the id from the end of the chat's address")
         }
         try await earlier.check()
-        if history.hasExtensions { try await client.requireExtensions() }
         return (earlier, accounts)
     }
 

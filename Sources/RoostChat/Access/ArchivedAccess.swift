@@ -17,8 +17,6 @@ package struct ArchivedAccess: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(144, "importAccess")
-    package static var since: UInt16 { 2 }
-    package var neededVersion: UInt16 { rules.membersAdd ? 4 : Self.since }
     package var home: HomePartition { .of(conversation) }
     package var conversations: [ConversationID] { [conversation] }
     package static var fields: some WireFields<Self> {
@@ -42,7 +40,6 @@ package struct ArchivedAccessRead: Sendable, Equatable, DeclaredRead, WireRecord
     package init(of conversation: ConversationID) { self.conversation = conversation }
 
     static var tag: UInt8 { 144 }
-    static var since: UInt16 { 2 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: .everybody) }

@@ -88,7 +88,6 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 142 }
-    static var since: UInt16 { 2 }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.text, $0.viewer, $0.after, $0.limit) }, Self.init)
     }
@@ -111,7 +110,6 @@ package struct ListingRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 248 }
-    static var since: UInt16 { 4 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init(of:for:)) }

@@ -18,11 +18,6 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 
     package static let tag = CommandTag(140, "changeInvites")
-    package static var since: UInt16 { 2 }
-    package var neededVersion: UInt16 {
-        guard case .create(let invite) = step else { return Self.since }
-        return invite.grant != nil ? Team.since : invite.groups.isEmpty ? Self.since : 3
-    }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { conversation.map { .of($0) } ?? .first }
     package var loads: (conversation: ConversationID, user: UserID)? { conversation.map { ($0, actor) } }
@@ -97,7 +92,7 @@ package struct JoinCommand: Sendable, Equatable, RevisedCommand, WireRecord {
 
     package static let tag = CommandTag(141, "join")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(3, CommandTag(187, "join3"))]
-    package static var since: UInt16 { 2 }
+    static var firstRevision: UInt16 { 2 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var isLimited: Bool { true }
@@ -145,7 +140,6 @@ package struct UseSignUpInviteCommand: Sendable, Equatable, StoredCommand, WireR
     package init(_ invite: InviteID, for user: UserID) { (self.invite, self.user) = (invite, user) }
 
     package static let tag = CommandTag(142, "useSignUpInvite")
-    package static var since: UInt16 { 2 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ ($0.invite, $0.user) }, Self.init) }

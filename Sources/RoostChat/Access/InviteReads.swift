@@ -11,7 +11,6 @@ package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 140 }
-    static var since: UInt16 { 2 }
     /// For those to sign up. Of a conversation it tells no more than `ArchivedAccessRead`.
     static var isExport: Bool { true }
     var home: HomePartition { conversation.map { .of($0) } ?? .first }
@@ -43,7 +42,6 @@ package struct InviteRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 141 }
-    static var since: UInt16 { 2 }
     var home: HomePartition { conversation.map { .of($0) } ?? .first }
     var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: .everybody) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.invite, $0.conversation, $0.user) }, Self.init) }

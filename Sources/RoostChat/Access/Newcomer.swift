@@ -23,7 +23,6 @@ package struct Newcomer: Sendable, Equatable, StoredCommand, WireRecord, BinaryC
     package var admissions: [AdmitNewcomerCommand] { groups.map { AdmitNewcomerCommand(key.user, to: $0) } }
 
     package static let tag: CommandTag = CommandTag(217, "expectNewcomer")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .of(key.user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.groups) }, Self.init(key:groups:)) }
 
@@ -73,7 +72,6 @@ package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 
     package static let tag: CommandTag = CommandTag(218, "admitNewcomer")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .of(conversation) }
     package var isLimited: Bool { true }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
@@ -101,7 +99,6 @@ package struct ForgetNewcomerCommand: Sendable, Equatable, StoredCommand, WireRe
     package init(_ key: Newcomer.Key) { self.key = key }
 
     package static let tag: CommandTag = CommandTag(219, "forgetNewcomer")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .of(key.user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.key }, Self.init) }
 

@@ -23,7 +23,7 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
 
     package static let tag = CommandTag(143, "restrict")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(3, CommandTag(188, "restrict3"))]
-    package static var since: UInt16 { 2 }
+    static var firstRevision: UInt16 { 2 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
@@ -100,7 +100,6 @@ package struct RestrictionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 143 }
-    static var since: UInt16 { 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> {

@@ -58,20 +58,10 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
 
     package static let tag = CommandTag(3, "changeAccount")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [
-        (Revisions.since, CommandTag(241, "changeAccount4")), (News.since, CommandTag(122, "changeAccount6")),
+        (4, CommandTag(241, "changeAccount4")), (News.since, CommandTag(122, "changeAccount6")),
     ]
     package static var needsIdentity: Bool { true }
-    var oldestRevision: UInt16 { neededVersion }
-    package var neededVersion: UInt16 {
-        switch change {
-        case .mayStream: 2
-        case .raiseRevision: News.since
-        case .notify: NotifyLevel.since
-        case .link, .replaced, .signedOn, .quietUntil, .quietHours, .addAgent, .removeAgent: 4
-        case .profile(let change): change.neededVersion
-        default: 1
-        }
-    }
+    package var neededVersion: UInt16 { if case .raiseRevision = change { News.since } else { Self.since } }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
 
@@ -150,13 +140,13 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             state.changeDevices(of: user, into: &output) { $0.signOut() }
         }
         record.profile.revision = former.profile.revision
-        let looksDifferent: Bool = Person(record).spoken(in: revision) != Person(former).spoken(in: revision)
-        if revision >= Revisions.since, looksDifferent { record.profile.revision += 1 }
+        let looksDifferent: Bool = shown(record) != shown(former)
+        if revision >= 4, looksDifferent { record.profile.revision += 1 }
         guard record != former else { return .done }
         if change == .cleanedUp { output.hasAccountsToErase = true }
         state.write(record, into: &output)
         state.cleanups[user] = record.cleanup
-        let person: Person = Person(record).spoken(in: revision).current(at: stamp)
+        let person: Person = shown(record).current(at: stamp)
         if looksDifferent || record.quiet != former.quiet { output.profiles.append(person) }
         if record.blocked != former.blocked || record.quiet.level != former.quiet.level, !record.isDeleted {
             output.ownSettings.append(person)
@@ -177,6 +167,13 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .deleted: .remnant(Command(self))
         default: .nothing
         }
+    }
+
+    /// The profile that others see. Before revision 4, it did not show that an account is disabled.
+    private func shown(_ record: AccountRecord) -> Person {
+        var person = Person(record)
+        if revision < 4 { person.isDisabled = false }
+        return person
     }
 }
 

@@ -120,7 +120,7 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
         .answer(
             users.compactMap {
-                replica.state.account($0).map { Person($0).spoken(in: replica.spoken).current(at: replica.time) }
+                replica.state.account($0).map { Person($0).current(at: replica.time) }
             })
     }
 }
@@ -132,7 +132,6 @@ package struct LastKnownPeopleRead: Sendable, Equatable, DeclaredRead, WireRecor
     package init(_ users: [UserID]) { self.users = users }
 
     static var tag: UInt8 { 74 }
-    static var since: UInt16 { 2 }
     var home: HomePartition { users.first.map { .of($0) } ?? .given }
     var needs: StateNeeds { .accounts(users) }
     func audience(in state: PartitionState) -> ReadAudience { .anyReplica }
@@ -216,13 +215,6 @@ extension Person: WireValue {
         (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
         (isDisabled, status) = (account.disabled && !account.isDeleted, account.profile.status)
         isGuest = account.isGuest
-    }
-
-    /// Leaves out what a node that speaks `version` could not read.
-    func spoken(in version: UInt16) -> Person {
-        var person: Person = self
-        if version < Revisions.since { person.isDisabled = false }
-        return person
     }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -55,12 +55,6 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     }
 
     package static let tag = CommandTag(2, "createAccount")
-    package var neededVersion: UInt16 {
-        max(
-            security != AccountSecurity() || revocations.spared != nil ? Team.since : 1,
-            signOn != SignOn() || quiet != QuietRule() || !agentTokens.isEmpty ? 4 : mayStream ? 2 : 1,
-            quiet.level == .all ? 1 : NotifyLevel.since, profile.neededVersion)
-    }
     package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {

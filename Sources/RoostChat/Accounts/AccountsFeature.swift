@@ -17,7 +17,7 @@ enum AccountsFeature: Feature {
     static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
         guard var record = state.account(user), !record.username.isEmpty else { return }
         record.username = ""
-        // An account that was deleted by the former rules has no revision, and older nodes could not read one.
+        // An account that was deleted by the former rules has no revision.
         if record.profile.revision > 0 { record.profile.revision += 1 }
         // It forgets the names of removed devices.
         record.revocations.revokeAll()

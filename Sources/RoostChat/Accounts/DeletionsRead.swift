@@ -11,7 +11,6 @@ package struct DeletionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(after: UInt64, through: UInt64 = .max) { (self.after, self.through) = (after, through) }
 
     static var tag: UInt8 { 82 }
-    package static var since: UInt16 { 3 }
     static var isExport: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.through) }, Self.init) }
 

@@ -8,7 +8,6 @@ package struct EraseAccountCommand: Sendable, Equatable, StoredCommand, WireReco
     package init(_ user: UserID, in partition: PartitionID) { (self.user, self.partition) = (user, partition) }
 
     package static let tag = CommandTag(80, "eraseAccount")
-    package static var since: UInt16 { 2 }
     package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition) }, Self.init) }
 
@@ -31,7 +30,6 @@ package struct UnsignCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(81, "unsign")
-    package static var since: UInt16 { 2 }
     package var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.conversation, $0.after, $0.through) }, Self.init)

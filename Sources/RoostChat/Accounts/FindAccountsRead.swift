@@ -10,7 +10,6 @@ package struct FindAccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(named beginning: String, limit: UInt32) { (self.beginning, self.limit) = (beginning, limit) }
 
     static var tag: UInt8 { 150 }
-    static var since: UInt16 { 2 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[AccountRecord]> {

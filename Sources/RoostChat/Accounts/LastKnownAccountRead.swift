@@ -10,7 +10,6 @@ package struct LastKnownAccountRead: Sendable, Equatable, NodeRead, WireRecord {
     package init(_ user: UserID) { self.user = user }
 
     static var tag: UInt8 { 160 }
-    static var since: UInt16 { 2 }
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
 

@@ -47,7 +47,6 @@ package struct ListPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 212 }
-    static var since: UInt16 { 3 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.viewer, $0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ListedPerson]> {

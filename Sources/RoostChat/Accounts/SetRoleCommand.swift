@@ -7,12 +7,12 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var user: UserID
     package var role: AccountRole
     /// From revision 5 on, the account remembers a demotion, and the user's sessions are told of a promotion.
-    package var revision: UInt16 = Team.since
+    package var revision: UInt16 = 5
     package init(_ user: UserID, _ role: AccountRole) { (self.user, self.role) = (user, role) }
 
     package static let tag = CommandTag(150, "setRole")
-    static let revisions: [(version: UInt16, tag: CommandTag)] = [(Team.since, CommandTag(114, "setRole5"))]
-    package static var since: UInt16 { 2 }
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(5, CommandTag(114, "setRole5"))]
+    static var firstRevision: UInt16 { 2 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.role) }, Self.init) }
@@ -24,7 +24,7 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
         guard !record.isGuest else { return .rejected(.conflict) }
         record.role = role
         record.security.resetLink?.id = nil
-        if revision >= Team.since {
+        if revision >= 5 {
             record.security.wasAdmin = role == .user
             if role == .admin { output.ownSettings.append(Person(record).current(at: stamp)) }
         }

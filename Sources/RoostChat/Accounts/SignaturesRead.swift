@@ -21,7 +21,6 @@ package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(of user: UserID, after: SyncRequest.Place?) { (self.user, self.after) = (user, after) }
 
     static var tag: UInt8 { 81 }
-    static var since: UInt16 { 2 }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after) }, Self.init) }
 

@@ -15,17 +15,12 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     /// A program uses the account. Only an API key or an operator may say so.
     package var isBot: Bool
     package var status: UserStatus?
-    /// It counts the changes of what others see, from `Revisions.since` on.
+    /// It counts the changes of what others see.
     package var revision: UInt64 = 0
     package init(
         name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
     ) {
         (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
-    }
-
-    /// The version of the peer protocol that can carry it.
-    package var neededVersion: UInt16 {
-        revision > 0 || status != nil ? Revisions.since : about != nil || isBot ? 3 : 1
     }
 
     private var botAndStatus: WidenedFlag<UserStatus>? { isBot || status != nil ? WidenedFlag(isBot, status) : nil }
@@ -67,7 +62,6 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
         (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
     }
 
-    var neededVersion: UInt16 { status != nil ? 4 : about != nil || isBot != nil ? 3 : 1 }
     /// Whether it concerns what other users see.
     var isPublic: Bool { name != nil || avatar != nil || about != nil || isBot != nil || status != nil }
 

@@ -92,7 +92,6 @@ package struct ForgetAnswerCommand: Sendable, Equatable, StoredCommand, WireReco
     package init(_ conversation: ConversationID, _ seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
 
     package static let tag = CommandTag(170, "forgetAnswer")
-    package static var since: UInt16 { 2 }
     package var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
 

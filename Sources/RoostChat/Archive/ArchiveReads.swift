@@ -2,7 +2,7 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Committed entries of a partition's log, while a node of 1.0 keeps it whole. `invalid` if it ends before `after`.
+/// Committed entries of a log that is not compacted, as a backup of format 1 has them. `invalid` if it ends before `after`.
 package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64
     package init(after: UInt64) { self.after = after }
@@ -48,7 +48,6 @@ package struct ConversationIDsRead: Sendable, Equatable, DeclaredRead, WireRecor
     package init(after: ConversationID?) { self.after = after }
 
     static var tag: UInt8 { 136 }
-    static var since: UInt16 { 2 }
     static var isExport: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init) }
 
@@ -107,7 +106,6 @@ package struct ConversationEndRead: Sendable, Equatable, DeclaredRead, WireRecor
     package init(of conversation: ConversationID) { self.conversation = conversation }
 
     static var tag: UInt8 { 171 }
-    package static var since: UInt16 { 3 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: .everybody) }
@@ -159,7 +157,7 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
                 changesEnd: reader.map { state.changesEnd(for: $0, in: conversation) } ?? .max,
                 hidden: reader.map { state.hidden(by: $0, in: conversation) } ?? [])
             // An import learns from the revision whether an edit was made before somebody left.
-            if reader == nil { query.maxRevision = replica.maxRevision }
+            if reader == nil { query.maxRevision = .max }
             return query
         }
         return .fromArchive(.messages(in: [conversation])) { store in

@@ -34,9 +34,6 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
     package var isDirect: Bool { type == .direct || type == .self }
 
     package static let tag = CommandTag(57, "importConversation")
-    package var neededVersion: UInt16 {
-        members.contains { $0.settings.notify != nil } ? NotifyLevel.since : description == nil ? 1 : 3
-    }
     package var home: HomePartition { .of(id) }
     package var conversations: [ConversationID] { [id] }
     package var entrants: (conversation: ConversationID, users: [UserID])? { (id, members.map(\.user)) }

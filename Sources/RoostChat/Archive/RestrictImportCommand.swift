@@ -12,7 +12,6 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
     }
 
     package static let tag: CommandTag = CommandTag(171, "restrictImport")
-    package static var since: UInt16 { 3 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var conversations: [ConversationID] { [conversation] }

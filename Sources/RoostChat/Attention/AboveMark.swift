@@ -17,12 +17,9 @@ private enum AboveMarkExtension: MessageExtension {
 /// Tells the sender's sessions that a message which looks plain has not moved the mark. It is added when the message is
 /// delivered, and clients are not shown it.
 package struct AboveMark: ExtensionValue, WireEmpty {
-    static let since: UInt16 = 5
-
     package init() {}
 
     package static var tag: UInt8 { 28 }
-    package var neededVersion: UInt16 { Self.since }
     package var asSent: Self? { nil }
     package var movesReadMark: Bool { false }
 

@@ -26,7 +26,6 @@ package struct NotifyPreferencesRead: Sendable, Equatable, DeclaredRead, WireRec
     package init(of users: [UserID], about senders: [UserID]) { (self.users, self.senders) = (users, senders) }
 
     static var tag: UInt8 { 63 }
-    static var since: UInt16 { NotifyLevel.since }
     var needs: StateNeeds { .accounts(users) }
     func audience(in state: PartitionState) -> ReadAudience { .leader }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.senders) }, Self.init) }
@@ -83,7 +82,6 @@ package struct NoticesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 64 }
-    static var since: UInt16 { NotifyLevel.since }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: nil) }
     func audience(in state: PartitionState) -> ReadAudience { .leader }

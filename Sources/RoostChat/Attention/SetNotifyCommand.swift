@@ -18,7 +18,6 @@ package struct SetNotifyCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package static let tag: CommandTag = CommandTag(117, "setNotify")
-    package static var since: UInt16 { NotifyLevel.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }

@@ -4,8 +4,6 @@ package import RoostModel
 
 /// What makes a change safe to repeat, and to arrive late. See docs/internals/decisions/0057-late-changes.md.
 package struct ChangeTerms: Sendable, Equatable, WireRecord {
-    package static let since: UInt16 = 4
-
     /// Other changes of the same message that this one includes or overrides. Each counts as accepted from now on.
     package var replaced: [ChangeIdentity]
     /// The hash of the text that the user saw when they decided. The leader checks it, and leaves it out of the entry.
@@ -25,10 +23,6 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
         ContentHash.of(type: "", content: ByteBuffer(string: text))
     }
 
-    var neededVersion: UInt16 {
-        ageMilliseconds == nil && times.isEmpty && formerTotals == nil ? Self.since : ChoiceTime.since
-    }
-
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.replaced, Widened($0.seenText.map(WireWord.init), $0.additions)) }) {
             var terms = Self(replaced: $0, seenText: $1.first?.value)
@@ -39,11 +33,11 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
     }
 
     private var additions: Additions? {
-        guard neededVersion > Self.since else { return nil }
+        guard ageMilliseconds != nil || !times.isEmpty || formerTotals != nil else { return nil }
         return Additions(ageMilliseconds: ageMilliseconds, times: times, formerTotals: formerTotals)
     }
 
-    /// The fields that need version 5 of the peer protocol.
+    /// These fields widen the encoding, so they are written only if one is set.
     fileprivate struct Additions: WireRecord {
         var ageMilliseconds: UInt64?
         var times: [ChoiceTime]

@@ -5,8 +5,6 @@ package import RoostModel
 /// When a user chose an edit, reaction, vote or pin, and on which device. See
 /// docs/internals/decisions/0064-what-was-done-offline.md.
 package struct ChoiceTime: Sendable, Equatable, WireRecord {
-    static let since: UInt16 = 5
-
     var user: UserID
     /// A hash of the device's name, because the name itself is erased with its account.
     var device: UInt64
@@ -39,7 +37,7 @@ package struct StoredChoiceTime: TableRow {
     private let kind: Int64
 
     init(_ time: ChoiceTime, of kind: MessageChange.Kind, in event: ChangeEvent) {
-        (self.time, self.event, self.kind) = (time, event, Int64(kind.traits.tag.rawValue))
+        (self.time, self.event, self.kind) = (time, event, Int64(kind.tag.rawValue))
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {

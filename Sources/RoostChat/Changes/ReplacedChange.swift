@@ -51,7 +51,6 @@ struct OverrideChangesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     var event: ChangeEvent
 
     static let tag = CommandTag(101, "overrideChanges")
-    static var since: UInt16 { ChoiceTime.since }
     var home: HomePartition { .of(event.conversation) }
     var conversations: [ConversationID] { [event.conversation] }
     static var fields: some WireFields<Self> { FieldList({ ($0.changes, $0.event) }, Self.init) }

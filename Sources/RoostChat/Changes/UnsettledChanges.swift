@@ -24,7 +24,7 @@ package struct UnsettledChanges: Sendable {
     /// Remembers the change, and names in its terms what it overrides. A repeated change keeps its place in the order.
     package mutating func begin(_ command: inout SendCommand) {
         guard let change = command.change, change.kind.overridesEarlier else { return }
-        let subject = Subject(conversation: command.conversation, target: change.target, kind: change.kind.traits.tag)
+        let subject = Subject(conversation: command.conversation, target: change.target, kind: change.kind.tag)
         let identity = ChangeIdentity(of: command)
         let place: Int = changes.firstIndex { $0.identity.key == identity.key } ?? changes.endIndex
         let earlier: [ChangeIdentity] = changes[..<place].filter { $0.subject == subject }.map(\.identity)

@@ -15,7 +15,6 @@ package struct NodeHistoryRead: Sendable, Equatable, NodeRead, WireEmpty {
 
     package typealias Answer = ByteBuffer
     static var tag: UInt8 { 151 }
-    static var since: UInt16 { 2 }
 }
 
 package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
@@ -44,7 +43,6 @@ package struct ReplicaReportsRead: Sendable, Equatable, NodeRead, WireEmpty {
 
     package typealias Answer = [ReplicaReport]
     static var tag: UInt8 { 152 }
-    package static var since: UInt16 { 3 }
 }
 
 /// One replica's view of its group.

@@ -8,7 +8,6 @@ package struct ReplicationChange: StoredCommand, WireRecord {
     package init(version: UInt64, copies: UInt32) { (self.version, self.copies) = (version, copies) }
 
     package static let tag = CommandTag(90, "changeReplication")
-    package static var since: UInt16 { 2 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.version, $0.copies) }, Self.init) }
     package var home: HomePartition { .first }
 

@@ -9,7 +9,6 @@ package struct TestimoniesRead: Sendable, Equatable, NodeRead {
     /// It has an element for each partition, which is nil if the node has no replica that knows a leader.
     package typealias Answer = [RaftTestimony?]
     static var tag: UInt8 { 190 }
-    package static var since: UInt16 { 3 }
 
     package func encode(into buffer: inout ByteBuffer) { buffer.writeArray(partitions) }
 

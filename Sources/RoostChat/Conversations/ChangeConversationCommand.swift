@@ -33,7 +33,6 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
     package var extendedConversation: ConversationID? { conversation }
-    var oldestRevision: UInt16 { rules?.membersAdd != nil ? 4 : description != nil ? 3 : rules != nil ? 2 : 1 }
     package static var fields: some WireFields<Self> {
         FieldList(
             { ($0.conversation, $0.actor, $0.name, Widened($0.avatar, $0.description), Widened($0.ttl, $0.rules)) },

@@ -31,7 +31,6 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var entrants: (conversation: ConversationID, users: [UserID])? {
         action == .add ? (conversation, users) : nil
     }
-    var oldestRevision: UInt16 { isByOperator ? 2 : 1 }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.actor, $0.users, $0.action) }, Self.init)
     }

@@ -10,8 +10,6 @@ package struct ConversationPageRead: Sendable, Equatable, DeclaredRead, WireReco
     package init(_ list: ConversationListRead, describing few: UInt32) { (self.list, self.few) = (list, few) }
 
     static var tag: UInt8 { 73 }
-    static var since: UInt16 { 2 }
-    var neededVersion: UInt16 { max(Self.since, list.neededVersion) }
     var needs: StateNeeds { list.needs }
     package static var fields: some WireFields<Self> { FieldList({ ($0.list, $0.few) }, Self.init(_:describing:)) }
 

@@ -33,7 +33,6 @@ package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 41 }
-    static var since: UInt16 { 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation) }, Self.init) }
@@ -73,7 +72,6 @@ package struct BlockersConversationsRead: Sendable, Equatable, DeclaredRead, Wir
     package init(_ read: ConversationsRead, blocked: [UserID]) { (self.read, self.blocked) = (read, blocked) }
 
     static var tag: UInt8 { 180 }
-    static var since: UInt16 { 3 }
     var needs: StateNeeds { read.needs }
     package static var fields: some WireFields<Self> { FieldList({ ($0.read, $0.blocked) }, Self.init(_:blocked:)) }
 
@@ -94,7 +92,6 @@ package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireReco
     }
 
     static var tag: UInt8 { 26 }
-    var neededVersion: UInt16 { isPinned == nil ? 1 : 3 }
     var needs: StateNeeds { .lists([user]) }
     var pageSize: Int { min(Int(limit), ReadLimits.conversations) }
     package static var fields: some WireFields<Self> {
@@ -158,7 +155,6 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 28 }
-    var neededVersion: UInt16 { seq == nil ? 1 : 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> {

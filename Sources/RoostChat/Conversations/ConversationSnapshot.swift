@@ -55,7 +55,6 @@ package struct ReadingState: Sendable, Equatable {
     /// Of these, those that mention the member.
     package var mentions: UInt64
     @OutOfLine package var lastMessage: Message?
-    /// Nil until all nodes speak `ReadingDetails.since`.
     package var details: ReadingDetails?
     package init(
         readSeq: UInt64, unread: UInt64, mentions: UInt64, lastMessage: Message?, details: ReadingDetails? = nil
@@ -74,15 +73,12 @@ package struct ReadingDetails: Sendable, Equatable {
         package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.missed) }, Self.init) }
     }
 
-    /// The version of the peer protocol that introduced it.
-    package static let since: UInt16 = 3
-
     /// The conversation's place in the viewer's list, in microseconds since 1970.
     package var activeAt: Int64
     /// The members of the snapshot who have missed something.
     package var absences: [Absence]
     package var threads = ThreadCounts()
-    /// See `ChangeJournal.revision`. It is 0 until all nodes speak `Revisions.since`.
+    /// See `ChangeJournal.revision`.
     package var revision: UInt64 = 0
     /// Only a lean row has it, in place of the members' marks.
     package var receipt: LastReceipt?

@@ -20,7 +20,6 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
     }
 
     package static let tag = CommandTag(5, "createConversation")
-    package var neededVersion: UInt16 { setup == nil ? 1 : setup?.rules.membersAdd == nil ? 3 : 4 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(id) }
     package var isLimited: Bool { true }

@@ -56,7 +56,6 @@ package struct DirectSidesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(_ sides: [DirectSide]) { self.sides = sides }
 
     static var tag: UInt8 { 83 }
-    static var since: UInt16 { 3 }
     var needs: StateNeeds { .accounts(sides.map(\.user).sortedOnce) }
     package static var fields: some WireFields<Self> { FieldList({ $0.sides }, Self.init) }
 
@@ -76,7 +75,6 @@ package struct ReopenDirectCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 
     package static let tag: CommandTag = CommandTag(82, "reopenDirect")
-    package static var since: UInt16 { 3 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }

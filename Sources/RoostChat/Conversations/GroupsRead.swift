@@ -30,7 +30,6 @@ package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 216 }
-    static var since: UInt16 { 3 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.text, $0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[GroupPlace]> {

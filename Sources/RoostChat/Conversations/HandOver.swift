@@ -8,7 +8,6 @@ package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var unfitHeirs: UnfitHeirs
 
     package static let tag = CommandTag(244, "handOver")
-    package static var since: UInt16 { 4 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { change.home }
     package var isLimited: Bool { true }
@@ -41,14 +40,13 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(after change: ChangeMembersCommand) { self.change = change }
 
     static var tag: UInt8 { 246 }
-    static var since: UInt16 { HandOverCommand.since }
     var home: HomePartition { change.home }
     var needs: StateNeeds { .conversations([change.conversation], for: change.actor) }
     package static var fields: some WireFields<Self> { FieldList({ $0.change }, Self.init(after:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<UnfitHeirs> {
         let (state, unfit): (PartitionState, UnfitHeirs) = (replica.state, change.unfitHeirs)
-        guard replica.spoken >= Self.since, unfit.lastResort.count < Self.limit,
+        guard unfit.lastResort.count < Self.limit,
             change.earlyAnswer(in: state, at: replica.time) == nil,
             let position = state.position(of: change.conversation),
             let heir = change.heir(after: change.users, in: state.conversations[position], at: replica.time),

@@ -59,7 +59,7 @@ struct ReadingLookup: Sendable {
 
     init(_ conversation: ConversationSnapshot, of state: ConversationState, for user: UserID, in replica: ReplicaView) {
         (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
-        details = replica.spoken >= ReadingDetails.since ? state.readingDetails(of: conversation) : nil
+        details = state.readingDetails(of: conversation)
         details?.revision = replica.revision(of: state, for: user)
         details?.scheduled = ScheduledCounts(replica.state.scheduledMessages(of: user), in: state.id)
         let memberships: [SeqRange] = conversation.type == .direct ? state.members.ranges(of: user) : []

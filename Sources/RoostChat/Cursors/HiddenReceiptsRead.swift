@@ -9,7 +9,6 @@ package struct HiddenReceiptsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package init(accountsIn: PartitionID, after: UserID?) { (self.accountsIn, self.after) = (accountsIn, after) }
 
     static var tag: UInt8 { 84 }
-    static var since: UInt16 { 3 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.accountsIn, $0.after) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> { .answer(users(in: replica.state)) }

@@ -18,7 +18,6 @@ package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecor
     }
 
     package static let tag = CommandTag(115, "deleteGroup")
-    package static var since: UInt16 { 5 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }

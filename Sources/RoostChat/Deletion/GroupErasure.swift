@@ -25,7 +25,6 @@ package struct EraseGroupCommand: Sendable, Equatable, StoredCommand, WireRecord
     package var raise: FloorRaise
 
     package static let tag = CommandTag(116, "eraseGroup")
-    package static var since: UInt16 { DeleteGroupCommand.since }
     package var home: HomePartition { .of(raise.conversation) }
     package var conversations: [ConversationID] { [raise.conversation] }
     package static var fields: some WireFields<Self> { FieldList({ $0.raise }, Self.init(raise:)) }

@@ -44,7 +44,7 @@ package struct ConversationReader: Sendable {
         (hidden, changesEnd) = (settings.hidden, state.members.changesEnd(for: user))
         (hasReplies, isDirect) = (state.lastReplySeq > 0, state.isDirect)
         // A former member must not learn how far the conversation has come since.
-        maxRevision = state.members.isCurrent(user) ? replica.maxRevision : min(replica.maxRevision, changesEnd &+ 1)
+        maxRevision = state.members.isCurrent(user) ? .max : changesEnd &+ 1
     }
 
     /// A query for the messages in the range as this user is shown them, oldest first.
@@ -71,9 +71,6 @@ package struct ConversationReader: Sendable {
 }
 
 extension ReplicaView {
-    /// See `MessageQuery.maxRevision`.
-    var maxRevision: UInt64 { spoken >= Revisions.since ? .max : 0 }
-
     /// Nil if there is no such conversation.
     func reader(of conversation: ConversationID, for user: UserID) -> ConversationReader? {
         state.viewing(conversation, as: user) { ConversationReader(of: $0, for: user, in: self) }

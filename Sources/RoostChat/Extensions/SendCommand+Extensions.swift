@@ -4,10 +4,6 @@ package import RoostProtocol
 
 /// These ask all extensions about one send or change.
 extension SendCommand {
-    package var usesExtension: Bool {
-        if case .extended? = change?.kind { true } else { details?.extensions.isEmpty == false }
-    }
-
     package var needsCompletion: Bool {
         guard let details else { return false }
         return Features.extensions.contains { $0.needsScreening(details) }

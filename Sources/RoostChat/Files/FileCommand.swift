@@ -36,13 +36,6 @@ package struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(45, "file")
-    package var neededVersion: UInt16 {
-        switch step {
-        case .announce(let attachment, _, _): attachment.neededVersion
-        case .use(let use): AvatarOwner(use) == nil ? 1 : 2
-        default: 1
-        }
-    }
     package var home: HomePartition { .of(file) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.step) }, Self.init) }
 
@@ -96,8 +89,6 @@ extension Attachment: WireRecord {
                 duration: $6.second?.milliseconds.map { Double($0) / 1_000 }, waveform: $6.second?.waveform)
         }
     }
-
-    var neededVersion: UInt16 { Playback(self) == nil ? 1 : 2 }
 }
 
 /// The fields of an attachment since version 2. At least one is set.

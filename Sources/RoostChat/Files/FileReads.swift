@@ -34,7 +34,6 @@ package struct AnnouncementRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(of file: FileID) { self.file = file }
 
     static var tag: UInt8 { 117 }
-    static var since: UInt16 { 2 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(file) }
     package static var fields: some WireFields<Self> { FieldList({ $0.file }, Self.init) }

@@ -34,7 +34,6 @@ package struct NoteFootprintsCommand: Sendable, Equatable, StoredCommand, WireRe
     }
 
     package static let tag = CommandTag(70, "noteFootprints")
-    package static var since: UInt16 { 2 }
     package var home: HomePartition { users.first.map { .of($0) } ?? .given }
     package var accounts: [UserID] { users }
     package static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.users) }, Self.init(_:for:)) }

@@ -15,7 +15,6 @@ package struct FootprintNews: FrameItem, Sendable, Equatable {
     }
 
     static var tag: UInt8 { 0x4c }
-    var since: UInt16 { 2 }
     static func frame(_ items: [Self]) -> PeerFrame { .footprints(items) }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -27,8 +27,6 @@ package struct FootprintProgress: Sendable, Equatable, StoredCommand, WireRecord
     package init(_ stage: FootprintStage, in cluster: UUID128) { (self.stage, self.cluster) = (stage, cluster) }
 
     package static let tag = CommandTag(71, "raiseFootprintStage")
-    package static var since: UInt16 { 2 }
-    package var neededVersion: UInt16 { stage == .reconciled ? 3 : Self.since }
     package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.stage, $0.cluster) }, Self.init(_:in:)) }
 
@@ -64,7 +62,6 @@ package struct FootprintStageRead: Sendable, Equatable, DeclaredRead, WireEmpty 
     package init() {}
 
     static var tag: UInt8 { 72 }
-    static var since: UInt16 { 2 }
     func audience(in state: PartitionState) -> ReadAudience { .leader }
 
     package func answer(in replica: ReplicaView) -> ReadStep<FootprintStage> { .answer(replica.state.footprintStage) }

@@ -23,7 +23,6 @@ package struct WithFootprint<Read: HomeRead>: Sendable, Equatable, DeclaredRead 
     package init(_ read: Read) { self.read = read }
 
     static var tag: UInt8 { Read.tagWithFootprint }
-    static var since: UInt16 { 2 }
     var home: HomePartition { .of(read.user) }
 
     package func encode(into buffer: inout ByteBuffer) { read.encode(into: &buffer) }

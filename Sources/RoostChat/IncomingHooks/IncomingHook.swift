@@ -27,7 +27,6 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(246, "createIncomingHook")
-    package static var since: UInt16 { 4 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, creator) }
@@ -85,7 +84,6 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(247, "endIncomingHook")
-    package static var since: UInt16 { IncomingHook.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
@@ -114,7 +112,6 @@ package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord 
 
     static var tag: UInt8 { 250 }
     static var isExport: Bool { true }
-    static var since: UInt16 { IncomingHook.since }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: viewer) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init(of:for:)) }

@@ -8,7 +8,6 @@ package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRec
     package init(_ read: ConversationsRead) { self.read = read }
 
     static var tag: UInt8 { 100 }
-    package static var since: UInt16 { 5 }
     var needs: StateNeeds { read.needs }
     package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init(_:)) }
 

@@ -7,7 +7,6 @@ package struct ConversationNamesRead: Sendable, Equatable, DeclaredRead, WireRec
     package init(_ list: ConversationListRead) { self.list = list }
 
     static var tag: UInt8 { 101 }
-    package static var since: UInt16 { 5 }
     var needs: StateNeeds { list.needs }
     package static var fields: some WireFields<Self> { FieldList({ $0.list }, Self.init(_:)) }
 

@@ -17,8 +17,6 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     }
 
     static var tag: UInt8 { 181 }
-    package static var since: UInt16 { 3 }
-    var neededVersion: UInt16 { isLean ? LeanConversationsRead.since : Self.since }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ListChanges> {
         let journal: ChangeJournal = replica.state.journal

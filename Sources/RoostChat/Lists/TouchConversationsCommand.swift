@@ -31,7 +31,6 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
     }
 
     package static let tag: CommandTag = CommandTag(181, "touchConversations")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition, $0.cause) }, Self.init) }
 

@@ -19,18 +19,10 @@ package indirect enum Command: Sendable {
         return command as? Kind
     }
 
-    package var since: UInt16 {
-        switch self {
-        case .send(let send):
-            max(
-                send.change?.kind.traits.since ?? 1, send.details?.neededVersion ?? 1, send.isCapped ? 3 : 1,
-                send.terms?.neededVersion ?? 1, send.readSeq == nil ? 1 : AboveMark.since)
-        case .other(let command): command.form.since
-        }
-    }
-
+    /// The protocol version that a node must speak to apply it.
+    package var since: UInt16 { stored?.form.since ?? PeerFrameCodec.oldest }
     /// The oldest protocol version in which it can be proposed, if only by former rules.
-    package var oldestVersion: UInt16 { (1..<since).first { spoken(in: $0) != nil } ?? since }
+    package var oldestVersion: UInt16 { stored?.neededVersion ?? PeerFrameCodec.oldest }
 
     package var needsIdentity: Bool { stored.map { type(of: $0).needsIdentity } ?? false }
     package var isLimited: Bool { sending?.isLimited ?? stored?.isLimited ?? false }
@@ -52,16 +44,7 @@ package indirect enum Command: Sendable {
     /// ones. Nil if it has to wait for the upgrade.
     package func spoken(in version: UInt16) -> Command? {
         guard since > version else { return self }
-        if var send = sending, send.readSeq != nil || send.terms?.neededVersion ?? 0 > ChangeTerms.since {
-            send.readSeq = nil
-            send.changeTerms { $0 = ChangeTerms(replaced: $0.replaced, seenText: $0.seenText) }
-            return Command.send(send).spoken(in: version)
-        }
-        if var send = sending, send.isCapped || send.terms != nil {
-            (send.yieldsToTimer, send.terms) = (false, nil)
-            return Command.send(send).spoken(in: version)
-        }
-        guard let command = stored as? any RevisedCommand, command.oldestRevision <= version else { return nil }
+        guard let command = stored as? any RevisedCommand, oldestVersion <= version else { return nil }
         return .other(command.revised(for: version))
     }
 
@@ -127,7 +110,7 @@ private enum ListedCommand: RawRepresentable, CustomStringConvertible {
                 listed[Int(kind.tag.number)] = .other(kind.tag, kind)
                 continue
             }
-            for (version, tag) in [(kind.since, kind.tag)] + revised.revisions {
+            for (version, tag) in [(revised.firstRevision, kind.tag)] + revised.revisions {
                 listed[Int(tag.number)] = .revised(tag, revised, version: version)
             }
         }

@@ -103,12 +103,6 @@ package enum CommandResult: Sendable, Equatable {
     /// Slow mode refuses the send for this long.
     case tooSoon(milliseconds: UInt32)
 
-    /// The result without what a node of protocol `version` could not decode.
-    package func spoken(in version: UInt16) -> CommandResult {
-        guard version < 3, case .sent(let conversation, let seq, let sentAt, _) = self else { return self }
-        return .sent(conversation: conversation, seq: seq, sentAt: sentAt)
-    }
-
     /// What the sender is told of `tooSoon`.
     package static func slowMode(_ milliseconds: UInt32) -> String {
         "slow mode: you can write here again in \((UInt64(milliseconds) + 999) / 1_000) s"

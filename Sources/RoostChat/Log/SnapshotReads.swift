@@ -7,7 +7,6 @@ package struct AppliedIndexRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
     static var tag: UInt8 { 132 }
-    static var since: UInt16 { 2 }
     static var isExport: Bool { true }
 
     package func answer(in replica: ReplicaView) -> ReadStep<UInt64> { .answer(replica.state.appliedIndex) }
@@ -76,7 +75,6 @@ package struct CloseSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord 
 protocol SnapshotRead: DeclaredRead {}
 
 extension SnapshotRead {
-    static var since: UInt16 { 2 }
     func audience(in state: PartitionState) -> ReadAudience { .anyReplica }
 }
 

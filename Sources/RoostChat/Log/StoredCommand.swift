@@ -5,7 +5,7 @@ package import RoostModel
 /// Its entry is erased soon after it is applied, unless it says what `remains`.
 package protocol StoredCommand: WireValue, Sendable, Equatable {
     static var tag: CommandTag { get }
-    /// The protocol version that introduced it. It is proposed only once every node speaks that version.
+    /// The protocol version that introduced it, if that is not the oldest. It is proposed only once every node speaks that version.
     static var since: UInt16 { get }
     /// Higher than `since` if it has a field that came later.
     var neededVersion: UInt16 { get }
@@ -43,7 +43,7 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
 }
 
 extension StoredCommand {
-    package static var since: UInt16 { 1 }
+    package static var since: UInt16 { PeerFrameCodec.oldest }
     package var neededVersion: UInt16 { Self.since }
     package static var needsIdentity: Bool { false }
     package var isLimited: Bool { false }
@@ -76,21 +76,21 @@ package struct CommandTag: Sendable {
 /// A command that later versions of the protocol decide by other rules. Its fields are the same, but each revision has
 /// its own tag, because an entry must give the same result whenever it is replayed.
 protocol RevisedCommand: StoredCommand {
+    /// The version that introduced its first tag.
+    static var firstRevision: UInt16 { get }
     /// The versions that changed its rules, in ascending order, each with its tag.
     static var revisions: [(version: UInt16, tag: CommandTag)] { get }
-    /// The version whose rules decide it. It is `since` for an entry with the first tag.
+    /// The version whose rules decide it. It is `firstRevision` for an entry with the first tag.
     var revision: UInt16 { get set }
-    /// The oldest version whose rules can do what it asks for.
-    var oldestRevision: UInt16 { get }
 }
 
 extension RevisedCommand {
-    var oldestRevision: UInt16 { Self.since }
+    static var firstRevision: UInt16 { 1 }
 
     /// The same command by the newest rules that `version` knows.
     func revised(for version: UInt16) -> Self {
         var command: Self = self
-        command.revision = Self.revisions.last { $0.version <= version }?.version ?? Self.since
+        command.revision = Self.revisions.last { $0.version <= version }?.version ?? Self.firstRevision
         return command
     }
 }

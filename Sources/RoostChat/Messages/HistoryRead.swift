@@ -24,7 +24,6 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 7 }
-    var neededVersion: UInt16 { selection == nil ? 1 : 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> {

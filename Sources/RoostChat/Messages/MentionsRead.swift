@@ -14,7 +14,6 @@ package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 220 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { history.home }
     var needs: StateNeeds { history.needs }
     package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.line, $0.blocked) }, Self.init) }

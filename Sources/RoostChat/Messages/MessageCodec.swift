@@ -40,7 +40,6 @@ struct MessageParts: WireValue {
     var details: MessageDetails?
     var change: MessageChange?
     var state: MessageState?
-    /// It is 0 until all nodes speak `Revisions.since`.
     var revisedAt: UInt64 = 0
 
     init(
@@ -72,11 +71,6 @@ struct MessageParts: WireValue {
 }
 
 extension MessageDetails: WireValue {
-    var neededVersion: UInt16 {
-        guard extensions.isEmpty else { return extensions.all.reduce(0) { max($0, $1.neededVersion) } }
-        return isForwarded || stream != nil || attachments.contains { $0.neededVersion > 1 } ? 2 : 1
-    }
-
     package func encode(into buffer: inout ByteBuffer) {
         buffer.write(replyTo, mentions, isSilent, meta, Widened(ttl, taggedFields), attachments)
     }
@@ -100,7 +94,7 @@ extension MessageDetails: WireValue {
 
 extension MessageChange: WireValue, BinaryCodable {
     /// That of its kind, unless it has an `update`.
-    package var tag: Kind.Tag { update.map { $0.isReplaced ? .replacedUpdate : .update } ?? kind.traits.tag }
+    package var tag: Kind.Tag { update.map { $0.isReplaced ? .replacedUpdate : .update } ?? kind.tag }
 
     /// A change of the conversation, without the name and avatar that a later one has replaced.
     package var replaced: MessageChange {
@@ -149,17 +143,16 @@ extension MessageChange.Kind {
         case extended = 11
     }
 
-    /// Its number, and the version of the peer protocol that introduced it.
-    package var traits: (tag: Tag, since: UInt16) {
+    package var tag: Tag {
         switch self {
-        case .edit: (.edit, 1)
-        case .delete: (.delete, 1)
-        case .pin: (.pin, 1)
-        case .reactions: (.reactions, 1)
-        case .hide: (.hide, 1)
-        case .members: (.members, 1)
-        case .conversation: (.conversation, 1)
-        case .extended(let change): (.extended, change.value.neededVersion)
+        case .edit: .edit
+        case .delete: .delete
+        case .pin: .pin
+        case .reactions: .reactions
+        case .hide: .hide
+        case .members: .members
+        case .conversation: .conversation
+        case .extended: .extended
         }
     }
 

@@ -37,7 +37,7 @@ package struct MessageQuery: Sendable {
     package var readable: [SeqRange] = []
     /// False spares a caller that does not need them the lookups of `StoredExtension`s.
     package var asksExtensions: Bool = true
-    /// The highest seq that a revision may reveal. With 0 a message shows none above its own, which older nodes could not read.
+    /// The highest seq that a revision may reveal. With 0 a message shows none above its own.
     package var maxRevision: UInt64 = 0
     /// - Parameter time: 0 ignores expiry.
     package init(

@@ -8,7 +8,6 @@ package struct PinChangesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(_ history: HistoryRead) { self.history = history }
 
     static var tag: UInt8 { 221 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { history.home }
     var needs: StateNeeds { history.needs }
     package static var fields: some WireFields<Self> { FieldList({ $0.history }, Self.init) }

@@ -10,7 +10,6 @@ package struct ExpireSendOrdersCommand: Sendable, Equatable, StoredCommand, Wire
     private static let rowsAnEntry = 2_000
 
     package static let tag = CommandTag(60, "expireSendOrders")
-    package static var since: UInt16 { 2 }
     package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.through }, Self.init) }
 

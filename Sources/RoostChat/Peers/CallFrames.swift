@@ -114,7 +114,6 @@ package struct WitnessedRead: Sendable, Equatable {
 
 extension WitnessedRead: FrameItem {
     static var tag: UInt8 { 0x34 }
-    var since: UInt16 { TestimoniesRead.since }
     static func frame(_ items: [Self]) -> PeerFrame { .witnessedRead(items) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -150,7 +149,6 @@ package struct ReadReply: Sendable, Equatable {
 
 extension ReadReply: FrameItem {
     static var tag: UInt8 { 0x33 }
-    var since: UInt16 { if case .claimed = outcome { TestimoniesRead.since } else { 1 } }
     static func frame(_ items: [Self]) -> PeerFrame { .readReplies(items) }
 
     package func encode(into buffer: inout ByteBuffer) {

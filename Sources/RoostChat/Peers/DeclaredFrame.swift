@@ -7,13 +7,13 @@ protocol DeclaredFrame: WireValue, Sendable {
     static var tag: UInt8 { get }
     /// Whether a third node may forward it. Frames that depend on the state of a link stay on that link.
     static var mayBeRelayed: Bool { get }
-    /// The protocol version that introduced it. It is sent only once every node speaks that version.
+    /// The protocol version that introduced it, if that is not the oldest. It is sent only once every node speaks that version.
     var since: UInt16 { get }
     static func decode(from buffer: inout ByteBuffer) throws(PeerCodecError) -> PeerFrame
 }
 
 extension DeclaredFrame {
-    var since: UInt16 { 1 }
+    var since: UInt16 { PeerFrameCodec.oldest }
 }
 
 /// A value that fills a frame.

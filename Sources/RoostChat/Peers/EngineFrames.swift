@@ -20,7 +20,6 @@ extension FoundingMessage: FrameBody {
 
 extension RingMessage: FrameBody {
     static var tag: UInt8 { 0x19 }
-    var since: UInt16 { if case .configurations = self { Self.configurationsSince } else { 1 } }
     var frame: PeerFrame { .ring(self) }
 }
 
@@ -40,6 +39,5 @@ extension RepairMessage: FrameBody {
 extension RaftEnvelope: FrameItem {
     static var tag: UInt8 { 0x20 }
     static var mayBeRelayed: Bool { false }
-    var since: UInt16 { message.since }
     static func frame(_ items: [Self]) -> PeerFrame { .raft(items) }
 }

@@ -2,15 +2,12 @@ package import RoostCore
 
 /// Asks the other node for a sign of life on one lane, or gives it. See `LinkWatch`.
 package struct LinkCheck: FrameBody, Sendable, Equatable, WireRecord {
-    package static let since: UInt16 = 4
-
     package var lane: PeerLane
     package var isAnswer: Bool
 
     package init(of lane: PeerLane, isAnswer: Bool) { (self.lane, self.isAnswer) = (lane, isAnswer) }
 
     static var tag: UInt8 { 0x1a }
-    var since: UInt16 { Self.since }
     var frame: PeerFrame { .linkCheck(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.lane, $0.isAnswer) }, Self.init) }
 }
@@ -19,6 +16,5 @@ package struct LinkCheck: FrameBody, Sendable, Equatable, WireRecord {
 struct DetourRequest: FrameBody, WireEmpty {
     static var tag: UInt8 { 0x1b }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 { LinkCheck.since }
     var frame: PeerFrame { .detour }
 }

@@ -107,13 +107,13 @@ protocol FrameVisitor {
 
 /// What `DeclaredFrame` says about sending one frame.
 package struct FrameTraits: FrameVisitor {
-    package private(set) var since: UInt16 = 1
+    package private(set) var since: UInt16 = PeerFrameCodec.oldest
     package private(set) var mayBeRelayed = false
 
     package init(_ frame: PeerFrame) { frame.accept(&self) }
 
     mutating func visit<Body: FrameBody>(_ body: Body) { (since, mayBeRelayed) = (body.since, Body.mayBeRelayed) }
     mutating func visit<Item: FrameItem>(_ items: [Item]) {
-        (since, mayBeRelayed) = (items.reduce(1) { max($0, $1.since) }, Item.mayBeRelayed)
+        (since, mayBeRelayed) = (items.reduce(since) { max($0, $1.since) }, Item.mayBeRelayed)
     }
 }

@@ -14,7 +14,6 @@ package struct ArchivedVotesRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 
     static var tag: UInt8 { 211 }
-    static var since: UInt16 { 3 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: .everybody) }

@@ -14,7 +14,6 @@ package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 247 }
-    package static var since: UInt16 { 4 }
     var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.conversation) }, Self.init(of:in:)) }
 

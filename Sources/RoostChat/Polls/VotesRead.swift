@@ -15,7 +15,6 @@ package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 204 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> {

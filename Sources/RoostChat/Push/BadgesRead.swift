@@ -101,7 +101,6 @@ package struct PriorityBadgesRead: Sendable, Equatable, DeclaredRead, WireRecord
     }
 
     static var tag: UInt8 { 65 }
-    static var since: UInt16 { NotifyLevel.since }
     var needs: StateNeeds { .lists(users) }
     func audience(in state: PartitionState) -> ReadAudience { .leader }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.preferences) }, Self.init) }

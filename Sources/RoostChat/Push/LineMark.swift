@@ -54,7 +54,6 @@ package struct AdvanceLineMarksCommand: Sendable, Equatable, StoredCommand, Wire
     package init(_ marks: [LineMarks]) { self.marks = marks }
 
     package static let tag: CommandTag = CommandTag(202, "advanceLineMarks")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { marks.first.map { .of($0.conversation) } ?? .given }
     package var conversations: [ConversationID] { marks.map(\.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }

@@ -37,7 +37,6 @@ package struct PushAttemptsRead: Sendable, Equatable, NodeRead, WireRecord {
 
     package typealias Answer = [PushAttempt]
     static var tag: UInt8 { 108 }
-    static var since: UInt16 { 2 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.conversation, $0.seq) }, Self.init) }
 
     package func isAboutMessage(_ attempt: PushAttempt) -> Bool {
@@ -55,7 +54,6 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
     }
 
     static var tag: UInt8 { 109 }
-    static var since: UInt16 { 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: nil) }
     package static var fields: some WireFields<Self> {

@@ -81,7 +81,6 @@ package struct BadgeSourcesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(of users: [UserID]) { self.users = users }
 
     static var tag: UInt8 { 110 }
-    static var since: UInt16 { 2 }
     var needs: StateNeeds { .accounts(users) }
     func audience(in state: PartitionState) -> ReadAudience { .leader }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }

@@ -57,7 +57,6 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package static let tag = CommandTag(41, "subscribePush")
     package static var needsIdentity: Bool { true }
-    package var neededVersion: UInt16 { [.apns, .fcm].contains(subscription.provider) ? 2 : 1 }
     package var home: HomePartition { registration.home }
     package var isLimited: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ ($0.registration, $0.subscription) }, Self.init) }

@@ -56,7 +56,6 @@ package struct QuietRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(of users: [UserID]) { self.users = users }
 
     static var tag: UInt8 { 249 }
-    package static var since: UInt16 { 4 }
     var home: HomePartition { users.first.map { .of($0) } ?? .given }
     var needs: StateNeeds { .accounts(users) }
     func audience(in state: PartitionState) -> ReadAudience { .leader }

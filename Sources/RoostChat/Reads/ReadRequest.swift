@@ -38,10 +38,8 @@ extension PartitionRead {
 protocol DeclaredRead: PartitionRead {
     /// The first byte of an encoded read. Never reuse a number.
     static var tag: UInt8 { get }
-    /// The protocol version that introduced it. It is sent only once every node speaks that version.
+    /// The protocol version that introduced it, if that is not the oldest. It is sent only once every node speaks that version.
     static var since: UInt16 { get }
-    /// Higher than `since` if it has a field that came later.
-    var neededVersion: UInt16 { get }
     /// Whether `roost backup` and `roost export` may ask it through the admin port.
     static var isExport: Bool { get }
     /// The partition to ask. By default the caller names it.
@@ -51,8 +49,7 @@ protocol DeclaredRead: PartitionRead {
 }
 
 extension DeclaredRead {
-    static var since: UInt16 { 1 }
-    var neededVersion: UInt16 { Self.since }
+    static var since: UInt16 { PeerFrameCodec.oldest }
     static var isExport: Bool { false }
     var home: HomePartition { .given }
     var needs: StateNeeds { StateNeeds() }
@@ -84,7 +81,7 @@ package struct ReadRequest: Sendable, Equatable, CustomStringConvertible {
     fileprivate let declared: any DeclaredRead
 
     package var read: any PartitionRead { declared }
-    package var since: UInt16 { declared.neededVersion }
+    package var since: UInt16 { type(of: declared).since }
     package var isExport: Bool { type(of: declared).isExport }
     /// Whether it is a `NodeRead`.
     package var isForNode: Bool { ReadTag.nodeReads[Int(type(of: declared).tag)] }

@@ -19,8 +19,6 @@ package final class ReplicaView {
     let searches: Bool
     /// Empty unless this replica leads.
     let duties: [any AnyAssignment]
-    /// The version of the peer protocol that all members speak.
-    let spoken: UInt16
     package var signIns = SignInPolicy()
     package var zoneOffset: ZoneOffset = { _, _ in 0 }
 
@@ -30,11 +28,11 @@ package final class ReplicaView {
     package init(
         state: PartitionState, known: any KnownMessages, node: NodeID, time: Int64, generation: Generation?,
         isGone: Bool, group: RaftConfiguration, persistedIndex: UInt64, searches: Bool,
-        duties: [any AnyAssignment], spoken: UInt16 = PeerFrameCodec.versions.upperBound
+        duties: [any AnyAssignment]
     ) {
         (self.state, self.known, self.node, self.time, self.generation) = (state, known, node, time, generation)
         (self.isGone, self.group, self.persistedIndex, self.searches) = (isGone, group, persistedIndex, searches)
-        (self.duties, self.spoken) = (duties, spoken)
+        self.duties = duties
     }
 }
 

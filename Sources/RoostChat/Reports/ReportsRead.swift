@@ -19,7 +19,6 @@ package struct ReportedMessageRead: Sendable, Equatable, DeclaredRead, WireRecor
     package init(_ seq: UInt64, of conversation: ConversationID) { (self.conversation, self.seq) = (conversation, seq) }
 
     static var tag: UInt8 { 185 }
-    package static var since: UInt16 { 3 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: nil) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }) { Self($1, of: $0) } }
@@ -31,7 +30,7 @@ package struct ReportedMessageRead: Sendable, Equatable, DeclaredRead, WireRecor
         var query = MessageQuery(
             partition: replica.partition, conversation: conversation, wanted: .messages(for: nil), at: replica.time,
             after: seq - 1, before: seq + 1, limit: 1, maxBytes: .max)
-        query.maxRevision = replica.maxRevision
+        query.maxRevision = .max
         return .lookUp(for: nil, .messages(in: [conversation])) { [query] in try $0.page(query).messages.first?.message
         }
     }

@@ -5,11 +5,6 @@ package import RoostProtocol
 
 /// Conversations, messages and people have revisions, and sessions with `features=state` are sent the new copy of
 /// whatever changes. See docs/internals/decisions/0058-the-node-tells.md.
-package enum Revisions {
-    /// The version of the peer protocol that introduced them.
-    package static let since: UInt16 = 4
-}
-
 enum RevisionsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         UpdatesRead.self, LeftConversationRead.self, BlockersRead.self, UpdatingBacklogRead.self,
@@ -50,8 +45,7 @@ package enum Outdated: Sendable, Equatable, WireValue {
 extension ReplicaView {
     /// See `ReadingDetails.revision`.
     func revision(of conversation: ConversationState, for user: UserID) -> UInt64 {
-        guard spoken >= Revisions.since else { return 0 }
-        return state.journal.revision(of: conversation.id, for: user, isMember: conversation.members.isCurrent(user))
+        state.journal.revision(of: conversation.id, for: user, isMember: conversation.members.isCurrent(user))
     }
 }
 
@@ -72,7 +66,6 @@ package struct LeftConversationRead: Sendable, Equatable, DeclaredRead, WireReco
     package init(_ read: FormerMemberRead) { self.read = read }
 
     static var tag: UInt8 { 241 }
-    static var since: UInt16 { Revisions.since }
     var home: HomePartition { read.home }
     var needs: StateNeeds { read.needs }
     package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init) }
@@ -89,7 +82,6 @@ package struct BlockersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(among users: [UserID]) { self.users = users }
 
     static var tag: UInt8 { 242 }
-    static var since: UInt16 { Revisions.since }
     var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 

@@ -81,7 +81,6 @@ package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 240 }
-    static var since: UInt16 { Revisions.since }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: requests.first?.user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.requests) }, Self.init) }

@@ -36,7 +36,6 @@ package struct UpdatingBacklogRead: Sendable, Equatable, DeclaredRead, WireRecor
     package init(_ read: BacklogRead) { self.read = read }
 
     static var tag: UInt8 { 244 }
-    static var since: UInt16 { Revisions.since }
     var home: HomePartition { read.home }
     var needs: StateNeeds { read.needs }
     package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init) }

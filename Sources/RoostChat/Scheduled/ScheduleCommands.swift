@@ -14,7 +14,7 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
 
     package static let tag: CommandTag = CommandTag(118, "schedule")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(124, "schedule6"))]
-    package static var since: UInt16 { ScheduledLabel.since }
+    static var firstRevision: UInt16 { 5 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(message.send.conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? {
@@ -47,7 +47,6 @@ package struct UnscheduleCommand: Sendable, Equatable, StoredCommand, WireRecord
     package init(_ key: ScheduledMessage.Key) { self.key = key }
 
     package static let tag: CommandTag = CommandTag(119, "unschedule")
-    package static var since: UInt16 { ScheduledLabel.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(key.conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, key.sender) }
@@ -68,7 +67,6 @@ struct SettleScheduledCommand: Sendable, Equatable, StoredCommand, WireRecord {
     var cluster: UUID128
 
     static let tag: CommandTag = CommandTag(120, "settleScheduled")
-    static var since: UInt16 { ScheduledLabel.since }
     var home: HomePartition { .of(key.conversation) }
     var loads: (conversation: ConversationID, user: UserID)? { (key.conversation, key.sender) }
     static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.version, $0.failure, $0.cluster) }, Self.init) }

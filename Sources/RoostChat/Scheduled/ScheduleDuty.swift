@@ -80,7 +80,7 @@ package struct ScheduleDuty: Duty {
 
     private mutating func send(_ message: ScheduledMessage, in thread: ThreadReply?) -> Effects.Element {
         var (send, details) = (message.send, message.send.details ?? MessageDetails())
-        if let thread { details.complete(thread, isRevised: true) }
+        if let thread { details.complete(thread) }
         details.extensions[ScheduledLabel.self] = ScheduledLabel(version: message.changedAt)
         send.details = details
         send.order = SendOrder(session: SessionID(generator.next()), run: 0, counter: 1, base: 1)

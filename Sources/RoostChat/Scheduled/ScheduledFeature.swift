@@ -57,7 +57,6 @@ package struct ScheduledRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 66 }
-    static var since: UInt16 { ScheduledLabel.since }
     static var isExport: Bool { true }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation, $0.after) }, Self.init) }

@@ -17,7 +17,6 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 40 }
-    var neededVersion: UInt16 { filter == nil ? 1 : 4 }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     var needs: StateNeeds {
         StateNeeds(rows: StateRequest(conversations: conversation.map { [$0] } ?? [], memberships: [user]), user: user)

@@ -27,7 +27,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
 
     package static let tag = CommandTag(113, "changeSecurity")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(123, "changeSecurity6"))]
-    package static var since: UInt16 { Team.since }
+    static var firstRevision: UInt16 { 5 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }

@@ -49,7 +49,6 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(112, "useCode")
-    package static var since: UInt16 { Team.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.step, $0.hash) }, Self.init) }

@@ -12,7 +12,6 @@ package struct DirectChatsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// A full answer means that there may be more.
     package static let limit: Int = 128
     static var tag: UInt8 { 251 }
-    static var since: UInt16 { 4 }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.areClosed) }, Self.init) }
 

@@ -19,7 +19,6 @@ package struct IdentityLink: Sendable, Equatable, StoredCommand, WireRecord {
     package init(from identity: UserID, to user: UserID) { (self.identity, self.user) = (identity, user) }
 
     package static let tag = CommandTag(243, "linkIdentity")
-    package static var since: UInt16 { 4 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(identity) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.identity, $0.user) }, Self.init(from:to:)) }
@@ -51,7 +50,6 @@ package struct IdentityLinkRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(_ identity: UserID) { self.identity = identity }
 
     static var tag: UInt8 { 245 }
-    static var since: UInt16 { IdentityLink.since }
     static var isExport: Bool { true }
     var home: HomePartition { .of(identity) }
     package static var fields: some WireFields<Self> { FieldList({ $0.identity }, Self.init) }

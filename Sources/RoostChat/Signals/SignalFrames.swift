@@ -10,7 +10,6 @@ package struct UserSignal: FrameItem, Sendable, Equatable, WireValue {
     package init(_ signal: ClientSignal, from user: UserID) { (self.signal, self.user) = (signal, user) }
 
     static var tag: UInt8 { 0x49 }
-    var since: UInt16 { signal.kind.since }
     static func frame(_ items: [Self]) -> PeerFrame { .signals(items) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -77,9 +76,7 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
 
     package var since: UInt16 {
         switch kind {
-        case .text, .typing, .changed: 1
-        case .piece, .aboutAnswer, .lacks: 2
-        case .outdated: Revisions.since
+        case .text, .typing, .changed, .piece, .aboutAnswer, .lacks, .outdated: PeerFrameCodec.oldest
         case .profile, .receipts, .everything: News.since
         }
     }
@@ -146,7 +143,6 @@ extension SessionNews.Kind: WireValue {
 /// A user's new name or avatar, on its way from the account's leader to the leaders of their conversations.
 extension Person: FrameItem {
     static var tag: UInt8 { 0x4b }
-    var since: UInt16 { revision > 0 ? Revisions.since : about != nil || isBot ? 3 : 2 }
     static func frame(_ items: [Self]) -> PeerFrame { .profiles(items) }
 }
 
@@ -156,14 +152,6 @@ extension ClientSignal.Kind: WireValue {
         case append = 2
         case stop = 3
         case resend = 4
-    }
-
-    /// The version of the peer protocol that introduced it.
-    var since: UInt16 {
-        switch self {
-        case .typing: 1
-        case .append, .stop, .resend: 2
-        }
     }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -75,7 +75,7 @@ package struct OpenRequest: FrameBody, Sendable, Equatable {
 
     static var tag: UInt8 { 0x40 }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 { resumption != nil || sessions.contains(where: \.isResumed) ? News.since : 1 }
+    var since: UInt16 { resumption != nil || sessions.contains(where: \.isResumed) ? News.since : PeerFrameCodec.oldest }
     var frame: PeerFrame { .open(self) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -103,7 +103,7 @@ package struct WitnessedOpen: FrameBody, Sendable, Equatable {
 
     static var tag: UInt8 { 0x4d }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 { max(TestimoniesRead.since, request.since) }
+    var since: UInt16 { request.since }
     var frame: PeerFrame { .witnessedOpen(self) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -158,7 +158,6 @@ package struct OpenReply: FrameItem, Sendable, Equatable {
     }
 
     static var tag: UInt8 { 0x41 }
-    var since: UInt16 { if case .claimed = outcome { TestimoniesRead.since } else { 1 } }
     static func frame(_ items: [Self]) -> PeerFrame { .opened(items) }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -10,7 +10,6 @@ package struct FellowMembersRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package init(of guest: UserID, among: [UserID]) { (self.guest, self.among) = (guest, among) }
 
     static var tag: UInt8 { 62 }
-    static var since: UInt16 { Team.since }
     var needs: StateNeeds { .lists([guest]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.guest, $0.among) }, Self.init) }
 

@@ -19,7 +19,6 @@ package struct SponsoredGroupRead: Sendable, Equatable, DeclaredRead, WireRecord
     package init(_ group: SponsoredGroup) { self.group = group }
 
     static var tag: UInt8 { 61 }
-    static var since: UInt16 { Team.since }
     var home: HomePartition { .of(group.id) }
     var needs: StateNeeds { .conversations([group.id], for: group.sponsor) }
     package static var fields: some WireFields<Self> { FieldList({ $0.group }, Self.init(_:)) }

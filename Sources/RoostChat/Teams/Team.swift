@@ -10,8 +10,6 @@ enum TeamsFeature: Feature {
 
 /// The settings of the cluster's one team. They are in partition 0.
 package struct Team: Sendable, Equatable, WireRecord, BinaryCodable {
-    package static let since: UInt16 = 5
-
     package var name: String
     package var logo: String?
     package var isRegistrationOpen: Bool = false
@@ -53,7 +51,6 @@ package struct TeamRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(mayBeStale: Bool = false) { self.mayBeStale = mayBeStale }
 
     static var tag: UInt8 { 60 }
-    static var since: UInt16 { Team.since }
     static var isExport: Bool { true }
     var home: HomePartition { .first }
     func audience(in state: PartitionState) -> ReadAudience { mayBeStale ? .anyReplica : .provenLeader }

@@ -10,7 +10,6 @@ package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package init(name: String, link: Invite?) { (self.name, self.link) = (name, link) }
 
     package static let tag = CommandTag(110, "setUpTeam")
-    package static var since: UInt16 { Team.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.link) }, Self.init) }
@@ -40,7 +39,6 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
     package static let nothing = ChangeTeamCommand()
 
     package static let tag = CommandTag(111, "changeTeam")
-    package static var since: UInt16 { Team.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> {

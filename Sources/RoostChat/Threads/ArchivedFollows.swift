@@ -36,7 +36,6 @@ package struct ArchivedFollowsRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 
     static var tag: UInt8 { 210 }
-    static var since: UInt16 { 3 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> {
@@ -60,7 +59,6 @@ package struct ImportFollowsCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 
     package static let tag: CommandTag = CommandTag(210, "importFollows")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .of(conversation) }
     package var conversations: [ConversationID] { [conversation] }
     package static var fields: some WireFields<Self> { FieldList({ ($0.follows, $0.conversation) }, Self.init) }

@@ -24,7 +24,7 @@ package struct MarkThreadsCommand: Sendable, Equatable, RevisedCommand, WireReco
 
     package var marks: [ThreadMark]
     /// From revision 4 on, a mark also reads the replies that are in the main line too.
-    package var revision: UInt16 = Revisions.since
+    package var revision: UInt16 = 4
 
     package init(_ marks: [ThreadMark]) { self.marks = marks }
 
@@ -38,8 +38,8 @@ package struct MarkThreadsCommand: Sendable, Equatable, RevisedCommand, WireReco
     }
 
     package static let tag: CommandTag = CommandTag(200, "markThreads")
-    static let revisions: [(version: UInt16, tag: CommandTag)] = [(Revisions.since, CommandTag(242, "markThreads4"))]
-    package static var since: UInt16 { 3 }
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(4, CommandTag(242, "markThreads4"))]
+    static var firstRevision: UInt16 { 3 }
     package var home: HomePartition { marks.first.map { .of($0.conversation) } ?? .given }
     package var conversations: [ConversationID] { marks.map(\.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }
@@ -49,7 +49,7 @@ package struct MarkThreadsCommand: Sendable, Equatable, RevisedCommand, WireReco
             // A mark beyond the end would hide replies that are yet to come.
             guard mark.root <= mark.seq, mark.seq <= state.lastSeq(of: mark.conversation) ?? 0 else { continue }
             output.note(.read(mark.seq), of: mark.user, root: mark.root, in: mark.conversation, state)
-            guard revision >= Revisions.since, mark.root != ThreadFollow.allThreads else { continue }
+            guard revision >= 4, mark.root != ThreadFollow.allThreads else { continue }
             output.changes.append(
                 .merge(ThreadSighting(.seen(mark.seq), of: mark.user, root: mark.root, in: mark.conversation)))
         }
@@ -69,7 +69,6 @@ package struct FollowThreadCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 
     package static let tag: CommandTag = CommandTag(201, "followThread")
-    package static var since: UInt16 { 3 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }

@@ -12,7 +12,6 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 200 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq, $0.user) }, Self.init) }
@@ -58,7 +57,6 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(_ root: ThreadRootRead, blocked: [UserID] = []) { (self.root, self.blocked) = (root, blocked) }
 
     static var tag: UInt8 { 201 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { root.home }
     var needs: StateNeeds { root.needs }
     package static var fields: some WireFields<Self> { FieldList({ ($0.root, $0.blocked) }, Self.init) }
@@ -97,7 +95,6 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 202 }
-    static var since: UInt16 { 3 }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.after, $0.limit, $0.onlyUnread, $0.withRoots, $0.blocked) }, Self.init)
@@ -156,7 +153,6 @@ package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package init(_ history: HistoryRead, root: UInt64?) { (self.history, self.root) = (history, root) }
 
     static var tag: UInt8 { 203 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { history.home }
     var needs: StateNeeds { history.needs }
     package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.root) }, Self.init) }
@@ -173,7 +169,6 @@ package struct WithRepliesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(among conversations: [ConversationID]) { self.conversations = conversations }
 
     static var tag: UInt8 { 243 }
-    package static var since: UInt16 { Revisions.since }
     var needs: StateNeeds { .conversations(conversations, for: nil) }
     /// It only spares entries that would change nothing.
     func audience(in state: PartitionState) -> ReadAudience { .leader }

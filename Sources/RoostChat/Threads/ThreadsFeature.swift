@@ -82,9 +82,9 @@ private enum ThreadsExtension: MessageExtension {
 
 extension MessageDetails {
     /// Completes a reply with what `ThreadRootRead` has found.
-    package mutating func complete(_ found: ThreadReply, isRevised: Bool) {
+    package mutating func complete(_ found: ThreadReply) {
         var reply = found
-        (reply.isAlsoInMain, reply.mentioned, reply.isRevised) = (thread?.isAlsoInMain == true, mentions, isRevised)
+        (reply.isAlsoInMain, reply.mentioned, reply.isRevised) = (thread?.isAlsoInMain == true, mentions, true)
         thread = reply
     }
 }

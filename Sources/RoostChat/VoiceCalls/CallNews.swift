@@ -18,8 +18,6 @@ package struct CallNews: FrameItem, Sendable, Equatable, WireRecord {
     }
 
     static var tag: UInt8 { 0x5a }
-    package static let connectedSince: UInt16 = 5
-    var since: UInt16 { isConnected ? Self.connectedSince : 3 }
     static func frame(_ items: [Self]) -> PeerFrame { .voiceCalls(items) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.call, $0.party, Widened($0.signal, $0.isConnected ? Connected() : nil)) }) {

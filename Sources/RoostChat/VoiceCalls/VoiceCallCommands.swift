@@ -24,8 +24,6 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package static let tag: CommandTag = CommandTag(230, "startCall")
-    package static var since: UInt16 { 3 }
-    package var neededVersion: UInt16 { isCalleeQuiet ? QuietRead.since : Self.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(key.conversation) }
     package var isLimited: Bool { true }
@@ -86,8 +84,6 @@ package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package static let tag: CommandTag = CommandTag(231, "actOnCall")
-    package static var since: UInt16 { 3 }
-    package var neededVersion: UInt16 { action == .fail ? 4 : Self.since }
     package var home: HomePartition { .of(key.conversation) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.action, $0.key, $0.party, $0.answerID) }, Self.init)
@@ -118,7 +114,6 @@ package struct TimeOutCallCommand: Sendable, Equatable, StoredCommand, WireRecor
     package init(_ key: VoiceCall.Key, duration: UInt32?) { (self.key, self.duration) = (key, duration) }
 
     package static let tag: CommandTag = CommandTag(232, "timeOutCall")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .of(key.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.duration) }, Self.init) }
 
@@ -141,7 +136,6 @@ package struct ForgetCallCommand: Sendable, Equatable, StoredCommand, WireRecord
     package init(_ key: VoiceCall.Key) { self.key = key }
 
     package static let tag: CommandTag = CommandTag(233, "forgetCall")
-    package static var since: UInt16 { 3 }
     package var home: HomePartition { .of(key.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.key }, Self.init) }
 

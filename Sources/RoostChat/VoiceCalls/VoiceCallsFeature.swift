@@ -20,7 +20,6 @@ package struct VoiceCallRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(_ key: VoiceCall.Key, for user: UserID) { (self.key, self.user) = (key, user) }
 
     static var tag: UInt8 { 230 }
-    static var since: UInt16 { 3 }
     var home: HomePartition { .of(key.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.key, $0.user) }, Self.init) }
 

@@ -115,15 +115,12 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     static var tag: UInt8 { 98 }
     static var isExport: Bool { true }
-    var neededVersion: UInt16 { send.details?.extensions.isEmpty == false ? 3 : 1 }
     var home: HomePartition { .of(send.conversation) }
     var needs: StateNeeds { .conversations([send.conversation], for: send.sender) }
     package static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<SendPreview> {
-        var preview: SendPreview = SendPreview(of: send, in: replica.state, known: replica.known, at: replica.time)
-        preview.result = preview.result?.spoken(in: replica.spoken)
-        return .answer(preview)
+        .answer(SendPreview(of: send, in: replica.state, known: replica.known, at: replica.time))
     }
 }
 

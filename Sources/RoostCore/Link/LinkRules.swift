@@ -77,7 +77,7 @@ package struct LinkRules: Sendable, Equatable {
         }
         let version = min(maxVersion, hello.maxVersion)
         guard version >= minVersion, version >= hello.minVersion else {
-            return refuse(.noCommonVersion, "this node speaks versions \(minVersion) to \(maxVersion)")
+            return .refuse(versionRefusal(of: hello.node, speaking: hello.maxVersion))
         }
         guard hello.node != node else {
             return refuse(.ownID, "\(node) is this node's own id: \(Self.sameID)")
@@ -111,12 +111,23 @@ package struct LinkRules: Sendable, Equatable {
     /// Nil if the request to join may be passed to the node.
     package func decide(_ hello: JoinHello) -> HandshakeRefusal? {
         guard max(hello.minVersion, minVersion) <= min(hello.maxVersion, maxVersion) else {
-            return refusal(.noCommonVersion, "this node speaks versions \(minVersion) to \(maxVersion)")
+            return versionRefusal(of: hello.member.node, speaking: hello.maxVersion)
         }
         guard hello.cluster.isEmpty || hello.cluster == cluster else {
             return refusal(.otherCluster, "this is cluster \(cluster), not \(hello.cluster)")
         }
         return nil
+    }
+
+    /// Both ends show this text, so it names the node whose version is too old.
+    private func versionRefusal(of other: NodeID, speaking newest: UInt16) -> HandshakeRefusal {
+        guard newest < minVersion else {
+            return refusal(.noCommonVersion, "\(node) is too old for \(other): upgrade \(node)")
+        }
+        return refusal(
+            .noCommonVersion,
+            "\(other) is older than Roost 1.4: stop all nodes, install the new version on each, and start them again. "
+                + "Without downtime, upgrade one release at a time")
     }
 
     /// Both ends show this text, so it names the node with the former data if the ids tell which that is.

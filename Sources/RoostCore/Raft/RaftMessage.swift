@@ -25,21 +25,6 @@ package enum RaftMessage: Sendable, Equatable {
     /// In place of a successful `appendReply`, from a peer that lacks state: synced from its `base` through `index`.
     case stored(term: UInt64, index: UInt64, base: UInt64)
 
-    /// The version of the peer protocol that introduced it.
-    package var since: UInt16 {
-        switch self {
-        case .base(_, let base) where !base.terms.isEmpty: 3
-        case .base, .stored: 2
-        default: 1
-        }
-    }
-
-    /// The message for a cluster that speaks `version`: a base goes without its terms until all nodes can read them.
-    package func spoken(in version: UInt16) -> RaftMessage {
-        guard case .base(let term, let base) = self, version < since else { return self }
-        return .base(term: term, base.remembering([]))
-    }
-
     package var term: UInt64 {
         switch self {
         case .preVote(let term, _, _), .preVoteReply(let term, _), .vote(let term, _, _, _), .voteReply(let term, _),

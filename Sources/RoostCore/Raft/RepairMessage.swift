@@ -17,15 +17,6 @@ package enum RepairMessage: Sendable, Equatable {
     case progress([LogProgress])
     /// What the sender's replica has committed, because the receiver may have another history. `asks` for that in return.
     case history(partition: PartitionID, store: StoreID, RaftHistory, asks: Bool)
-
-    /// The version of the peer protocol that introduced it.
-    package var since: UInt16 {
-        switch self {
-        case .compacted, .progress: 2
-        case .history: 3
-        default: 1
-        }
-    }
 }
 
 /// The last entry of a replica's log that is synced and known to be committed.

@@ -12,9 +12,6 @@ package enum RingMessage: Sendable, Equatable {
     case wasRemoved(partition: PartitionID, store: StoreID)
     /// The configurations of the sender's replicas. They are sent when a link comes up and when they change.
     case configurations([CommittedConfiguration])
-
-    /// The version of the peer protocol that has `configurations`.
-    package static let configurationsSince: UInt16 = 3
 }
 
 extension RingMessage: WireValue {

@@ -24,8 +24,7 @@ struct IncomingHookRoutes: FeaturePart {
         }
         table.delete("/api\(path)/:hook", .user) { try await end($0, by: $0.caller().user) }
         table.get("/admin/incoming-hooks", .admin) { _ in
-            guard await node.speaks(IncomingHook.since) else { return try await list([]) }
-            return try await list(Array(node.askAll { _ in IncomingHooksRead(of: nil, for: admin) }.joined()))
+            try await list(Array(node.askAll { _ in IncomingHooksRead(of: nil, for: admin) }.joined()))
         }
         table.delete("/admin\(path)/:hook", .admin) { try await end($0, by: admin) }
     }

@@ -25,14 +25,11 @@ struct TortureAudit {
     private let settings: BenchSettings
     /// Each begins with another node.
     private let clients: [RoostClient]
-    /// Nodes of version 1.0 may answer, and those count deleted messages as unread.
-    private let isUpgrade: Bool
     private var calls = 0
     /// Read marks as reported by nodes.
     private var told: [Reader: UInt64] = [:]
 
-    init(settings: BenchSettings, isUpgrade: Bool) throws {
-        self.isUpgrade = isUpgrade
+    init(settings: BenchSettings) throws {
         self.settings = settings
         clients = try RoostClient.each(of: settings.servers)
     }
@@ -95,7 +92,6 @@ struct TortureAudit {
         let id = settings.conversations[reader.conversation]
         let rest = try await get("/conversations/\(id)/messages?after=\(mark)&size=100", as: reader.user)
         let count = rest.arrayValue?.count { $0["deleted"] != .bool(true) } ?? -1
-        if isUpgrade, read == mark, unread == rest.arrayValue?.count { return nil }
         // More than a page: not everything is read that will be.
         if read == mark, unread == count || rest.arrayValue?.count == 100 && unread > count { return nil }
         return "user \(reader.user) has read up to \(mark), and \(count) messages follow; "

@@ -18,13 +18,11 @@ struct TortureBackups {
 
     private let directory: String
     private let store: BackupStore
-    private let isUpgrade: Bool
     /// The last two backups. The others are pruned.
     private var kept: [Told] = []
 
-    init(directory: String, isUpgrade: Bool) throws {
+    init(directory: String) throws {
         self.directory = directory
-        self.isUpgrade = isUpgrade
         store = try BackupStore(directory + "/backup")
     }
 
@@ -33,26 +31,19 @@ struct TortureBackups {
         // Just before the first fault, so that the fault hits the backup.
         try await Task.sleep(for: .milliseconds(max(100, round.steps.first?.at ?? 0) - 100))
         let outcome = try await load.outcome()
-        let manifest = try await Self.withClient(of: nodes.local) { [store, isUpgrade] client -> BackupManifest? in
-            do {
-                return try await Backup.take(from: client, to: store).manifest
-            } catch let error as NodeRunError where isUpgrade && error == DataClient.notUpgraded {
-                return nil
-            }
+        let manifest = try await Self.withClient(of: nodes.local) { [store] in
+            try await Backup.take(from: $0, to: store).manifest
         }
-        if let manifest {
-            let told = Told(
-                number: manifest.number, accepted: outcome.senders.mapValues(\.accepted),
-                deleted: outcome.members.values.flatMap { $0.changes.texts.filter { $0.value == .delete }.keys })
-            kept = kept.suffix(1) + [told]
-            _ = try await Pruning.keep(kept.count, through: manifest, in: store)
-        }
+        let told = Told(
+            number: manifest.number, accepted: outcome.senders.mapValues(\.accepted),
+            deleted: outcome.members.values.flatMap { $0.changes.texts.filter { $0.value == .delete }.keys })
+        kept = kept.suffix(1) + [told]
+        _ = try await Pruning.keep(kept.count, through: manifest, in: store)
         try await faults
     }
 
     /// Restores to a larger cluster and to a smaller one.
     func check(originalSize: Int, say: (String) -> Void) async throws {
-        if kept.isEmpty { say("no backup was taken: no round began with all nodes upgraded") }
         for (told, size) in zip(kept.reversed(), [originalSize + 1, 1]) {
             let nodes = try await TortureNodes.start(directory: "\(directory)/restored-\(told.number)", nodes: size) {
                 let config = try ConfigFile.load(path: $0.configPath)

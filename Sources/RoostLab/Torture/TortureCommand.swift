@@ -89,7 +89,7 @@ struct TortureCommand: AsyncParsableCommand {
             options: .init(
                 seed: seed, nodes: nodes, rate: rate, seconds: minutes * 60, faults: kinds, stops: stops,
                 directory: path, upgrade: upgrade),
-            backups: backup ? try TortureBackups(directory: path, isUpgrade: upgrade != nil) : nil
+            backups: backup ? try TortureBackups(directory: path) : nil
         ) { Console.out($0) }
         if try await !run.run() { throw ExitCode.failure }
     }

@@ -20,7 +20,7 @@ struct TortureRun {
 
     /// From the end of a round's faults until all nodes serve, and then until all is delivered.
     private static let recoverySeconds = 90.0
-    /// So that most faults end in a snapshot. An upgrade has the defaults, because release 1.0 refuses these keys.
+    /// These settings make most faults end in a snapshot.
     private static let compaction = #","durability":{"compaction_ms":200,"log_hold_seconds":1}"#
     private static let pairs = 4
     private static let groups = 3
@@ -52,12 +52,12 @@ struct TortureRun {
         say("\(options.nodes) nodes, faults \(names), seed \(options.seed); files in \(options.directory)")
         let nodes = try await TortureNodes.start(
             directory: options.directory, nodes: options.nodes, faults: options.faults,
-            settings: LocalCluster.cheapPasswords + (options.upgrade == nil ? Self.compaction : ""),
+            settings: LocalCluster.cheapPasswords + Self.compaction,
             program: options.upgrade?.oldProgram ?? LabCommand.roost)
         do {
             let settings = try await Self.load(
                 nodes.local, seed: options.seed, rate: options.rate, isLively: true)
-            var audit = try TortureAudit(settings: settings, isUpgrade: options.upgrade != nil)
+            var audit = try TortureAudit(settings: settings)
             let load = BenchLoad(settings: settings)
             let shutDown = { [audit] in
                 await load.shutDown()

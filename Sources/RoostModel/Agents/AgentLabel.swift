@@ -6,7 +6,6 @@ package struct AgentLabel: ExtensionValue {
     package init(_ name: String) { self.name = name }
 
     package static var tag: UInt8 { 27 }
-    package var neededVersion: UInt16 { 4 }
     package var remnant: Self? { Self("") }
     package var movesReadMark: Bool { false }
 }

@@ -4,9 +4,6 @@ public enum NotifyLevel: UInt8, Sendable, NamedCase {
     /// Only mentions, and replies in the threads that the user follows.
     case mentions = 1
 
-    /// The version of the peer protocol that introduced it.
-    package static let since: UInt16 = 5
-
     public var name: String { self == .all ? "all" : "mentions" }
 }
 

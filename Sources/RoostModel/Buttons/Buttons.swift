@@ -48,7 +48,6 @@ extension Buttons: Decodable {
 
 extension Buttons: ExtensionValue {
     package static var tag: UInt8 { 25 }
-    package var neededVersion: UInt16 { 4 }
     package var payloadBytes: Int {
         items.reduce(16 * users.count) { $0 + $1.label.utf8.count + ($1.id ?? $1.url ?? "").utf8.count }
     }
@@ -69,7 +68,6 @@ package struct ButtonPress: ExtensionValue {
     package init(_ button: String, revision: UInt64?) { (self.button, self.revision) = (button, revision) }
 
     package static var tag: UInt8 { 26 }
-    package var neededVersion: UInt16 { 4 }
 }
 
 extension MessageDetails {

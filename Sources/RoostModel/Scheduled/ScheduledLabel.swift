@@ -1,15 +1,11 @@
 /// Marks a message that was written earlier, and that the server has sent at the time its sender chose.
 package struct ScheduledLabel: ExtensionValue {
-    /// The version of the peer protocol that introduced it.
-    package static let since: UInt16 = 5
-
     /// The `changedAt` of the waiting message from which it was made. Clients are not shown it.
     package var version: Int64
 
     package init(version: Int64) { self.version = version }
 
     package static var tag: UInt8 { 29 }
-    package var neededVersion: UInt16 { Self.since }
     package var remnant: Self? { self }
     package var movesReadMark: Bool { false }
 }

@@ -30,7 +30,6 @@ public struct ThreadSummary: Sendable, Equatable {
 }
 
 extension ThreadReply: ExtensionValue {
-    package var neededVersion: UInt16 { isRevised ? 4 : 3 }
     package static var tag: UInt8 { 5 }
     package var asSent: Self? { Self(root: root, isAlsoInMain: isAlsoInMain) }
     /// A deleted reply stays in its thread, and its entry must make the same followers when it is replayed.

@@ -58,7 +58,6 @@ extension CallSummary: ExtensionValue {
     }
 
     package var movesReadMark: Bool { false }
-    package var neededVersion: UInt16 { hasFailed ? 4 : 3 }
 }
 
 extension CallSummary: Codable {

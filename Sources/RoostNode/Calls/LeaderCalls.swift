@@ -21,7 +21,6 @@ final class LeaderCalls: NodePart {
     static func of(_ node: isolated Node) -> LeaderCalls { node.leaders }
 
     var unanswered: Int { calls.count }
-    var spoken: UInt16 { links.spoken }
 
     /// - Parameters:
     ///   - target: the node to ask; nil for the partition's leader.

@@ -51,8 +51,7 @@ final class Witnesses: NodePart {
     /// Chooses the witness that costs the fewest packets. Nil if the leader must prove its leadership by itself.
     /// - Parameter addressees: nodes that get a packet in this turn anyway.
     func name(for partition: PartitionID, ledBy leader: NodeID, addressees: [NodeID]) -> Witness? {
-        guard links.spoken >= TestimoniesRead.since,
-            let holders = life.node?.onCore({ $0.ring.holders(of: partition) }), (2...3).contains(holders.count)
+        guard let holders = life.node?.onCore({ $0.ring.holders(of: partition) }), (2...3).contains(holders.count)
         else { return nil }
         if leader != me, holders.contains(me), testimony(of: partition) != nil {
             return Witness(node: me, partition: partition, inquiry: nil, place: 0)

@@ -40,10 +40,10 @@ final class Compactor: NodePart {
         if partition.onCore({ $0.raft.baseIndex > 0 }) { sweep(partition.id) }
     }
 
-    /// Called every tick. A node of 1.0 could not be filled by a snapshot, so nothing happens while there is one.
+    /// Called every tick.
     func tick(_ tick: UInt64) {
         let period = UInt64(configuration.durability.compactionMilliseconds + 99) / 100
-        guard period > 0, tick % period == 0, links.spoken >= 2 else { return }
+        guard period > 0, tick % period == 0 else { return }
         tellProgress()
         guard !writer.isFull else { return }
         for partition in replicas.all { review(partition) }

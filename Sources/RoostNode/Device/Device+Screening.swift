@@ -5,10 +5,6 @@ internal import RoostProtocol
 extension Device {
     /// Every send and change of the session goes through here.
     func submit(_ command: SendCommand, given: MessageID?) {
-        if command.usesExtension, Command.send(command).oldestVersion > node.onCore({ $0.links.spoken }) {
-            if command.change == nil { noteRefused(given, .unavailable, in: command.conversation) }
-            return refuse(.unavailable, Rejection.awaitsUpgrade, id: given, retryAfter: 1_000)
-        }
         let isScreened = command.needsScreening(context)
         guard isScreened || command.change == nil && screening.hasWaiting(in: command.conversation) else {
             return pass(command, given: given)

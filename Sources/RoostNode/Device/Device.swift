@@ -16,7 +16,7 @@ actor Device: CoreActor {
     nonisolated let request: SessionRequest
     /// It was opened while the node reached no majority.
     nonisolated let isLimited: Bool
-    /// It has named `features=state`, and the cluster offers that.
+    /// It has named `features=state`.
     nonisolated let wantsState: Bool
     /// The same holds for `features=lean`.
     nonisolated let isLean: Bool
@@ -85,10 +85,9 @@ actor Device: CoreActor {
         (self.user, self.socket, node, context) = (user, socket, admitted.node, user.context)
         (slot, session, request) = (admitted.slot, admitted.session, admitted.request)
         (grant, partitions, isLimited) = (admitted.grant, admitted.partitions, admitted.isLimited)
-        let spoken: UInt16 = admitted.node.onCore { $0.links.spoken }
-        wantsState = spoken >= Revisions.since && admitted.request.features.contains("state")
-        isLean = spoken >= LeanConversationsRead.since && admitted.request.asksForLean
-        wantsNotices = spoken >= NotifyLevel.since && admitted.request.features.contains("notices")
+        wantsState = admitted.request.features.contains("state")
+        isLean = admitted.request.asksForLean
+        wantsNotices = admitted.request.features.contains("notices")
         backlogBudget = wantsState ? admitted.request.backlog : nil
         openedAt = user.context.clock.now()
         knowsThreads = admitted.request.features.contains { ["calls", "polls", "state"].contains($0) }
@@ -117,7 +116,7 @@ actor Device: CoreActor {
                 maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
                 nodes: node.onCore { $0.ring.clientURLs },
                 clusterID: node.onCore { $0.ring.record?.clusterID.description }, time: node.onCore { $0.clock.time })
-            welcome.features = SessionRequest.features(offeredIn: node.onCore { $0.links.spoken })
+            welcome.features = SessionRequest.offeredFeatures
             welcome.isLimited = isLimited
             welcome.nodeURL = node.onCore { $0.ring.clientURL(of: $0.context.id) }
             write(welcome)

@@ -8,12 +8,10 @@ extension LeaderCalls {
         _ read: Read, _ patience: Patience = .waits, deadline: UInt64? = nil,
         _ completion: @escaping @Sendable (Result<HomeAnswer<Read.Answer>, Rejection>) -> Void
     ) {
-        let (home, count, both) = (context.partition(of: read.user), context.partitionCount, WithFootprint(read))
-        let isSpoken = both.request.since <= spoken
-        let request = isSpoken ? both.request : read.request
-        call(.read(request), partition: home, patience: patience, deadline: deadline) { outcome in
-            guard !isSpoken else { return completion(both.result(outcome.answer)) }
-            completion(read.result(outcome.answer).map { HomeAnswer($0, footprint: PartitionSet(count: count)) })
+        let both = WithFootprint(read)
+        let home = context.partition(of: read.user)
+        call(.read(both.request), partition: home, patience: patience, deadline: deadline) {
+            completion(both.result($0.answer))
         }
     }
 

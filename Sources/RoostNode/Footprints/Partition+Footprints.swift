@@ -8,7 +8,7 @@ extension Partition {
     func holdsBack(_ proposal: ProposalTable.Gathered, _ command: Command) -> Bool {
         let newcomers = inPlace(&state) { $0.newcomers(by: command) }
         guard !newcomers.isEmpty || !inPlace(&proposals, { $0.held.isEmpty }), let conversation = command.conversation,
-            proposals.held.blocks(conversation) || !newcomers.isEmpty && mustNote
+            proposals.held.blocks(conversation) || !newcomers.isEmpty
         else { return false }
         if isPlanted(.footprintNotedLate) {
             schedule(afterMilliseconds: 300) { $0.note(newcomers) { _, _ in } }
@@ -20,13 +20,6 @@ extension Partition {
             beginRound(in: conversation)
         }
         return true
-    }
-
-    /// Nothing can be noted until the cluster is upgraded, and the sweep makes up for that. But it covers only entries
-    /// before `.noting`, which an earlier leader may have appended while this node has not heard of the upgrade.
-    private var mustNote: Bool {
-        node.onCore { $0.links.spoken } >= NoteFootprintsCommand.since || state.appliedTerm != raft.term
-            || state.footprintStage != .unknown
     }
 
     private func beginRound(in conversation: ConversationID) {

@@ -56,8 +56,7 @@ final class OldCopyGuard: NodePart {
     }
 
     func linkUp(_ link: LinkPeer) {
-        let willReport: Bool = min(link.speaks, configuration.speaks) >= RingMessage.configurationsSince
-        if link.clusterID == .zero || !willReport { judge.heard([], from: link.node) }
+        if link.clusterID == .zero { judge.heard([], from: link.node) }
         if told != nil, !tellChanges() { tell(link.node) }
         review()
     }
@@ -94,7 +93,7 @@ final class OldCopyGuard: NodePart {
         return true
     }
 
-    private func tell(_ node: NodeID) { links.send(ifUnderstood: .ring(.configurations(told ?? [])), to: node) }
+    private func tell(_ node: NodeID) { links.send(control: .ring(.configurations(told ?? [])), to: node) }
 
     private func review() {
         isReviewDue = false

@@ -90,7 +90,7 @@ final class Watchers: NodePart {
     }
 
     func readQuiet(of users: [UserID]) {
-        guard !users.isEmpty, leaders.spoken >= QuietRead.since else { return }
+        guard !users.isEmpty else { return }
         for user in users { quietChecks[user] = nil }
         for (_, some) in batches(of: users.filter(watch.isWatched)) {
             leaders.ask(QuietRead(of: some), callback { $0.quietRead(some, $1) })

@@ -15,8 +15,8 @@ final class Links: NodePart {
     private enum News { case none, justTold, due }
 
     let life: NodeLife
-    /// Version of the peer protocol that all members speak.
-    var spoken: UInt16 = 1
+    /// The version of the peer protocol that all members speak.
+    var spoken: UInt16 = PeerFrameCodec.oldest
     /// Linked nodes that exchange no Raft messages with this one and are not told what it leads: see `OldCopyGuard`.
     var unheard: [NodeID] = []
     /// This node is among them.
@@ -134,12 +134,6 @@ final class Links: NodePart {
         let traits = FrameTraits(frame)
         guard traits.since <= spoken else { return }
         toPeer(node, onLink: !traits.mayBeRelayed) { $0.control.append(frame) }
-    }
-
-    /// Goes by the link's version instead of the ring's, about which the two ends may disagree.
-    func send(ifUnderstood frame: PeerFrame, to node: NodeID) {
-        guard FrameTraits(frame).since <= min(configuration.speaks, speaks(node) ?? 0) else { return }
-        toPeer(node, onLink: true) { $0.control.append(frame) }
     }
 
     /// Signals are dropped first when a link is congested.

@@ -53,11 +53,9 @@ actor PeerQueue {
         if relay == nil { batch = PeerBatch() }
     }
 
-    /// Returns the check that is due on the lane, if one is and both nodes know checks.
+    /// Returns the check that is due on the lane, if one is.
     func beginCheck(of lane: PeerLane) -> LinkCheck? {
-        guard min(link?.speaks ?? 0, context.configuration.speaks) >= LinkCheck.since, watch.beginCheck(of: lane) else {
-            return nil
-        }
+        guard link != nil, watch.beginCheck(of: lane) else { return nil }
         return LinkCheck(of: lane, isAnswer: false)
     }
 

@@ -18,16 +18,12 @@ extension NodeService {
     package func find(
         _ read: ConversationListRead, in footprint: [PartitionID], isLean: Bool, where isMatch: ([String]) -> Bool
     ) async -> Gathered<FoundConversations> {
-        let isUpgraded = await clusterVersion().spoken >= ConversationNamesRead.since
         var (matches, examined, failure): ([ConversationPlace], Int, Rejection?) = ([], 0, nil)
         var next = read.after
         repeat {
             let page = ConversationListRead(
                 of: read.user, after: next, limit: UInt32(ReadLimits.conversations), isPinned: read.isPinned)
-            let found =
-                isUpgraded
-                ? await gather(from: footprint) { _ in ConversationNamesRead(page) }
-                : await gather(from: footprint) { _ in ConversationPageRead(page, describing: page.limit) }
+            let found = await gather(from: footprint) { _ in ConversationNamesRead(page) }
             let pages: [ListedConversations] = found.value.map(\.answer)
             let rows = pages.flatMap(\.conversations)
             let people = await findPeople(rows.filter { $0.name == nil }.flatMap { $0.members.map(\.user) })
@@ -41,7 +37,7 @@ extension NodeService {
         let list = await complete(
             ConversationList(isWhole: true, state: .unusable, isLean: isLean), of: read,
             from: Gathered(value: [ListedConversations(places: matches)], failure: failure),
-            asksForLean: isLean && isUpgraded)
+            asksForLean: isLean)
         let shown = await show(list, of: read, since: nil)
         if matches.count > read.limit { next = list.value.places.last }
         return Gathered(

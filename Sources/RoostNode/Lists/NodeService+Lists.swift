@@ -46,7 +46,6 @@ extension NodeService {
         -> Gathered<ShownList>
     {
         var list: ConversationList = found.value
-        // Until the upgrade from 1.1 is complete, the ordinary pages are filtered here, and so may be short.
         func isShown(_ conversation: ConversationSnapshot) -> Bool {
             conversation.isListed && (read.isPinned == nil || read.isPinned == conversation.settings.isPinned)
         }
@@ -87,22 +86,15 @@ extension NodeService {
     ) async
         -> Gathered<ConversationList>
     {
-        let (cluster, spoken): (UUID128, UInt16) = await clusterVersion()
-        let fresh: ListState = ListState(for: read, isLean: isLean, in: cluster, at: wall())
-        let hasMarks: Bool = spoken >= ListChangesRead.since
-        let since: ListState? = hasMarks && given?.isUsable(inPlaceOf: fresh) == true ? given : nil
+        let fresh: ListState = ListState(for: read, isLean: isLean, in: await clusterID(), at: wall())
+        let since: ListState? = given?.isUsable(inPlaceOf: fresh) == true ? given : nil
         // Together the partitions describe about two pages at most.
         let page: ConversationPageRead = ConversationPageRead(
             read, describing: 1 + 2 * read.limit / UInt32(max(1, footprint.count)))
         var list: ConversationList = ConversationList(isWhole: since == nil, state: since ?? fresh, isLean: isLean)
-        let leadersAreLean: Bool = isLean && spoken >= LeanConversationsRead.since
-        guard hasMarks else {
-            list.state = .unusable
-            return await complete(list, of: read, from: pagesWithoutMarks(page, in: footprint))
-        }
         list.askedAt = now()
         let found = await gather(from: footprint) {
-            ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil, isLean: leadersAreLean)
+            ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil, isLean: isLean)
         }
         list.hasNewNames = found.value.contains(where: \.answer.hasNewNames)
         for (partition, changes) in found.value {
@@ -113,7 +105,7 @@ extension NodeService {
             list.people += changes.people ?? []
         }
         var whole: Gathered<ConversationList> = await complete(
-            list, of: read, from: Gathered(value: found.value.map(\.answer.listed)), asksForLean: leadersAreLean)
+            list, of: read, from: Gathered(value: found.value.map(\.answer.listed)), asksForLean: isLean)
         if whole.failure != nil || whole.value.conversations.contains(where: { $0.reading == nil }) {
             whole.value.state = since ?? .unusable
         }
@@ -151,21 +143,6 @@ extension NodeService {
         }
         .sorted().compactMap { indexes[$0.conversation] }.map { described[$0] }
         return Gathered(value: list, failure: first.failure ?? second.failure)
-    }
-
-    /// The reads that nodes of 1.0 and 1.1 understand.
-    private func pagesWithoutMarks(_ given: ConversationPageRead, in footprint: [PartitionID]) async -> Gathered<
-        [ListedConversations]
-    > {
-        let list: ConversationListRead = ConversationListRead(
-            of: given.list.user, after: given.list.after, limit: given.list.limit)
-        // A footprint of all partitions may mean that a node of 1.0 is left.
-        guard footprint.count < configuration.partitions else {
-            let found = await gather(from: footprint) { _ in list }
-            return Gathered(value: found.value.map { ListedConversations(places: $0.answer) }, failure: found.failure)
-        }
-        let found = await gather(from: footprint) { _ in ConversationPageRead(list, describing: given.few) }
-        return Gathered(value: found.value.map(\.answer), failure: found.failure)
     }
 
     /// Reads those conversations again whose mentions may be from somebody whom the user has blocked. If that fails,
@@ -218,8 +195,6 @@ extension NodeService {
     package func left(
         _ conversation: ConversationID, by user: UserID
     ) async -> Result<LeftConversationRead.Left?, Rejection> {
-        let former = FormerMemberRead(user, of: conversation)
-        guard await clusterVersion().spoken < Revisions.since else { return await read(LeftConversationRead(former)) }
-        return await read(former).map { $0.map { LeftConversationRead.Left(settings: $0, revision: 0) } }
+        await read(LeftConversationRead(FormerMemberRead(user, of: conversation)))
     }
 }

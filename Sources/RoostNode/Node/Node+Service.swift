@@ -15,9 +15,7 @@ extension Node: NodeService {
     package nonisolated var nodeID: NodeID { context.id }
     package nonisolated func wall() -> Int64 { context.clusterTime }
     package nonisolated func now() -> UInt64 { context.clock.now() }
-    package func clusterVersion() async -> (id: UUID128, spoken: UInt16) {
-        (ring.record?.clusterID ?? .zero, links.spoken)
-    }
+    package func clusterID() async -> UUID128 { ring.record?.clusterID ?? .zero }
 
     package func makeUUID() async -> UUID128 { .version4(using: &life.generator) }
 

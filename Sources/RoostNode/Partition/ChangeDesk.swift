@@ -35,11 +35,11 @@ struct ChangeDesk: Sendable {
 
         /// Takes the choices of one tally from the choices at the front. Those of another tally keep their order.
         mutating func takeChoices(like first: Job) -> [Job] {
-            let tag: MessageChange.Kind.Tag = first.change.kind.traits.tag
+            let tag: MessageChange.Kind.Tag = first.change.kind.tag
             var (taken, passed): ([Job], [Job]) = ([], [])
             while taken.count < ChangeDesk.maxTogether, let job = jobs.first, job.isChoice {
                 jobs.removeFirst()
-                if job.change.kind.traits.tag == tag { taken.append(job) } else { passed.append(job) }
+                if job.change.kind.tag == tag { taken.append(job) } else { passed.append(job) }
             }
             jobs.prepend(contentsOf: passed)
             return taken

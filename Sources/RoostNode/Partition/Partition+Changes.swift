@@ -107,9 +107,8 @@ extension Partition {
             }
         }
         if abandonsDistrusted() { return giveUp(accepted, of: target) }
-        guard let origin = accepted.last?.origin, let entry = entry(for: batch, stored, hasExpired: readable == nil)
+        guard let origin = accepted.last?.origin, let command = entry(for: batch, stored, hasExpired: readable == nil)
         else { return settle(target) }
-        let command: Command = entry.spoken(in: node.onCore { $0.links.spoken }) ?? entry
         desk.began(target, origin, with: accepted.dropLast().map(\.origin))
         proposals.end(origin)
         append(ProposedCommand(command).encoded, command, origin: origin)

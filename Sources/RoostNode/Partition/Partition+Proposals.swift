@@ -156,9 +156,6 @@ extension Partition {
         proposals.end(origin)
         changeEnded(origin) { reply(result, to: $0) }
         proposals.refusals.note(result, to: origin)
-        node.onCore {
-            let spoken: CommandResult = result.spoken(in: $0.links.spoken)
-            $0.links.send(result: ProposalResult(id: origin.id, outcome: .applied(spoken)), to: origin.node)
-        }
+        node.onCore { $0.links.send(result: ProposalResult(id: origin.id, outcome: .applied(result)), to: origin.node) }
     }
 }

@@ -67,11 +67,8 @@ extension Partition {
             let write = PartitionWrite(partition: id, hardState: hardState, truncateFrom: base.index + 1, base: base)
             node.onCore { $0.keeper.restart(self, after: write) }
         case .send(let message, let peer):
-            node.onCore { [id, me] in
-                let spoken: RaftMessage = message.spoken(in: $0.links.spoken)
-                let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: spoken)
-                $0.links.send(raft: envelope, to: peer)
-            }
+            let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
+            node.onCore { $0.links.send(raft: envelope, to: peer) }
         case .sendSoon(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
             node.onCore { $0.links.hold(append: envelope, for: peer) }

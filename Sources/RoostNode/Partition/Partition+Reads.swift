@@ -25,9 +25,7 @@ extension Partition {
     /// What a witness must confirm for the present state to be current. Nil if the leader must prove that by itself,
     /// which includes waiting for committed entries to be applied.
     func claim(witnessedOn witness: NodeID?) -> RaftTestimony? {
-        guard let witness, !isAbandoned, state.appliedIndex >= raft.commitIndex,
-            node.onCore({ $0.links.spoken }) >= TestimoniesRead.since
-        else { return nil }
+        guard let witness, !isAbandoned, state.appliedIndex >= raft.commitIndex else { return nil }
         return inPlace(&raft) { $0.claim(witnessedOn: witness) }
     }
 
@@ -133,7 +131,7 @@ extension Partition {
             generation: isLeader ? Generation(term: inPlace(&raft) { $0.term }, count: readSteps) : nil,
             isGone: isRetired || isAbandoned, group: inPlace(&raft) { $0.configuration },
             persistedIndex: inPlace(&raft) { $0.persistedIndex }, searches: context.configuration.searches,
-            duties: isLeader ? duties : [], spoken: node.onCore { $0.links.spoken })
+            duties: isLeader ? duties : [])
         (view.signIns, view.zoneOffset) = (context.signIns, context.zoneOffset)
         return view
     }

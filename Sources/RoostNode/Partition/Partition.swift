@@ -118,10 +118,7 @@ actor Partition: CoreActor {
         options.maxInflightBytes = max(1 << 20, share)
         options.hibernateAfter = UInt64(timing.hibernateMilliseconds) * 1_000_000
         options.followerBatch = 32
-        // A simulated node of 1.1 counts its terms as a real one does.
-        options.drawsTerms =
-            context.configuration.speaks >= 3 && !options.planted.contains(.historiesNotCompared)
-            && !options.planted.contains(.votesTwice)
+        options.drawsTerms = !options.planted.contains(.historiesNotCompared) && !options.planted.contains(.votesTwice)
         options.quickCommit = timing.spareDelay / 2
         raft = RaftGroup(
             id: id, me: me,

@@ -123,11 +123,8 @@ extension Device {
 }
 
 extension SessionRequest {
-    /// The features that a session can name, each with the version of the peer protocol that it needs.
-    private static let versions: KeyValuePairs<String, UInt16> = [
-        "buttons": 4, "calls": 3, "changes": 1, "lean": LeanConversationsRead.since, "notices": NotifyLevel.since,
-        "polls": 3, "signals": 1, "state": Revisions.since, "streams": 2,
+    /// The features that a session can name.
+    static let offeredFeatures: [String] = [
+        "buttons", "calls", "changes", "lean", "notices", "polls", "signals", "state", "streams",
     ]
-
-    static func features(offeredIn version: UInt16) -> [String] { versions.filter { $0.value <= version }.map(\.key) }
 }

@@ -105,9 +105,8 @@ struct RingChanges: NodePart {
         return Self.outcome(await service.propose(Command(RingChange.removeAt(version: ring.version, node))))
     }
 
-    /// Nil while some node is too old to be asked.
     private func removalRule(for node: NodeID, in ring: Ring, through service: isolated Node) async -> RemovalRule? {
-        guard links.spoken >= ReplicaReportsRead.since, !configuration.planted.contains(.votersUntried),
+        guard !configuration.planted.contains(.votersUntried),
             let record = self.ring.record
         else {
             return nil
@@ -187,10 +186,6 @@ struct RingChanges: NodePart {
     }
 
     private func speaksAgainst(copies: Int, in ring: Ring, needsZones: Bool) -> RingRefusal? {
-        let old = ring.present.filter { $0.speaks < ReplicationChange.since }.map(\.node.name)
-        guard old.isEmpty else {
-            return RingRefusal("finish the upgrade first: \(old.joined(separator: ", ")) cannot do this", retry: true)
-        }
         let active = ring.members.filter { $0.state == .active }
         guard copies <= active.count else {
             return RingRefusal(

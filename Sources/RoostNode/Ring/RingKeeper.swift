@@ -86,7 +86,8 @@ final class RingKeeper: NodePart {
     private func follow(_ ring: Ring, _ record: FoundingRecord) {
         newest = ring
         if ring[me]?.state == .leaving { isLeaving = true }
-        links.spoken = ring.speaks
+        // A ring from an earlier release lists lower versions, but a node that still speaks only those gets no link.
+        links.spoken = max(ring.speaks, PeerFrameCodec.oldest)
         guard ring.speaks <= configuration.speaks else {
             return life.fail(
                 "the cluster speaks version \(ring.speaks) of the peer protocol by now, this build only "

@@ -13,7 +13,7 @@ extension NodeService {
         if !replaces, await scheduledMessages(of: send.sender).value.count >= ScheduledMessage.maxOfUser {
             throw .limitExceeded
         }
-        let message = try await ScheduledMessage(admit(send).get(), dueAt: time, in: clusterVersion().id)
+        let message = try await ScheduledMessage(admit(send).get(), dueAt: time, in: clusterID())
         for _ in 1...3 {
             if let refusal = try await refusal(of: message.send) { throw refusal }
             switch await propose(Command(ScheduleCommand(message, replaces: replaces))) {

@@ -52,8 +52,8 @@ package protocol NodeService: Sendable {
     func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person]
     /// Keeps what leaders have answered about the members of a list, for `localPeople`.
     func remember(_ people: [UserID: Person], for list: ConversationList) async
-    /// The cluster's id, and the version of the peer protocol that all its nodes speak.
-    func clusterVersion() async -> (id: UUID128, spoken: UInt16)
+    /// The cluster's id, which is zero until it is founded.
+    func clusterID() async -> UUID128
     /// Whether `guest` may write to `host` first.
     func knock(_ guest: UserID, at host: UserID) async -> Reception
     /// Ends the user's sessions on every node with 4401.

@@ -39,13 +39,13 @@ final class ThreadKeeper: NodeFeature {
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
         guard case .complete = stage, let given = send.details?.thread else { return done(.accept(send)) }
         parts.leaders.ask(ThreadRootRead(conversation: send.conversation, seq: given.root, user: send.sender)) {
-            [isRevised = parts.leaders.spoken >= Revisions.since] answer in
+            answer in
             switch answer {
             case .success(let reply):
                 var completed: SendCommand = send
                 // If the send is repeated when the root cannot be found any more, it is compared as its sender wrote it.
                 if reply.root != given.root { completed.originalHash = ContentHash.of(send) }
-                completed.details?.complete(reply, isRevised: isRevised)
+                completed.details?.complete(reply)
                 done(.accept(completed))
             case .failure(.unknownMessage), .failure(.notMember), .failure(.unknownConversation): done(.accept(send))
             case .failure: done(.settled(.rejected(.unavailable)))
@@ -61,15 +61,14 @@ final class ThreadKeeper: NodeFeature {
         }
         if mark.thread != nil || mark.includesThreads {
             note(in: &marks)
-        } else if !knowsThreads, parts.leaders.spoken >= WithRepliesRead.since {
+        } else if !knowsThreads {
             note(in: &plainMarks)
         }
     }
 
     func tick(_ tick: UInt64) {
         guard tick % Self.ticksPerBatch == 0 else { return }
-        // Until all nodes know threads, there are none.
-        for command in take(&marks) where parts.leaders.spoken >= MarkThreadsCommand.since { propose(command) }
+        for command in take(&marks) { propose(command) }
         for command in take(&plainMarks) {
             let conversations: [ConversationID] = Set(command.conversations).sorted()
             let answered = callback { (keeper, result: Result<[ConversationID], Rejection>) in

@@ -10,9 +10,6 @@ extension Switchboard {
         guard device.takesCalls else {
             return device.refuse(call: request.id, .notAllowed, "open the session with features=calls")
         }
-        guard parts.leaders.spoken >= StartCallCommand.since else {
-            return device.refuse(call: request.id, .unavailable, Rejection.awaitsUpgrade)
-        }
         if let wait = frames.take(device.session, now: now) {
             return device.refuse(call: request.id, "a session may send 10 frames about calls a second", for: wait)
         }
@@ -21,7 +18,7 @@ extension Switchboard {
         case .answer(let key, let id): act(.answer, on: key, answerID: id, from: device)
         case .decline(let key, let isBusy): act(isBusy ? .declineAsBusy : .decline, on: key, from: device)
         case .end(let key, let hasFailed):
-            act(hasFailed && parts.leaders.spoken >= 4 ? .fail : .hangUp, on: key, from: device)
+            act(hasFailed ? .fail : .hangUp, on: key, from: device)
         case .alive(let key, let isConnecting): confirm(key, to: device, isConnected: !isConnecting)
         case .signal(let key, let data): relay(data, in: key, from: device)
         }
@@ -48,7 +45,6 @@ extension Switchboard {
             board.propose(Command(command), about: key, from: device)
         }
         let ring: @Sendable () -> Void = callback { board in
-            guard board.parts.leaders.spoken >= QuietRead.since else { return start(false) }
             board.parts.leaders.ask(QuietRead(of: [callee])) {
                 guard case .success(let found) = $0 else { return device.refuse(call: id, for: .unavailable) }
                 start(found.contains(where: \.isQuiet))

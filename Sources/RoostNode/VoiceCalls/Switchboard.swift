@@ -58,12 +58,10 @@ final class Switchboard: NodeFeature {
         for node in parts.links.nodes { parts.links.send(signal: .voiceCalls(news), to: node) }
     }
 
-    private var knowsConnections: Bool { parts.leaders.spoken >= CallNews.connectedSince }
-
     func noteAlive(_ party: VoiceCall.Party, in call: VoiceCall, isConnected: Bool = false) {
         guard call.state != .ended, call.parties.contains(party) else { return }
         var news = CallNews(call, from: party)
-        news.isConnected = isConnected && call.state == .active && knowsConnections
+        news.isConnected = isConnected && call.state == .active
         heartbeats.append(news)
     }
 

@@ -69,9 +69,7 @@ package struct Backup {
         try await copyBlobs()
         losses = try await client.losses()
         // It is asked last, because the upgrade may have been finished during the backup.
-        while manifest.format > BackupManifest.oldestFormat, try await !client.isUpgraded(to: UInt16(manifest.format)) {
-            manifest.format -= 1
-        }
+        manifest.format = min(manifest.format, Int(try await client.spokenVersion()))
         manifest.parts = copies.map(\.part)
         manifest.bytes = copies.reduce(0) { $0 + $1.writer.bytes }
     }

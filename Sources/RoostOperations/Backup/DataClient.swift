@@ -37,12 +37,9 @@ package final class DataClient: Sendable {
         var description: String { self == .leader ? "its leader" : name }
     }
 
-    /// The version of the peer protocol that has snapshots and lists conversations.
-    static let leastVersion: UInt16 = 2
-    /// The version that has message extensions.
-    static let extendedVersion: UInt16 = 3
-    package static let notUpgraded = NodeRunError(
-        .unavailable, "the cluster has nodes of version 1.0: finish the upgrade, or run this command with roost 1.0")
+    static let notUpgraded = NodeRunError(
+        .unavailable,
+        "the cluster has nodes that are older than Roost 1.4: finish the upgrade, or run this command with their version")
 
     /// Longer than an election takes.
     private static let patienceWithRefusals: Duration = .seconds(15)
@@ -78,31 +75,25 @@ package final class DataClient: Sendable {
         try await post("begin", ["purpose": purpose])
     }
 
+    /// Refuses a cluster that still serves with nodes to which this build does not talk.
     func requireUpgraded() async throws {
-        // Nodes that have just started may not have announced their version yet.
-        guard try await isUpgraded(attempts: 20) else { throw Self.notUpgraded }
-    }
-
-    /// Refuses an import that the cluster could take only in part.
-    package func requireExtensions() async throws {
-        guard try await !isUpgraded(to: Self.extendedVersion, attempts: 20) else { return }
-        throw NodeRunError(
-            .unavailable,
-            "the cluster has nodes of version 1.1, which do not know everything in this export: finish the "
-                + "upgrade; nothing was imported")
-    }
-
-    func isUpgraded(to version: UInt16 = leastVersion, attempts: Int = 1) async throws -> Bool {
+        let oldest = PeerFrameCodec.oldest
         do {
-            for attempt in 0..<attempts {
+            // Nodes that have just started may not have announced their version yet.
+            for attempt in 0..<20 {
                 if attempt > 0 { try await pause(.milliseconds(250)) }
-                if try await ask(RingRead())?.speaks ?? 1 >= version { return true }
+                let versions = try await ask(RingRead())?.present.map(\.speaks) ?? []
+                // Nodes of this build do not wait for a member that is too old for them, which may be dead.
+                if versions.min() ?? 0 >= oldest || versions.max() ?? 0 > oldest { return }
             }
         } catch let refusal as Refusal where refusal.status == 400 {
             // A node of 1.0 refuses the read.
         }
-        return false
+        throw Self.notUpgraded
     }
+
+    /// The version of the peer protocol that all nodes speak.
+    func spokenVersion() async throws -> UInt16 { max(try await ask(RingRead())?.speaks ?? 0, PeerFrameCodec.oldest) }
 
     /// For a caller that is told to ask again. It does not wait if the client has no patience.
     func pause(_ duration: Duration) async throws { try await Task.sleep(for: min(duration, patience)) }
@@ -133,23 +124,12 @@ package final class DataClient: Sendable {
         }
     }
 
-    /// Empty if the node is of version 1.1, which asks only leaders for snapshots.
-    func voters(of partition: PartitionID) async throws -> [NodeID] {
-        do { return try await ask(VotersRead(), of: partition) } catch let refusal as Refusal
-            where refusal.status == 400
-        {
-            return []
-        }
-    }
+    func voters(of partition: PartitionID) async throws -> [NodeID] { try await ask(VotersRead(), of: partition) }
 
-    /// What damage has destroyed in partitions without another copy. Nodes before version 1.2 give nothing up.
+    /// What damage has destroyed in partitions without another copy.
     func losses() async throws -> [String] {
         struct Answer: Decodable { var losses: [String]? }
-        do {
-            return try (await post("losses", [String: String]()) as Answer).losses ?? []
-        } catch let refusal as Refusal where refusal.status == 404 {
-            return []
-        }
+        return try (await post("losses", [String: String]()) as Answer).losses ?? []
     }
 
     /// The worst that `roost doctor` would find, with what to do about it. Nil if all is well, or no node says.

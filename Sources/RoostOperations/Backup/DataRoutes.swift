@@ -59,7 +59,7 @@ struct DataRoutes: FeaturePart {
         let number = try request.query("partition", in: 0...UInt16(node.configuration.partitions - 1))
         let read: ReadRequest = try Self.decoded(request)
         guard read.isExport else { throw Problem.invalid("request is not part of a backup or an export") }
-        if read.read is LogRead, try await node.ask(RingRead())?.speaks ?? 1 > 1 {
+        if read.read is LogRead {
             throw Problem.invalid("roost 1.0 cannot read the logs of an upgraded cluster: use the version of its nodes")
         }
         let partition = number.map { PartitionID($0) }
@@ -127,12 +127,9 @@ struct DataRoutes: FeaturePart {
             }
             return command
         }
-        var mayChain: Bool?
         while results.count < commands.count, results.isEmpty || node.now() < end {
             let rest = commands[results.count...]
-            var run = Self.chained(rest)
-            if run.count > 1, mayChain == nil { mayChain = try await node.ask(RingRead())?.speaks ?? 1 > 1 }
-            if mayChain != true { run = Array(run.prefix(1)) }
+            let run = Self.chained(rest)
             let count = node.configuration.partitions
             let partition =
                 run[0].partition(count: Int(count)) ?? run[0].readMarks.map {

@@ -96,7 +96,6 @@ struct PartitionCopy: Sendable {
 
     /// A later snapshot may show the cleanup of an account that this one still has.
     private mutating func copyNewDeletions() async throws {
-        guard try await client.ask(RingRead())?.speaks ?? 1 >= DeletionsRead.since else { return }
         var next: DeletionsRead? = DeletionsRead(after: part.index)
         while let read = next {
             let found: Deletions = try await client.ask(read, of: partition)

@@ -54,7 +54,6 @@ struct ConversationImport {
     mutating func run(in cluster: Import.Cluster) async throws -> Int {
         let present = try await job.client.ask(ArchivedConversationRead(plan.head.id, after: nil))
         if present?.members.contains(where: \.isCurrent) == false,
-            try await job.client.isUpgraded(to: DeleteGroupCommand.since),
             try await job.client.ask(ArchivedAccessRead(of: plan.head.id)).isOfDeletedGroup
         {
             job.note(
@@ -64,7 +63,7 @@ struct ConversationImport {
         try await job.apply([Command(plan.head)] + plan.access.commands, subject)
         end = job.ends.withLockedValue { [id = plan.head.id] in $0.removeValue(forKey: id) }
         if present == nil, job.role != .whole { end = (0, .max) }
-        aboveMarks = try await messagesAboveMarks()
+        aboveMarks = messagesAboveMarks()
         for event in plan.events { try await add(event) }
         // Their times are not known.
         for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }
@@ -114,13 +113,10 @@ struct ConversationImport {
     // MARK: Messages
 
     /// Unless they are marked, their senders would find them unread.
-    private func messagesAboveMarks() async throws -> Set<UInt64> {
+    private func messagesAboveMarks() -> Set<UInt64> {
         let marks = Dictionary(plan.members.map { ($0.member.user, $0.member.readSeq) }, uniquingKeysWith: max)
         let above = plan.messages.filter { $0.root == nil && !$0.isPlaceholder && $0.number > marks[$0.sender] ?? .max }
-        guard job.role == .whole, !above.isEmpty,
-            try await job.client.isUpgraded(to: AboveMark().neededVersion, attempts: 5)
-        else { return [] }
-        return Set(above.map(\.number))
+        return job.role == .whole ? Set(above.map(\.number)) : []
     }
 
     private mutating func add(_ event: ConversationPlan.Event) async throws {

@@ -16,20 +16,11 @@ package struct Export {
         case conversation(ConversationID)
     }
 
-    /// The version of the peer protocol from which nodes let an export read incoming webhooks.
-    private static let hooksVersion: UInt16 = 5
-
     private let client: DataClient
     private let withPasswords: Bool
     private let filesDirectory: String?
     private let output: ([UInt8]) throws -> Void
     private let encoder = JSONEncoder()
-    /// False until a cluster is upgraded from 1.0, whose conversations have no rules.
-    private var hasAccess = true
-    /// False until a cluster is upgraded from 1.1, which has no message extensions.
-    private var hasExtensions: Bool = false
-    /// False until all nodes know scheduled messages.
-    private var hasScheduled: Bool = false
     /// The incoming webhooks of the partition that is being written.
     private var hooks: [ConversationID: [IncomingHook]] = [:]
     private var writtenUsers: Set<UserID> = []
@@ -58,24 +49,15 @@ package struct Export {
 
     package mutating func write(_ scope: Scope) async throws {
         let partitions = try await client.begin("export of \(scope)").partitionIDs
-        if case .cluster = scope {
-            try await client.requireUpgraded()
-        } else {
-            hasAccess = try await client.isUpgraded()
-        }
-        hasExtensions = try await client.isUpgraded(to: DataClient.extendedVersion)
-        hasScheduled = try await client.isUpgraded(to: ScheduledLabel.since)
+        try await client.requireUpgraded()
         switch scope {
         case .cluster:
-            let hasHooks: Bool = try await client.isUpgraded(to: Self.hooksVersion)
-            noteOmissions(hasHooks: hasHooks)
+            noteOmissions()
             for partition in partitions { try await writeAccounts(of: partition) }
             try await writeTeamAndInvites()
             for partition in partitions {
                 let read = IncomingHooksRead(of: nil, for: ChangeMembersCommand.theOperator)
-                if hasHooks {
-                    hooks = Dictionary(grouping: try await client.ask(read, of: partition), by: \.conversation)
-                }
+                hooks = Dictionary(grouping: try await client.ask(read, of: partition), by: \.conversation)
                 for id in try await conversations(in: partition) { try await write(id, for: nil) }
             }
         case .user(let user):
@@ -94,10 +76,9 @@ package struct Export {
         if case .conversation(let id) = scope { losses.removeAll { !$0.contains("\(id)") } }
     }
 
-    private mutating func noteOmissions(hasHooks: Bool) {
+    private mutating func noteOmissions() {
         if filesDirectory == nil { omissions.append("attachments and photos (add --files)") }
         if !withPasswords { omissions.append("passwords, second factors and agents' tokens (add --passwords)") }
-        if !hasHooks { omissions.append("incoming webhooks (upgrade all nodes first)") }
         omissions += [
             "logins", "devices", "push subscriptions", "API keys", "setup and reset links", "reports",
             "past changes of members and names",
@@ -139,7 +120,7 @@ package struct Export {
 
     /// Leaves out the setup link, and the ids of deleted groups, which anybody could take in another cluster.
     private mutating func writeTeamAndInvites() async throws {
-        let team: Team? = try await client.isUpgraded(to: Team.since) ? client.ask(TeamRead()) : nil
+        let team: Team? = try await client.ask(TeamRead())
         let invites = try await client.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator))
         let named = Set(invites.flatMap(\.groups)).union(team?.defaultGroups.map(\.id) ?? [])
         var deleted: Set<ConversationID> = []
@@ -185,7 +166,7 @@ package struct Export {
         var members = conversation.members
         // An unfinished import left it. Nobody can read it, and it would make the file invalid.
         if members.isEmpty { return }
-        if hasAccess, !members.contains(where: \.isCurrent), try await isDeleted(id) { return }
+        if !members.contains(where: \.isCurrent), try await isDeleted(id) { return }
         while members.count == ArchivedConversationRead.limit {
             members = try await client.ask(ArchivedConversationRead(id, after: members.last?.user))?.members ?? []
             conversation.members += members
@@ -196,7 +177,7 @@ package struct Export {
             (conversation.name, conversation.avatar, conversation.description, conversation.ttl) = (nil, nil, nil, 0)
         }
         var line = ConversationLine(conversation)
-        if isCurrent, !conversation.isDirect, hasAccess {
+        if isCurrent, !conversation.isDirect {
             let access = try await client.ask(ArchivedAccessRead(of: id))
             line.add(reader == nil ? access : ArchivedAccess(of: id, rules: access.rules))
         }
@@ -204,15 +185,13 @@ package struct Export {
         line.add(hooks[id] ?? [])
         try write(line: line)
         var extended: [[UserID: JSONText]] = []
-        for part in lineExtensions where hasExtensions {
+        for part in lineExtensions {
             let users: [UserID] = reader.map { [$0] } ?? conversation.members.map(\.user)
             extended.append(try await part.fields(ofMembers: users, in: id, from: client))
         }
-        if hasScheduled {
-            let scheduled = try await client.scheduledMessages(in: id, of: reader)
-            extended.append(scheduled.mapValues { own in .object { $0.field("scheduled", own) } })
-            try await save(scheduled.values.joined().flatMap { $0.send.details?.attachments ?? [] }.map(\.file))
-        }
+        let scheduled = try await client.scheduledMessages(in: id, of: reader)
+        extended.append(scheduled.mapValues { own in .object { $0.field("scheduled", own) } })
+        try await save(scheduled.values.joined().flatMap { $0.send.details?.attachments ?? [] }.map(\.file))
         for member in conversation.members {
             let isOwn = reader == nil || member.user == reader
             guard isOwn || isCurrent && member.isCurrent else { continue }

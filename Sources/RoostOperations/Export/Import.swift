@@ -69,8 +69,7 @@ package struct Import: Sendable {
     /// Returns how many of the file's messages are in the cluster now, whether they were before or not.
     package func run() async throws -> Int {
         let cluster = try await client.begin("import", as: Cluster.self)
-        if file.hasExtensions { try await client.requireExtensions() }
-        try await requireTeamsIfUsed()
+        try await client.requireUpgraded()
         try await requireUsers()
         let accounts = file.accounts.values.sorted { $0.mention.line < $1.mention.line }
         _ = try await concurrently(accounts.chunks(of: 100)) { try await add($0, to: cluster) }

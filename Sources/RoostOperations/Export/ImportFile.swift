@@ -33,8 +33,6 @@ package struct ImportFile: Sendable {
     private(set) var photos: [FileID: Attachment] = [:]
     /// Members and senders.
     private(set) var users: [UserID: Mention] = [:]
-    /// Whether any line needs a message extension, or anything else that version 1.1 lacks.
-    private(set) var hasExtensions: Bool = false
     package private(set) var report: ImportReport
 
     /// - Parameter path: `-` for standard input.
@@ -149,7 +147,6 @@ package struct ImportFile: Sendable {
             let extended = parts.isEmpty ? nil : ByteBuffer(bytes: text)
             if let extended {
                 for part in parts { try part.check(member: extended) }
-                hasExtensions = true
             }
             if let id = try draft(given.conversationId) {
                 drafts[id]?.members.append(.init(line: line, given: given, member: member, extended: extended))
@@ -184,7 +181,6 @@ package struct ImportFile: Sendable {
         }
         accounts[account.user] = (account, (line, given.username))
         try takePhoto(given.avatar, given.avatarFile, of: "user \(name)", line: line)
-        if account.profile.neededVersion > 1 { hasExtensions = true }
         noteChange(.usernames, "username", from: given.username, to: account.username, line: line)
         noteChange(.names, "name", from: given.name, to: account.profile.name, line: line)
         if AccountRecord.isExternal(account.username), !account.passwordHash.isEmpty {
@@ -195,7 +191,6 @@ package struct ImportFile: Sendable {
     private mutating func take(_ given: ConversationLine, line: Int) throws {
         let head = try given.conversation()
         try Self.check(Command(head))
-        if head.description != nil { hasExtensions = true }
         let access = try given.access(of: head)
         if let first = drafts[head.id] {
             guard first.head == head, first.access == access else {
@@ -234,7 +229,6 @@ package struct ImportFile: Sendable {
 
     private mutating func take(_ given: InviteLine, line: Int) throws {
         let invite = try given.signUpInvite()
-        if !invite.groups.isEmpty { hasExtensions = true }
         if let first = signUpInvites.first(where: { $0.id == invite.id }) {
             try given.require(first.grant == invite.grant, "guest differs from an earlier line with this invite")
             return report.note(.repeated, line: line, "invite \(invite.id) is left out: an earlier line has it")
@@ -254,7 +248,6 @@ package struct ImportFile: Sendable {
             place.end = .deleted
         }
         guard place.end == nil else { return place }
-        if !item.details.extensions.isEmpty { hasExtensions = true }
         try Self.check(.send(SendCommand(importing: message)))
         users[message.sender] = users[message.sender] ?? (line, given.senderId)
         for (file, attachment) in zip(given.attachments ?? [], message.attachments) {

@@ -28,9 +28,7 @@ package struct StoredConversation: Sendable {
         try await client.ask(ArchivedAccessRead(of: id)).rules.visibility == .open
     }
 
-    /// Nil while the cluster has nodes of version 1.1, which can neither tell this nor `restrict`.
-    package func end() async throws -> (lastEvent: Int64, lastMessage: Int64)? {
-        guard try await client.ask(RingRead())?.speaks ?? 1 >= ConversationEndRead.since else { return nil }
+    package func end() async throws -> (lastEvent: Int64, lastMessage: Int64) {
         let end = try await client.ask(ConversationEndRead(of: id))
         return (end.lastEvent, end.lastMessage)
     }

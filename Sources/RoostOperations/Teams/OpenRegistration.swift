@@ -14,11 +14,9 @@ extension ClusterConfig {
 }
 
 extension NodeService {
-    /// Finds nothing while it is unknown whether there is a team, or while none can be set up.
+    /// Finds nothing while it is unknown whether there is a team.
     func registrationFindings(in picture: ClusterPicture) async -> [Health.Finding] {
-        guard configuration.admitsStrangers, picture.isFounded, !picture.leaderless.contains(0),
-            await clusterVersion().spoken >= Team.since
-        else { return [] }
+        guard configuration.admitsStrangers, picture.isFounded, !picture.leaderless.contains(0) else { return [] }
         let hasTeam: Bool? = try? await ask(TeamRead(mayBeStale: true)) != nil
         guard hasTeam == false else { return [] }
         return [

@@ -40,7 +40,7 @@ struct AccessRoutes: FeaturePart {
         let read = DirectoryRead(named: text, for: user, after: after, limit: limit)
         let found = await node.gather(from: partitions) { _ in read }
         if found.value.isEmpty, let failure = found.failure {
-            throw await node.problem(failure, needing: read.request.since)
+            throw Problem(failure)
         }
         let page = found.value.flatMap(\.answer).sorted { $0.place < $1.place }.prefix(Int(limit))
         let isIncomplete = try request.isIncomplete(found.failure)

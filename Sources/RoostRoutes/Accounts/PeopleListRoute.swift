@@ -27,7 +27,7 @@ struct PeopleListRoute: FeaturePart {
         let read: ListPeopleRead = ListPeopleRead(for: caller.user, after: try cursor(of: request), limit: limit + 1)
         let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
         if found.value.isEmpty, let failure = found.failure {
-            throw await node.problem(failure, needing: read.request.since)
+            throw Problem(failure)
         }
         let isIncomplete: Bool = try request.isIncomplete(found.failure)
         let people: [ListedPerson] = found.value.flatMap(\.answer).sorted { $0.place < $1.place }

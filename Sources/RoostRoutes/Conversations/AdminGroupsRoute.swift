@@ -27,7 +27,7 @@ struct AdminGroupsRoute: FeaturePart {
 
         let read: GroupsRead = GroupsRead(named: text, after: after, limit: limit)
         let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
-        if let failure = found.failure { throw await node.problem(failure, needing: read.request.since) }
+        if let failure = found.failure { throw Problem(failure) }
         let page: ArraySlice<GroupPlace> = found.value.flatMap(\.answer).sorted().prefix(Int(limit))
         let groups: [ConversationSnapshot?] = try await concurrently(page) { [node] in
             try await node.ask(ConversationRead($0.id, for: nil))

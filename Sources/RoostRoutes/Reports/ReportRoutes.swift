@@ -42,21 +42,14 @@ struct ReportRoutes: FeaturePart {
         return .object { $0.field("status", "reported") }
     }
 
-    /// Until every node is upgraded, the message can only be read as the reporter sees it.
-    private func message(of report: MessageReport, isUpgraded: Bool) async -> Message? {
-        if isUpgraded { return try? await node.ask(ReportedMessageRead(report.seq, of: report.conversation)) }
-        let history: HistoryRead = HistoryRead(
-            of: report.conversation, for: report.reporter, before: report.seq + 1, after: nil, limit: 1)
-        return try? await node.ask(history).first { $0.seq == report.seq }
-    }
-
     /// The oldest first, each with its message as it is now.
     private func list(limit: Int) async throws -> Response {
         let reports = try await node.askAll { _ in ReportsRead() }.joined().sorted { $0.reportedAt < $1.reportedAt }
         let reporters = Dictionary(grouping: reports, by: Place.init).mapValues(\.count)
         let shown = Array(reports.prefix(limit))
-        let isUpgraded: Bool = await node.speaks(ReportedMessageRead.since)
-        let messages = try await concurrently(shown) { await message(of: $0, isUpgraded: isUpgraded) }
+        let messages = try await concurrently(shown) { [node] report -> Message? in
+            try? await node.ask(ReportedMessageRead(report.seq, of: report.conversation))
+        }
         return .object {
             $0.field("count", reports.count)
             $0.field("message_count", reporters.count)

@@ -35,14 +35,14 @@ struct ScheduledRoutes: FeaturePart {
         let send = try send(in: body, key)
         guard Self.delays.contains(at - Double(now)), let time = Timestamps.microseconds(at) else {
             // A late retry must not be told that its message was refused.
-            if (try? await node.refusal(ofID: key)) == .idReused { throw await problem(.idReused) }
+            if (try? await node.refusal(ofID: key)) == .idReused { throw problem(.idReused) }
             throw Problem.invalid("at must be UNIX seconds within the next 366 days; the server's time is \(now)")
         }
         do throws(Rejection) {
             let message = try await node.schedule(send, at: time)
             return .object { message.writeFields(to: &$0) }
         } catch {
-            throw await problem(error)
+            throw problem(error)
         }
     }
 
@@ -59,20 +59,19 @@ struct ScheduledRoutes: FeaturePart {
     }
 
     private func unschedule(_ key: ScheduledMessage.Key) async throws -> Response {
-        do throws(Rejection) { try await node.unschedule(key) } catch { throw await problem(error) }
+        do throws(Rejection) { try await node.unschedule(key) } catch { throw problem(error) }
         return .object { $0.field("status", "deleted") }
     }
 
     private func list(of user: UserID) async -> Response {
-        // Until all nodes are upgraded, there are none.
-        let found = await node.speaks(ScheduledLabel.since) ? node.scheduledMessages(of: user) : nil
+        let found = await node.scheduledMessages(of: user)
         return .object {
-            $0.field("scheduled", found?.value ?? [])
-            if found?.failure != nil { $0.field("incomplete", true) }
+            $0.field("scheduled", found.value)
+            if found.failure != nil { $0.field("incomplete", true) }
         }
     }
 
-    private func problem(_ rejection: Rejection) async -> Problem {
+    private func problem(_ rejection: Rejection) -> Problem {
         switch rejection {
         case .idReused:
             Problem(.conflict, "already_sent", "the message has been sent: edit or delete it in the conversation")
@@ -80,7 +79,7 @@ struct ScheduledRoutes: FeaturePart {
             .limitExceeded(
                 "there is no room for this scheduled message: you can have \(ScheduledMessage.maxOfUser), "
                     + "or fewer if they are long. Delete some, or wait until they are sent")
-        default: await node.problem(rejection, needing: ScheduledLabel.since)
+        default: Problem(rejection)
         }
     }
 }

@@ -32,8 +32,6 @@ struct TeamRoutes: FeaturePart {
     private func setUp(_ request: Request) async throws -> Response {
         let body = try request.json()
         try body.refuseFields(except: ["name", "username"])
-        // A cluster that has just been founded takes a moment to learn what its nodes speak.
-        for _ in 1...20 where await !node.speaks(Team.since) { try await Task.sleep(for: .milliseconds(100)) }
         let former = try await node.team()
         guard let name = try name(in: body) ?? former?.name else { throw Problem.missing("name") }
         let admin = try await firstAdmin(in: body)

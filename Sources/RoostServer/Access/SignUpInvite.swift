@@ -44,10 +44,6 @@ package struct SignUpInvite: Sendable {
             return invite.groups.isEmpty ? nil : invite
         } catch let problem as Problem where problem.status == .notFound {
             return nil
-        } catch {
-            // No invite leads into groups until all nodes are upgraded.
-            if await node.speaks(Newcomer.since) { throw error }
-            return nil
         }
     }
 

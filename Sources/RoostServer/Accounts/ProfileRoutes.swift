@@ -54,8 +54,7 @@ struct ProfileRoutes: FeaturePart {
         {
             throw Problem.forbidden("only an API key or an operator can change bot")
         }
-        // Until all nodes are upgraded, nobody has another level than the default.
-        if let level: NotifyLevel = try body.optional("notify"), await node.speaks(NotifyLevel.since) || level != .all {
+        if let level: NotifyLevel = try body.optional("notify") {
             try await node.apply(ChangeAccountCommand(caller.user, .notify(level)))
         }
         for change in quiet { try await node.apply(ChangeAccountCommand(caller.user, change)) }

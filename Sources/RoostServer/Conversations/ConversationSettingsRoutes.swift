@@ -50,9 +50,7 @@ struct ConversationSettingsRoutes: FeaturePart {
         let settings = try SetMemberSettingsCommand(
             id, of: caller.user, mutedUntil: mutedUntil, isArchived: body.optional("archived"),
             isPinned: body.optional("pinned"), clearedTo: body.optional("cleared_to"))
-        // Until all nodes are upgraded, there is no level to remove.
-        if let level = try body.changed("notify") as NotifyLevel??, await node.speaks(NotifyLevel.since) || level != nil
-        {
+        if let level = try body.changed("notify") as NotifyLevel?? {
             try await node.apply(SetNotifyCommand(id, of: caller.user, to: level))
         }
         try await node.apply(settings)

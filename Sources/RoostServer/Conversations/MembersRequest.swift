@@ -81,8 +81,7 @@ package struct MembersRequest {
     }
 
     private func unfitHeirs(after change: ChangeMembersCommand, at node: any NodeService) async throws -> UnfitHeirs {
-        guard [.remove, .demote].contains(change.action), change.isByOperator || users.contains(change.actor),
-            await node.speaks(HandOverCommand.since)
+        guard [.remove, .demote].contains(change.action), change.isByOperator || users.contains(change.actor)
         else { return UnfitHeirs() }
         return try await node.ask(UnfitHeirsRead(after: change))
     }

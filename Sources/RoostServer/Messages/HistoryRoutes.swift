@@ -65,9 +65,7 @@ struct HistoryRoutes: FeaturePart {
         let after = try request.query("after", as: UserID.self)
         let newest = HistoryRead(of: id, for: caller.user, before: seq + 1, after: nil, limit: 1)
         guard try await node.ask(newest).first?.seq == seq else { throw Problem(.unknownMessage) }
-        // A node of 1.0 cannot leave out those who joined later.
-        let read = MembersRead(
-            of: id, for: caller.user, after: after, limit: Self.maxMembers, seq: await node.speaks(2) ? seq : nil)
+        let read = MembersRead(of: id, for: caller.user, after: after, limit: Self.maxMembers, seq: seq)
         guard let members = try await node.ask(read) else { throw Problem(.noConversation(id)) }
         let received = members.filter { max($0.delivered, $0.read) >= seq }
         let people = try await node.people(received.lazy.map(\.user))

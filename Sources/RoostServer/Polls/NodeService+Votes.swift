@@ -5,7 +5,6 @@ internal import RoostNode
 extension NodeService {
     /// The results of closed polls stay as they are.
     func withdrawVotes(of users: [UserID], in conversation: ConversationID) async throws {
-        guard await speaks(OpenVotesRead.since) else { return }
         let polls: [[UInt64]] = try await ask(OpenVotesRead(of: users, in: conversation))
         _ = try await concurrently(zip(users, polls).flatMap { user, seqs in seqs.map { (user, $0) } }) { user, seq in
             let change = SendCommand(

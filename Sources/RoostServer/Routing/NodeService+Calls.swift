@@ -32,14 +32,11 @@ extension NodeService {
         }
     }
 
-    /// Whether all nodes speak this version of the peer protocol.
-    package func speaks(_ version: UInt16) async -> Bool {
-        await view().ring.allSatisfy { $0.state == .removed || $0.speaks >= version }
-    }
-
     /// During an upgrade, what needs a newer version of the peer protocol is `unavailable` although all is well.
-    package func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
-        guard rejection == .unavailable, version > 1, await !speaks(version) else { return Problem(rejection) }
+    private func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
+        guard rejection == .unavailable, version > PeerFrameCodec.oldest,
+            await view().ring.contains(where: { $0.state != .removed && $0.speaks < version })
+        else { return Problem(rejection) }
         return .unavailable(Rejection.awaitsUpgrade)
     }
 

@@ -40,7 +40,6 @@ package struct SearchRoutes: FeaturePart {
             before: try min(request.query("cursor", in: 1...Int64.max) ?? .max, time("before", in: request) ?? .max),
             limit: limit)
         read.filter = filter
-        if filter != nil, await !node.speaks(read.request.since) { throw Problem.unavailable(Rejection.awaitsUpgrade) }
         let blocked: [UserID] =
             filter?.mentioned == nil ? [] : try await node.ask(AccountRead(caller.user))?.blocked ?? []
         let footprint = try await request.footprint(at: node)

@@ -10,7 +10,7 @@ extension NodeService {
     /// disables the identity's own account, so no link need be looked up while that is in use.
     package func account(behind identity: UserID) async throws(Problem) -> AccountRecord? {
         let own: AccountRecord? = try await ask(AccountRead(identity))
-        guard own?.disabled != false, await speaks(IdentityLink.since),
+        guard own?.disabled != false,
             let user = try await ask(IdentityLinkRead(identity)), let linked = try await ask(AccountRead(user)),
             linked.isDeleted || linked.identity.flatMap(UsernameRules.userID(of:)) == identity
         else { return own }
@@ -30,14 +30,14 @@ extension NodeService {
                 "the account \(identity.username) belongs to somebody else: an operator can change that with "
                     + "roost users link")
         }
-        guard isOther, await speaks(IdentityLink.since) else { return }
+        guard isOther else { return }
         try await apply(ChangeAccountCommand(user, .signedOn(subject: identity.subject, name: nil)))
     }
 
     /// Takes over a name that has changed at the provider. Until then, one that the user chose in the chat stays.
     /// At first, the login name becomes the user's `about`, which tells them from others of their name.
     package func follow(_ identity: ProviderToken.Identity, in account: AccountRecord) async throws(Problem) {
-        guard let name = identity.name, name != account.signOn.name, await speaks(IdentityLink.since) else { return }
+        guard let name = identity.name, name != account.signOn.name else { return }
         var change = ProfileChange()
         let isImported: Bool = account.createdAt == 0
         if account.signOn.name != nil || account.profile.name == nil || isImported { change.name = name }

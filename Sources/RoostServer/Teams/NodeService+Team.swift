@@ -9,7 +9,6 @@ extension NodeService {
     /// Returns the team's settings, if there is a team. If partition 0's leader takes more than a second, any of its replicas
     /// answers, so that signing in needs only the user's own partition.
     package func team() async throws(Problem) -> Team? {
-        guard await clusterVersion().spoken >= Team.since else { return nil }
         let current = await within(milliseconds: 1_000) { await gather(from: [0]) { _ in TeamRead() } }
         if let found = current.value.first { return found.answer }
         let (stale, holders) = (TeamRead(mayBeStale: true), await partitionPlacement().holders.first ?? [])

@@ -25,12 +25,6 @@ struct ThreadFilter: Sendable {
     var line: UInt64 { root ?? 0 }
 
     func page(_ read: HistoryRead, at node: any NodeService) async throws -> [Message] {
-        do {
-            return try await node.ask(ThreadHistoryRead(read, root: root))
-        } catch {
-            // Until all nodes know threads, every message is in the main line.
-            guard root == nil, await !node.speaks(MarkThreadsCommand.since) else { throw error }
-            return try await node.ask(read)
-        }
+        try await node.ask(ThreadHistoryRead(read, root: root))
     }
 }

@@ -92,7 +92,6 @@ struct ThreadRoutes: FeaturePart {
     }
 
     private func page(_ read: ThreadsRead, from partitions: [PartitionID]) async -> Gathered<ThreadPage> {
-        // During an upgrade this is empty and incomplete, like a list whose partitions are down.
         await node.gather(from: partitions) { _ in read }.map {
             ThreadPage.joining($0.map(\.answer), limit: Int(read.limit))
         }
@@ -116,7 +115,7 @@ extension MemberThread {
                 $0.field("seq", seq)
                 $0.field("unavailable", true)
             }
-            // A root carries its own summary only once all nodes are upgraded.
+            // The summary is missing here if the root is unavailable.
             if root?.details?.replies == nil { $0.field("replies", ifPresent: replies) }
         }
         json.field("following", isFollowing ?? false)

@@ -30,7 +30,7 @@ extension TableStore {
             var found: [UserID: StoredChoiceTime] = [:]
             for user in users {
                 let row: Row? = try reader.db.row(
-                    StoredChoiceTime.table, of: partition, key: stored, target, user, Int64(kind.traits.tag.rawValue))
+                    StoredChoiceTime.table, of: partition, key: stored, target, user, Int64(kind.tag.rawValue))
                 found[user] = try row.map { try StoredChoiceTime(columns: $0, in: conversation) }
             }
             return found

@@ -45,7 +45,6 @@ import Testing
         }
         let mark = Command(FootprintProgress(.reconciled, in: .zero))
         #expect(driver.receive(.tick).map(\.command) == [mark])
-        #expect(mark.since == 3)
         driver.apply(mark)
         #expect(driver.receive(.tick).isEmpty && !driver.duty.pace.isDue(at: 0, place: 0))
     }

@@ -1,7 +1,8 @@
-import RoostChat
 import RoostCore
 import RoostModel
 import Testing
+
+@testable import RoostChat
 
 /// User 1 owns the group, 2 is an admin and 3 a plain member.
 @Suite struct StateAccessTests {
@@ -71,9 +72,8 @@ import Testing
 
     /// Applies the command as it comes out of a log that was written in this version of the protocol.
     @discardableResult
-    private mutating func replay(_ command: some StoredCommand, of version: UInt16) throws -> CommandResult? {
-        let stored: Command = try .decoded(#require(Command(command).spoken(in: version)).encoded)
-        #expect(stored.since == version)
+    private mutating func replay(_ command: some RevisedCommand, of version: UInt16) throws -> CommandResult? {
+        let stored: Command = try .decoded(Command(command.revised(for: version)).encoded)
         return machine.apply(stored, stamp: 100 * second)
     }
 
@@ -207,12 +207,10 @@ import Testing
         #expect(machine.state.history(for: user(4), of: club, after: 0) == [SeqRange(after: 2, through: 5)])
     }
 
-    @Test mutating func aChangeOfTheLifetimeIsAnEventOnceAllNodesKnowThat() throws {
-        let change = Command(ChangeConversationCommand(club, by: user(1), ttl: 60))
-        machine.apply(try #require(change.spoken(in: 1)))
+    @Test mutating func aChangeOfTheLifetimeIsAnEventFromTheSecondRevisionOn() {
+        machine.apply(Command(ChangeConversationCommand(club, by: user(1), ttl: 60).revised(for: 1)))
         #expect(machine.last.committed.isEmpty && machine.state.conversation(club)?.ttl == 60)
         machine.apply(Command(ChangeConversationCommand(club, by: user(1), ttl: 90)))
         #expect(machine.last.committed.map(\.message.change?.update) == [ConversationUpdate(changed: [.ttl], ttl: 90)])
-        #expect(Command(ChangeConversationCommand(club, by: user(1), rules: .init(history: .all))).spoken(in: 1) == nil)
     }
 }

@@ -79,14 +79,6 @@ import Testing
         #expect(machine.state.account(user(1))?.profile == UserProfile().at(revision: 3))
     }
 
-    @Test func aboutAndBotWaitForTheUpgrade() {
-        let changes: [ProfileChange] = [.init(name: "Ada"), .init(about: .some(nil)), .init(isBot: false)]
-        #expect(changes.map { ChangeAccountCommand(user(1), .profile($0)).neededVersion } == [1, 3, 3])
-        var record: AccountRecord = account(1)
-        record.profile.isBot = true
-        #expect(record.neededVersion == 3)
-    }
-
     @Test func aNewPasswordEndsAllTokens() {
         var machine = Machine()
         machine.apply(Command(account(1)))

@@ -40,17 +40,16 @@ import Testing
         #expect(expiry(machine) == 0)
     }
 
-    @Test(arguments: [(UInt16(3), Int64(60)), (2, 3_600), (1, 3_600)], [false, true])
-    func aShorterTimerOfTheConversationWins(rules: (version: UInt16, seconds: Int64), isStripped: Bool) throws {
+    @Test(arguments: [(true, Int64(60)), (false, 3_600)], [false, true])
+    func aShorterTimerOfTheConversationWins(rules: (yields: Bool, seconds: Int64), isStripped: Bool) throws {
         var machine: Machine = Machine()
         machine.create(group(1), by: user(1), with: [user(2)])
         machine.apply(Command(ChangeConversationCommand(group(1), by: user(1), ttl: 60)))
         let plain: Command = machine.sending(1, to: group(1), from: user(2))
         var send: SendCommand = try #require(plain.sending)
-        (send.details, send.yieldsToTimer) = (MessageDetails(ttl: 3_600), true)
-        var entry: Command = try #require(Command.send(send).spoken(in: rules.version))
+        (send.details, send.yieldsToTimer) = (MessageDetails(ttl: 3_600), rules.yields)
+        var entry: Command = .send(send)
         if isStripped { entry = try #require(entry.stripped(hash: ContentHash.of(send))) }
-        #expect(entry.since <= rules.version)
 
         let result: CommandResult? = machine.apply(try .decoded(entry.encoded), stamp: 1_000_000)
 

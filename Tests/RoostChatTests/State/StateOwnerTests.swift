@@ -40,10 +40,12 @@ import Testing
 
     @Test func anEntryOfVersionOneKeepsItsResult() throws {
         var machine = machine(.channel)
-        let leaving = Command(ChangeMembersCommand(conversation: group(1), actor: ada, users: [ada], action: .remove))
-        let archiving = Command(SetMemberSettingsCommand(group(1), of: ada, isArchived: true))
-        let stored = try [leaving, archiving].map { try Command.decoded(#require($0.spoken(in: 1)).encoded) }
-        #expect(stored.map(\.since) == [1, 1] && stored.map { $0.encoded.readableBytesView.first } == [6, 22])
+        var leaving = ChangeMembersCommand(conversation: group(1), actor: ada, users: [ada], action: .remove)
+        var archiving = SetMemberSettingsCommand(group(1), of: ada, isArchived: true)
+        leaving.revision = 1
+        archiving.revision = 1
+        let stored = try [Command(leaving), Command(archiving)].map { try Command.decoded($0.encoded) }
+        #expect(stored.map { $0.encoded.readableBytesView.first } == [6, 22])
         #expect(stored.map { machine.apply($0) } == [.done, .rejected(.unknownConversation)])
         #expect(roles(machine) == [nil, .owner, .member, nil])
     }

@@ -118,4 +118,9 @@ struct LinkRulesTests {
         guard case .refuse(let refusal) = decision else { return #expect(Bool(false)) }
         #expect((254...255).contains(refusal.text.utf8.count))
     }
+
+    @Test func aNodeThatIsTooOldIsToldHowToUpgrade() {
+        let decision = rules().decide(hello { $0.maxVersion = 1 }, role: .accepted, latestEpoch: nil)
+        #expect("\(decision)".contains("node-1 is older than Roost 1.4: stop all nodes, install the new version"))
+    }
 }

@@ -40,7 +40,6 @@ final class FakeNode: NodeService {
         var hasSurvivors = false
         var revoked: [UserID] = []
         var touches: [TouchConversationsCommand.Cause] = []
-        var spoken = PeerFrameCodec.versions.upperBound
         var drained = false
         var leaving: [NodeID] = []
         var removed: [NodeID] = []
@@ -341,8 +340,8 @@ final class FakeNode: NodeService {
         state.withLockedValue { $0.touches.append(cause) }
     }
 
-    func clusterVersion() async -> (id: UUID128, spoken: UInt16) {
-        state.withLockedValue { ($0.view.clusterID, $0.spoken) }
+    func clusterID() async -> UUID128 {
+        state.withLockedValue { $0.view.clusterID }
     }
 
     func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person] { [:] }

@@ -26,7 +26,7 @@ final class ScriptedCluster: Sendable {
     var place: String { directory + "/backup" }
     var store: BackupStore { get throws { try BackupStore(place) } }
 
-    init(speaks: UInt16 = 2) throws {
+    init(speaks: UInt16 = PeerFrameCodec.oldest) throws {
         var options = SQLiteStore.Options()
         options.pieceBytes = 4 << 10
         database = try SQLiteStore(inMemory: options)
