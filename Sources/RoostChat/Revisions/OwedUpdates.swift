@@ -39,6 +39,8 @@ package struct OwedUpdates: Sendable {
     private var deferred: [ConversationID: UInt64] = [:]
     /// While `caught_up` waits: the last event of each conversation whose copies it waits for.
     private var catchingUp: [ConversationID: UInt64]?
+    /// Some updates wait for room in the window.
+    private var isHeld = false
 
     package init() {}
 
@@ -121,6 +123,7 @@ package struct OwedUpdates: Sendable {
     /// Takes the next part of what is owed. `answered` or `failed` must follow.
     /// - Parameter room: how many more frames the client can be sent.
     package mutating func request(for conversation: ConversationID, by user: UserID, room: Int) -> UpdateRequest? {
+        if room == 0 { isHeld = true }
         guard room > 0, asked[conversation] == nil, var owed = waiting.removeValue(forKey: conversation) else {
             return nil
         }
@@ -199,5 +202,11 @@ package struct OwedUpdates: Sendable {
     }
 
     /// The conversations that wait, sorted.
+    /// Returns true if updates have had to wait for room since the last call.
+    package mutating func takeHeld() -> Bool {
+        defer { isHeld = false }
+        return isHeld
+    }
+
     package var waitingConversations: [ConversationID] { waiting.keys.sorted() }
 }

@@ -10,8 +10,9 @@ extension Device {
         let limit = context.configuration.limits.maxContent
         if piece.end > limit {
             write(ServerError(ofPiece: id, beyond: limit))
-        } else if let wait = wait(toSend: piece.text.utf8.count, isPiece: true) {
-            write(ServerError(ofPiece: id, .rateLimited, Self.tooFast, retryAfter: wait))
+        } else if let wait = sends.countRefusal(chargeRateLimit(for: piece.text.utf8.count, isPiece: true)) {
+            performSendActions()
+            write(ServerError(ofPiece: id, .rateLimited, ServerError.tooFastDetail, retryAfter: wait))
         } else {
             let answer = OpenAnswer(id: id, sender: request.user)
             pauseReading(for: node.onCore { $0.features.answers.add(piece, to: answer) })

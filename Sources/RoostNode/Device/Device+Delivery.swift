@@ -58,25 +58,23 @@ extension Device {
     /// Subscribes to those that are new. Their leaders say what is unread, so it misses nothing that was sent before.
     func follow(_ partitions: PartitionSet) {
         let new = node.onCore { $0.streams.join(self, to: partitions) }
-        for partition in new { self.partitions[partition] = true }
+        self.partitions.add(new)
         if wantsNews, request.describe != nil { outdated.expect(new) }
     }
 
     /// The session opens when every partition that it began with has answered.
     func opened(by partition: PartitionID) {
-        answered[partition] = true
+        let wasLast = partitions.noteAnswer(of: partition)
         describeConversations(ofNew: partition)
         repeatReadMarks(in: partition)
-        guard exchange(&unanswered[partition], with: false), unanswered.isEmpty else { return }
+        guard wasLast else { return }
         window.opened(into: &windowActions)
         performWindowActions()
     }
 
     /// A partition has had no leader for too long, so the session opens without it.
     func openIncomplete() {
-        guard !unanswered.isEmpty else { return }
-        isLateToOpen = true
-        guard request.speaksRoostV1, !window.isCaughtUp else { return }
+        guard partitions.stopWaiting(), request.speaksRoostV1, !window.isCaughtUp else { return }
         write(CaughtUpFrame(incomplete: true))
     }
 

@@ -27,11 +27,11 @@ struct Pings {
     }
 }
 
-/// Pings, and the timers that end a session whose client is silent or reads nothing.
+/// Pings, and the heartbeat that ends a session whose client is silent.
 extension Device {
     func ping(acknowledging n: UInt64? = nil) {
         let ping = pings.next(acknowledging: n)
-        pipelines.barriers.wrote(ping: ping)
+        sends.wrote(ping: ping)
         socket?.ping(ByteBuffer(integer: ping))
     }
 
@@ -54,23 +54,12 @@ extension Device {
         scheduleTokenTimer()
     }
 
-    private func writability() {
-        guard let socket else { return }
-        judgeRoom()
-        writeTimer.take()?.cancel()
-        guard !socket.isWritable else { return }
-        writeTimer = schedule(afterMilliseconds: context.configuration.timing.writeTimeoutMilliseconds) { session in
-            guard let socket = session.socket, !socket.isWritable else { return }
-            session.close(code: 4408, reason: "the client has read nothing for too long")
-        }
-    }
-
     private func socketPong(_ payload: ByteBuffer) {
         pings.hasHeard = true
         guard let ping = payload.getInteger(at: payload.readerIndex, as: UInt64.self), ping <= pings.last else {
             return
         }
-        pipelines.barriers.pong(ping)
+        sends.pong(ping)
         guard let n = pings.pong(ping) else { return }
         window.confirmSkips(pings.skips, into: &windowActions)
         _ = acknowledge(n)
@@ -87,6 +76,6 @@ extension Device {
 extension Device: SessionEvents {
     package nonisolated func received(_ frames: [ByteBuffer]) { onCore { $0.socketReceived(frames) } }
     package nonisolated func pong(_ payload: ByteBuffer) { onCore { $0.socketPong(payload) } }
-    package nonisolated func writabilityChanged() { onCore { $0.writability() } }
+    package nonisolated func writabilityChanged() { onCore { $0.judgeWritability() } }
     package nonisolated func closed() { onCore { $0.end() } }
 }

@@ -5,14 +5,11 @@ import RoostModel
 import RoostProtocol
 
 extension Device {
-    /// Per session. Enough for a person who starts and stops typing.
-    private static let signalRate = RateLimit(perSecond: 4, atOnce: 8)
-
     /// Only a piece that is refused gets an answer.
     func handle(_ signal: ClientSignal) {
         if case .append(let piece) = signal.kind { return take(own: piece, in: signal.conversation) }
         let now = context.clock.now()
-        guard signals.take(Self.signalRate, now: now) == nil else { return }
+        guard activity.takeSignal(now: now) else { return }
         switch signal.kind {
         case .resend(let seq, let offset): answers.note(offset, of: AnswerID(signal.conversation, seq), now: now)
         case .stop(let seq): answers.noteStop(of: AnswerID(signal.conversation, seq), now: now)
@@ -32,9 +29,7 @@ extension Device {
         case .send, .change, .signal, .read: break
         default: return
         }
-        let now = context.clock.now()
-        guard now >= activityNotedUntil else { return }
-        activityNotedUntil = now + 10_000_000_000
+        guard activity.takeReport(now: context.clock.now()) else { return }
         node.onCore { [request] in
             for feature in $0.features.all { feature.noteActivity(of: request.user, on: request.device) }
         }
@@ -45,12 +40,10 @@ extension Device {
         let conversation = told.conversation
         switch told.kind {
         case .text(let text, let needsFocus):
-            if !needsFocus || focus == conversation { offer(text, about: conversation) }
+            if !needsFocus || activity.focus == conversation { offer(text, about: conversation) }
         case .typing(let users):
             let others = users.filter { $0 != request.user }
-            // Send an empty list only if the last one was not empty.
-            guard socket.isWritable, !others.isEmpty || typists.contains(conversation) else { return }
-            if others.isEmpty { typists.remove(conversation) } else { typists.insert(conversation) }
+            guard socket.isWritable, activity.noteTyping(!others.isEmpty, in: conversation) else { return }
             write(TypingFrame(conversation: conversation, users: others))
         case .piece(let piece): offer(piece, in: conversation)
         case .lacks(let seq, let offset): resend(own: seq, in: conversation, from: offset)
@@ -58,7 +51,7 @@ extension Device {
         case .changed: describe(conversation)
         case .outdated(let outdated): if wantsState { note(outdated, in: conversation) }
         case .profile(let user): refresh(.profile(user))
-        case .receipts(let needsFocus): if !needsFocus || focus == conversation { refresh(.receipts(conversation)) }
+        case .receipts(let needsFocus): if !needsFocus || activity.focus == conversation { refresh(.receipts(conversation)) }
         case .everything: endOutdatedSession()
         }
     }

@@ -4,23 +4,52 @@ import RoostProtocol
 
 /// A session's token. The client is warned before it expires, and may replace it.
 struct SessionTokenState {
-    var expires: Double
-    var stamp: TokenStamp?
+    /// The token expires at this time, in seconds since 1970.
+    private(set) var expires: Double
+    private(set) var stamp: TokenStamp?
+    /// A replacement is being verified or registered.
+    private(set) var isChecking = false
     /// A replacement that is being registered. A revocation in the meantime must apply to it too.
-    var pending: TokenStamp?
-    var isChecking = false
-    var isTold = false
-    /// How many seconds before expiry to warn: a minute, or a tenth of a short lifetime.
-    var notice: Double
+    private var pending: TokenStamp?
+    /// The client is warned this many seconds before the expiry. It is nil once that is done.
+    private var warningSeconds: Double?
     var timer: (any ScheduledTimer)?
 
     init(_ request: SessionRequest) {
         expires = request.tokenExpires
         stamp = request.token
-        notice = Self.notice(lifetime: request.tokenExpires - (request.tokenIssued ?? request.tokenExpires - 600))
+        warningSeconds = Self.warningSeconds(lifetime: expires - (request.tokenIssued ?? expires - 600))
     }
 
-    static func notice(lifetime: Double) -> Double { max(1, min(60, lifetime / 10)) }
+    /// That is a minute, or a tenth of a short lifetime.
+    private static func warningSeconds(lifetime: Double) -> Double { max(1, min(60, lifetime / 10)) }
+
+    /// The stamps whose revocation ends the session.
+    var heldStamps: [TokenStamp] { [stamp, pending].compactMap { $0 } }
+
+    /// Returns the seconds until the warning or, after that, until the expiry.
+    func secondsUntilDue(left: Double) -> Double { max(0, left - (warningSeconds ?? 0)) }
+
+    /// Returns true once for each token, when it is time to warn the client.
+    mutating func takeWarning(left: Double) -> Bool {
+        guard let seconds = warningSeconds, left <= seconds else { return false }
+        warningSeconds = nil
+        return true
+    }
+
+    mutating func beginCheck() { isChecking = true }
+    mutating func beginRegistering(_ fresh: TokenVerdict.Token) { pending = fresh.stamp }
+
+    mutating func endCheck() {
+        isChecking = false
+        pending = nil
+    }
+
+    mutating func replace(with fresh: TokenVerdict.Token) {
+        expires = fresh.expires
+        stamp = fresh.stamp
+        warningSeconds = Self.warningSeconds(lifetime: fresh.expires - fresh.issued)
+    }
 }
 
 extension Device {
@@ -29,7 +58,7 @@ extension Device {
     /// Sets a timer if the token needs attention before the next heartbeat, which may be a little late.
     func scheduleTokenTimer() {
         token.timer.take()?.cancel()
-        let due = max(0, secondsOfToken - (token.isTold ? 0 : token.notice))
+        let due = token.secondsUntilDue(left: secondsOfToken)
         guard socket != nil, due < Double(context.configuration.timing.heartbeatSeconds + 1) else { return }
         token.timer = schedule(afterMilliseconds: Int(due * 1_000) + 1) {
             if $0.judgeToken() { $0.scheduleTokenTimer() }
@@ -43,8 +72,7 @@ extension Device {
             close(code: 4401, reason: "the token has expired")
             return false
         }
-        if !token.isTold, left <= token.notice {
-            token.isTold = true
+        if token.takeWarning(left: left) {
             write(TokenExpiringFrame(expiresAt: Int64(token.expires), expiresIn: UInt64(left * 1_000)))
         }
         return true
@@ -58,7 +86,7 @@ extension Device {
         guard !token.isChecking else {
             return refuse(.rateLimited, "another token is being checked", id: frame.id, retryAfter: 500)
         }
-        token.isChecking = true
+        token.beginCheck()
         check(frame.token) { [weak self] verdict in self?.onCore { $0.checked(verdict, frame.id) } }
     }
 
@@ -67,17 +95,17 @@ extension Device {
         switch verdict {
         case .holds(let fresh): register(fresh, id)
         case .refused(let reason):
-            token.isChecking = false
+            token.endCheck()
             refuse(.invalidField, "token: \(reason)", id: id)
         case .unknown:
-            token.isChecking = false
+            token.endCheck()
             refuse(.unavailable, "the token cannot be checked right now", id: id, retryAfter: 1_000)
         }
     }
 
     /// The user's partition says whether it is revoked, and remembers that this device has it.
     private func register(_ fresh: TokenVerdict.Token, _ id: MessageID?) {
-        token.pending = fresh.stamp
+        token.beginRegistering(fresh)
         let command = RegisterDeviceCommand(user: user.id, device: self.id, startAt: startAt, token: fresh.stamp)
         node.onCore {
             _ = $0.leaders.call(.propose(Command(command))) { [weak self] outcome in
@@ -87,15 +115,11 @@ extension Device {
     }
 
     private func registered(_ result: CommandResult, _ fresh: TokenVerdict.Token, _ id: MessageID?) {
-        token.isChecking = false
-        token.pending = nil
+        token.endCheck()
         guard socket != nil else { return }
         switch result {
         case .done:
-            token.expires = fresh.expires
-            token.stamp = fresh.stamp
-            token.notice = SessionTokenState.notice(lifetime: fresh.expires - fresh.issued)
-            token.isTold = false
+            token.replace(with: fresh)
             write(TokenAcceptedFrame(expiresAt: Int64(fresh.expires), id: id))
             scheduleTokenTimer()
         case .rejected(.tokenRevoked), .rejected(.accountDisabled), .rejected(.unknownUser):
@@ -104,29 +128,9 @@ extension Device {
         }
     }
 
-    /// Ends the session because its account was disabled. A replica that catches up also reports what has long been undone,
-    /// so the client is told to remove its data only once the account's leader has confirmed it.
-    func signOut() {
-        let reason = "the account was disabled or the token revoked"
-        guard wantsState, let socket else { return close(code: 4401, reason: reason) }
-        flush()
-        end()
-        closingSocket = socket
-        node.onCore { node in
-            _ = node.leaders.ask(AccountRead(self.user.id), deadline: node.now() + 900_000_000) { account in
-                self.onCore { device in
-                    let socket = device.closingSocket.take()
-                    if (try? account.get())?.disabled == true { socket?.write([OutgoingFrame(SignedOutFrame().text)]) }
-                    socket?.close(code: 4401, reason: reason)
-                }
-            }
-        }
-    }
-
     /// Closes the session if its token is revoked.
     func judge(_ revocations: TokenRevocations) {
-        let held = [token.stamp, token.pending].compactMap { $0 }
-        guard held.contains(where: { !revocations.permits($0, on: request.device) }) else { return }
+        guard token.heldStamps.contains(where: { !revocations.permits($0, on: request.device) }) else { return }
         if revocations.devices.contains(where: { $0.device == request.device }) {
             // A new device with the same name must not inherit pending acknowledgements.
             node.onCore { $0.acks.drop(self.request.user, self.request.device) }

@@ -4,8 +4,8 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// One connected device of a user. It owns its session: it checks what the client sends, proposes it in order, and
-/// writes what the delivery window lets through.
+/// One connected device of a user. It owns the session, and carries out what two machines decide: its `SendQueue` takes the
+/// client's messages to their leaders, and its `DeliveryWindow` says which messages to write to the client.
 actor Device: CoreActor {
     nonisolated let context: NodeContext
     nonisolated let node: Node
@@ -16,86 +16,62 @@ actor Device: CoreActor {
     nonisolated let request: SessionRequest
     /// It was opened while the node reached no majority.
     nonisolated let isLimited: Bool
-    /// It has named `features=state`.
+    /// These three say which of the features `state`, `lean` and `notices` the client has named.
     nonisolated let wantsState: Bool
-    /// The same holds for `features=lean`.
     nonisolated let isLean: Bool
     nonisolated let wantsNotices: Bool
-    /// How many more events of its backlog it wants, if it has named a number.
-    var backlogBudget: UInt64?
     /// Nanoseconds of the node's clock.
     nonisolated let openedAt: UInt64
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
+    // The connection.
     private(set) var socket: (any SessionSocket)?
     /// The session has ended, and this socket waits for its last frame.
-    var closingSocket: (any SessionSocket)?
-    var flow = SocketFlow()
+    private var closingSocket: (any SessionSocket)?
+    private var writeTimer: (any ScheduledTimer)?
+    private(set) var flow = SocketFlow()
+    var pings = Pings()
+    var token: SessionTokenState
+    private var generator: SeededGenerator
+
+    // From the client.
+    var sends: SendQueue
+    var activity: ClientActivity
+
+    // To the client.
+    var partitions: SessionPartitions
     var window: DeliveryWindow
     var windowActions: [DeliveryWindow.Action] = []
-    /// The partitions that it subscribes to.
-    var partitions: PartitionSet
-    /// Partitions whose leaders have not said yet what is unread.
-    var unanswered: PartitionSet
-    /// These partitions have answered at least once, so their streams have carried the session's news since.
-    var answered = PartitionSet()
-
-    // Sends.
-    var pipelines = SendPipelines()
-    /// Sends that wait until it is known that the other user exists.
-    var held: [ConversationID: [(command: SendCommand, given: MessageID?)]] = [:]
-    var screening = ScreeningQueue()
-    var unsettled = UnsettledChanges()
-    var pendingSends = 0
-    /// Whether the client has ever sent a `traceparent`.
-    var hasTraced = false
-    private var messageIDs: SeededGenerator
-    /// Rate-limited sends since the last accepted one.
-    var refusedInARow = 0
-
-    var token: SessionTokenState
-
-    // Signals.
-    var signals = TokenBucket()
-    /// Conversations in which, as the client knows it, somebody is typing.
-    var typists: Set<ConversationID> = []
-    /// What the client shows just now.
-    var focus: ConversationID?
-    /// Until then the node need not be told again that the user is active.
-    var activityNotedUntil: UInt64 = 0
+    var backlogBudget: BacklogBudget
+    var updates = OwedUpdates()
     var outdated = OutdatedParts()
-    var recentFrames = RecentFrames()
+    var answers = AnswerProgress()
     /// The user wants to watch these people, and may not.
     var refusedToWatch: Set<UserID> = []
-    var answers = AnswerProgress()
-    /// The client has shown that it knows threads, by a feature that came with them or by reading in one.
-    var knowsThreads: Bool
-    var readMarks: RecentReadMarks = RecentReadMarks()
-    var updates = OwedUpdates()
-    /// Some updates wait for room in the window.
-    var areUpdatesHeld: Bool = false
-
-    // Liveness.
-    var writeTimer: (any ScheduledTimer)?
-    var pings = Pings()
-    /// Some partition has had no leader for too long to wait for it.
-    var isLateToOpen = false
 
     init(_ admitted: AdmittedSession, of user: User, on socket: any SessionSocket) {
-        (self.user, self.socket, node, context) = (user, socket, admitted.node, user.context)
-        (slot, session, request) = (admitted.slot, admitted.session, admitted.request)
-        (grant, partitions, isLimited) = (admitted.grant, admitted.partitions, admitted.isLimited)
-        wantsState = admitted.request.features.contains("state")
-        isLean = admitted.request.asksForLean
-        wantsNotices = admitted.request.features.contains("notices")
-        backlogBudget = wantsState ? admitted.request.backlog : nil
-        openedAt = user.context.clock.now()
-        knowsThreads = admitted.request.features.contains { ["calls", "polls", "state"].contains($0) }
-        unanswered = admitted.partitions
-        window = DeliveryWindow(
-            size: context.configuration.limits.window, planted: context.configuration.planted)
-        messageIDs = SeededGenerator(seed: session.value)
+        self.user = user
+        self.socket = socket
+        context = user.context
+        node = admitted.node
+        slot = admitted.slot
+        session = admitted.session
+        grant = admitted.grant
+        request = admitted.request
+        isLimited = admitted.isLimited
+        wantsState = request.features.contains("state")
+        isLean = request.asksForLean
+        wantsNotices = request.features.contains("notices")
+        openedAt = context.clock.now()
         token = SessionTokenState(request)
+        generator = SeededGenerator(seed: session.value)
+        sends = SendQueue(
+            session: session, maxPending: context.configuration.limits.maxPendingSends,
+            confirmsEveryMessage: request.speaksRoostV1)
+        activity = ClientActivity(features: request.features)
+        partitions = SessionPartitions(admitted.partitions)
+        window = DeliveryWindow(size: context.configuration.limits.window, planted: context.configuration.planted)
+        backlogBudget = BacklogBudget(events: wantsState ? request.backlog : nil)
     }
 
     nonisolated var id: DeviceID { request.device }
@@ -125,11 +101,11 @@ actor Device: CoreActor {
     }
 
     func makeMessageID() -> MessageID {
-        MessageID(.version7(milliseconds: UInt64(max(0, context.clock.wall() / 1_000)), using: &messageIDs))
+        MessageID(.version7(milliseconds: UInt64(max(0, context.clock.wall() / 1_000)), using: &generator))
     }
 
     func random<Value: FixedWidthInteger>(in range: ClosedRange<Value>) -> Value {
-        Value.random(in: range, using: &messageIDs)
+        Value.random(in: range, using: &generator)
     }
 
     // MARK: Writing
@@ -152,7 +128,7 @@ actor Device: CoreActor {
         socket.write(frames)
         if !socket.isWritable { flow.stuck(bytes: bytes) }
         judgeRoom()
-        if pipelines.barriers.needsPing { ping() }
+        if sends.needsPing { ping() }
         acknowledgeByPong()
     }
 
@@ -173,19 +149,22 @@ actor Device: CoreActor {
         judgeReading()
     }
 
-    /// Reading pauses at half this limit, so only frames that were already read can reach it.
-    var hasRoomForSend: Bool { pendingSends < context.configuration.limits.maxPendingSends * 2 }
-
-    func addPending(_ weight: Int) {
-        pendingSends += weight
-        guard pendingSends >= context.configuration.limits.maxPendingSends else { return }
-        flow.isPausedBySends = true
-        judgeReading()
+    /// Ends the session if its socket stays full for too long.
+    func judgeWritability() {
+        guard let socket else { return }
+        judgeRoom()
+        writeTimer.take()?.cancel()
+        guard !socket.isWritable else { return }
+        writeTimer = schedule(afterMilliseconds: context.configuration.timing.writeTimeoutMilliseconds) { session in
+            guard let socket = session.socket, !socket.isWritable else { return }
+            session.close(code: 4408, reason: "the client has read nothing for too long")
+        }
     }
 
-    func resumeReading() {
-        guard flow.isPausedBySends, pendingSends <= context.configuration.limits.maxPendingSends / 2 else { return }
-        flow.isPausedBySends = false
+    // MARK: Reading
+
+    func setPausedBySends(_ isPaused: Bool) {
+        flow.isPausedBySends = isPaused
         judgeReading()
     }
 
@@ -199,6 +178,8 @@ actor Device: CoreActor {
     }
 
     private func judgeReading() { if let wanted = flow.takeReading() { socket?.setReading(wanted) } }
+
+    // MARK: Closing
 
     /// Closes the socket from this side; `closed` follows when it is gone.
     func close(code: UInt16, reason: String) {
@@ -217,16 +198,31 @@ actor Device: CoreActor {
         close(code: 4409, reason: "replaced by a newer session of this device")
     }
 
+    /// Ends the session because its account was disabled. A replica that catches up also reports what has long been undone,
+    /// so the client is told to remove its data only once the account's leader has confirmed it.
+    func signOut() {
+        let reason = "the account was disabled or the token revoked"
+        guard wantsState, let socket else { return close(code: 4401, reason: reason) }
+        flush()
+        end()
+        closingSocket = socket
+        node.onCore { node in
+            _ = node.leaders.ask(AccountRead(self.user.id), deadline: node.now() + 900_000_000) { account in
+                self.onCore { device in
+                    let socket = device.closingSocket.take()
+                    if (try? account.get())?.disabled == true { socket?.write([OutgoingFrame(SignedOutFrame().text)]) }
+                    socket?.close(code: 4401, reason: reason)
+                }
+            }
+        }
+    }
+
     func end() {
         guard socket != nil else { return }
         socket = nil
         for timer in [token.timer, writeTimer] { timer?.cancel() }
         _ = flow.take()
-        held.removeAll()
-        screening.removeAll()
-        // Stop retrying: the device will resend, perhaps elsewhere, and a leftover send must not overtake an earlier
-        // one that timed out.
-        let calls = pipelines.abandonAll()
+        let calls = sends.close()
         node.onCore {
             $0.leaders.giveUp(calls)
             $0.detach(self)
@@ -241,6 +237,6 @@ actor Device: CoreActor {
     /// Whether the socket has room that no message needs.
     var hasRoomForPresence: Bool {
         guard let socket, socket.isWritable, flow.isEmpty else { return false }
-        return (window.isCaughtUp || isLateToOpen) && !(window.hasRoom && window.hasBacklog)
+        return (window.isCaughtUp || partitions.isLate) && !(window.hasRoom && window.hasBacklog)
     }
 }

@@ -58,7 +58,7 @@ final class Isolation: NodePart {
     private func review(_ device: Device) {
         if policy.sendsAway(.init(user: device.request.user, device: device.id)) {
             former[device.request.user, default: [:]][device.id] = device.onCore {
-                FormerSession(grant: $0.grant, partitions: $0.partitions, token: $0.token.stamp)
+                FormerSession(grant: $0.grant, partitions: $0.partitions.all, token: $0.token.stamp)
             }
             device.onCore { $0.close(code: 1013, reason: SessionRefusal.isolation) }
         } else if !isIsolated, device.isLimited {

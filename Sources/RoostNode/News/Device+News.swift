@@ -71,7 +71,7 @@ extension Device {
 
     private func described(_ conversation: ConversationID, as description: ConversationFrame?) {
         let isFinal = description?.hasOldProfiles == false
-        if let description, socket != nil, isFinal || recentFrames.insert(description.text) {
+        if let description, socket != nil, isFinal || outdated.noteWritten(description.text) {
             write(description, of: conversation)
         }
         refreshed(.conversation(conversation), isFinal ? .success(nil) : .failure(.unavailable))
@@ -91,7 +91,7 @@ extension Device {
     /// Every partition in which two people meet tells of a new profile, but the client is told once. The user's own comes
     /// again unchanged to say that their account has changed.
     private func write(_ text: ByteBuffer, as part: ShownPart) {
-        if case .profile(let other) = part, other != user.id, !recentFrames.insert(text) { return }
+        if case .profile(let other) = part, other != user.id, !outdated.noteWritten(text) { return }
         write(text)
     }
 }

@@ -26,6 +26,7 @@ struct OutdatedParts: Sendable {
     private var listsUnderWay = 0
     /// These conversations were added meanwhile, so a list does not repeat them.
     private var added: Set<ConversationID> = []
+    private var recentFrames = RecentFrames()
 
     /// Returns false if there is no room for the part.
     @discardableResult
@@ -46,6 +47,9 @@ struct OutdatedParts: Sendable {
     }
 
     mutating func done() { current = nil }
+
+    /// Call it for a frame of a kind that often comes twice. Returns false if the same frame was written lately.
+    mutating func noteWritten(_ text: ByteBuffer) -> Bool { recentFrames.insert(text) }
 
     // MARK: Partitions that are new to the session
 

@@ -60,7 +60,7 @@ final class Refresher: NodeFeature {
 
 extension Device {
     fileprivate func text(of frames: [UserID: ViewedFrame], as part: ShownPart) -> ByteBuffer? {
-        guard let frame = frames[user.id], !frame.needsFocus || focus.map(ShownPart.receipts) == part else {
+        guard let frame = frames[user.id], !frame.needsFocus || activity.focus.map(ShownPart.receipts) == part else {
             return nil
         }
         return frame.text

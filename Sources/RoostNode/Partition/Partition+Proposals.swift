@@ -3,62 +3,115 @@ internal import RoostChat
 internal import RoostCore
 internal import RoostModel
 
+/// The leader's side of a proposal, from its arrival to its result.
+///
+/// A proposal passes four stages. Each of the first three may end it:
+/// 1. `admit` drops duplicates, and refuses what cannot be proposed here.
+/// 2. `load` brings the conversation into the cache, and applies backpressure.
+/// 3. `precheck` gives the results that the applied state already shows.
+/// 4. `append` gathers it. At the end of the turn, `flushProposals` hands all gathered proposals to Raft.
+///
+/// Once the entry is committed and applied, `answer` sends its result to the node that has proposed it.
 extension Partition {
-    /// Handles a proposal from an ingress. All proposals of a turn are appended together at its end.
-    func propose(_ proposal: Proposal, from origin: NodeID) {
-        let key = ProposalOrigin(node: origin, id: proposal.id)
-        guard isLeader else {
-            refuse(key)
-            return
-        }
-        // A duplicate of a proposal in progress, which will be answered.
-        guard !inPlace(&proposals, { $0.contains(key) }) else { return }
-        if let known = inPlace(&proposals, { $0.refusals[key] }) { return reply(known, to: key) }
-        var body = proposal.command
-        guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
-        let command = proposed.command
-        let sending: SendCommand? = command.sending
-        // After `roost recover` the log's ring may be older than the node's. Wait for `ensureRing` to update it.
-        if command.as(RingChange.self) != nil, node.onCore({ $0.ring.version }) > state.ring?.version ?? 0 {
-            return refuse(key)
-        }
-        // Stripped sends exist only in the log and cannot be proposed.
-        guard sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
-        if sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
-        let loads = command.loads
-        let loaded = loads.map { load($0.conversation, for: $0.user) } ?? .cached
-        if loaded == .heavy, let loads { return propose(proposal, from: origin, afterLoading: loads) }
-        guard loaded == .cached, !inPlace(&streams, { $0.putsOff(command) }) else {
-            // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
-            if sending != nil { reply(.rejected(.rateLimited), to: key) }
-            return
-        }
-        if let send = sending, let change = send.change { return self.change(send, change, from: key) }
-        let (known, now) = (filter, clusterTime)
-        let early = inPlace(&state) { $0.rejection(of: command, call: proposed.call, known: known, at: now) }
-        if abandonsDistrusted() { return refuse(key) }
-        // The send has had its turn, and its refusal was lost. Only its client's next attempt can get a new turn.
-        if early == .rejected(.outOfOrder), sending != nil { return reply(.rejected(.unavailable), to: key) }
-        if let early {
-            if case .rejected = early, !isPlanted(.refusesUnproven) {
-                // A "no" comes from the applied state of a proven leader. While entries are under way one of them may
-                // change the answer: then the log decides.
-                if raft.lastIndex == state.appliedIndex && !proposals.hasGathered {
-                    ask(.refusal(proposal, key))
-                    return
-                }
-            } else if case .sent = early {
-                // A repeated send still goes through the log: later sends of its session wait for its place in the
-                // order.
-            } else {
-                reply(early, to: key)
-                return
+    /// A proposal whose command has been decoded.
+    private struct Candidate {
+        let proposal: Proposal
+        let origin: ProposalOrigin
+        let proposed: ProposedCommand
+        /// The command again, if it is a message or a change of one.
+        let send: SendCommand?
+    }
+
+    func propose(_ proposal: Proposal, from node: NodeID) {
+        guard let candidate = admit(proposal, from: ProposalOrigin(node: node, id: proposal.id)) else { return }
+        // An imported message is decided by the log alone.
+        if candidate.send?.importedTime == nil {
+            guard load(candidate) else { return }
+            // The leader must first read the message that is to be changed, so a change has a path of its own.
+            if let send = candidate.send, let change = send.change {
+                return self.change(send, change, from: candidate.origin)
             }
+            guard precheck(candidate) else { return }
         }
-        if early == nil, let send = sending, !mayDeliver(send) {
-            return reply(.rejected(.rateLimited), to: key)
+        append(proposal.command, candidate.proposed.command, origin: candidate.origin)
+    }
+
+    /// Returns nil if the proposal ends here.
+    private func admit(_ proposal: Proposal, from origin: ProposalOrigin) -> Candidate? {
+        guard isLeader else {
+            refuse(origin)
+            return nil
         }
-        append(proposal.command, command, origin: key)
+        // The first copy of a duplicate is in progress, and will be answered.
+        guard !inPlace(&proposals, { $0.contains(origin) }) else { return nil }
+        if let earlier = inPlace(&proposals, { $0.refusals[origin] }) {
+            reply(earlier, to: origin)
+            return nil
+        }
+        var body = proposal.command
+        let proposed = try? ProposedCommand(decoding: &body)
+        let send = proposed?.command.sending
+        // A stripped send exists only in the log.
+        guard let proposed, send?.removedHash == nil else {
+            reply(.rejected(.invalid), to: origin)
+            return nil
+        }
+        guard !awaitsRing(proposed.command) else {
+            refuse(origin)
+            return nil
+        }
+        return Candidate(proposal: proposal, origin: origin, proposed: proposed, send: send)
+    }
+
+    /// After `roost recover` the log's ring may be older than the node's. A change of it waits until the log has caught up.
+    private func awaitsRing(_ command: Command) -> Bool {
+        command.as(RingChange.self) != nil && node.onCore { $0.ring.version } > state.ring?.version ?? 0
+    }
+
+    /// Returns false if the proposal has to wait for its conversation, or the leader is too busy for it.
+    private func load(_ candidate: Candidate) -> Bool {
+        let command = candidate.proposed.command
+        let loads = command.loads
+        let outcome = loads.map { load($0.conversation, for: $0.user) } ?? .cached
+        if outcome == .cached, !inPlace(&streams, { $0.putsOff(command) }) { return true }
+        if outcome == .heavy, let loads {
+            propose(candidate.proposal, from: candidate.origin.node, afterLoading: loads)
+        } else if candidate.send != nil {
+            // Only the log may refuse any other call, because a copy of it may be there. Its node will send it again.
+            reply(.rejected(.rateLimited), to: candidate.origin)
+        }
+        return false
+    }
+
+    /// Returns true if the log has to decide the proposal.
+    private func precheck(_ candidate: Candidate) -> Bool {
+        let origin = candidate.origin
+        let known = filter
+        let now = clusterTime
+        let early = inPlace(&state) {
+            $0.rejection(of: candidate.proposed.command, call: candidate.proposed.call, known: known, at: now)
+        }
+        guard !abandonsDistrusted() else {
+            refuse(origin)
+            return false
+        }
+        switch early {
+        case nil:
+            guard let send = candidate.send, !mayDeliver(send) else { return true }
+            reply(.rejected(.rateLimited), to: origin)
+        case .sent?:
+            // A repeated send still goes through the log, because later sends of its session wait for its turn.
+            return true
+        case .rejected(.outOfOrder)? where candidate.send != nil:
+            // The send has had its turn, and its refusal was lost. Only its client's next attempt can get a new turn.
+            reply(.rejected(.unavailable), to: origin)
+        case .rejected? where !isPlanted(.refusesUnproven):
+            // A refusal needs the applied state of a proven leader. An entry that is under way may change the result.
+            guard raft.lastIndex == state.appliedIndex, !proposals.hasGathered else { return true }
+            ask(.refusal(candidate.proposal, origin))
+        case let result?: reply(result, to: origin)
+        }
+        return false
     }
 
     /// As if the network had delayed the proposal, or lost it if the load fails: its node sends it again.

@@ -69,14 +69,12 @@ extension Device {
 
     func updateRequest(for conversation: ConversationID) -> UpdateRequest? {
         let room: Int = socket != nil && window.hasRoom ? max(1, window.size - window.unacknowledged) : 0
-        if room == 0 { areUpdatesHeld = true }
         return updates.request(for: conversation, by: request.user, room: room)
     }
 
     /// The window has room again.
     func resumeUpdates() {
-        guard areUpdatesHeld, window.hasRoom else { return }
-        areUpdatesHeld = false
+        guard window.hasRoom, updates.takeHeld() else { return }
         for conversation in updates.waitingConversations { askForUpdates(of: conversation) }
     }
 
@@ -104,7 +102,7 @@ extension Device {
     func write(_ frame: ConversationFrame, of conversation: ConversationID) {
         if frame.hasLeft {
             // The event and the leader's news each ask for this frame.
-            guard !wantsState || recentFrames.insert(frame.text) else { return }
+            guard !wantsState || outdated.noteWritten(frame.text) else { return }
             user.onCore { $0.reviewWatched(by: self) { _ in true } }
         }
         write(frame)

@@ -248,7 +248,7 @@ final class IncomingStreams: NodePart {
     ) -> SubscribedSession {
         guard let device = users.device(given.slot) else { return given }
         let isNumbered = links.spoken >= News.since
-        let answered = device.onCore { $0.answered }
+        let answered = device.onCore { $0.partitions.answered }
         var session = given
         session.isResumed =
             isNumbered && isReopened && partitions.allSatisfy { answered[$0] && toldIndexes[Int($0.value)].whole > 0 }

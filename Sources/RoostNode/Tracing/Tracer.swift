@@ -58,12 +58,12 @@ final class Tracer: NodePart {
 extension Device {
     func beginTrace(_ parent: TraceParent?, of id: MessageID?) {
         guard let parent, let id else { return }
-        hasTraced = true
+        activity.noteTrace()
         node.onCore { [request] in $0.tracer.begin(TracedMessage(parent, sender: request.user, id: id)) }
     }
 
     func trace(_ step: String, _ id: MessageID?, _ details: @autoclosure @Sendable () -> Logger.Metadata) {
-        guard hasTraced, let id else { return }
+        guard activity.hasTraced, let id else { return }
         node.onCore { [request] in $0.tracer.trace(step, id, from: request.user, details()) }
     }
 }

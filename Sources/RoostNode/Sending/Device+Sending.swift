@@ -1,0 +1,111 @@
+import Logging
+import NIOCore
+internal import RoostChat
+import RoostModel
+import RoostProtocol
+
+/// Feeds a session's `SendQueue` with the client's frames, and performs its actions.
+extension Device {
+    func handle(_ send: ClientSend) {
+        beginTrace(send.trace, of: send.id)
+        var peer: UserID?
+        if let name = send.toUser {
+            peer = UserID(name) ?? context.userID(name)
+            guard peer != nil else { return refuse(.unknownUser, "to_user: this is not a valid username", id: send.id) }
+        }
+        guard let conversation = peer.map({ ConversationID(direct: request.user, $0) }) ?? send.conversation
+        else { return }
+        guard send.conversation == nil || send.conversation == conversation else {
+            return refuse(.invalidField, "conversation_id is not the conversation with to_user", id: send.id)
+        }
+        var command = SendCommand(
+            conversation: conversation, peer: peer, sender: request.user, device: request.device,
+            id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
+        command.yieldsToTimer = send.yieldsToTimer
+        command.readSeq = send.readSeq
+        if send.id == nil { beginTrace(send.trace, of: command.id) }
+        let size = send.content.readableBytes + (send.details?.chargedBytes ?? 0)
+        let message = Submission(command: command, clientID: send.id, needsScreening: command.needsScreening(context))
+        sends.submit(message: message, now: context.clock.now()) { chargeRateLimit(for: size) }
+        performSendActions()
+    }
+
+    func handle(_ change: ClientChange) {
+        let command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
+        beginTrace(change.trace, of: command.id)
+        let submission = Submission(
+            command: command, clientID: change.id, needsScreening: command.needsScreening(context))
+        var isAdmitted = false
+        sends.submit(change: submission) {
+            let delay = chargeRateLimit(for: command.content.readableBytes)
+            isAdmitted = delay == nil
+            return delay
+        }
+        if isAdmitted { endAnswer(by: command) }
+        performSendActions()
+    }
+
+    /// Charges a message to the user. If they are over their limit, it returns the milliseconds to wait.
+    nonisolated func chargeRateLimit(for size: Int, isPiece: Bool = false) -> UInt32? {
+        guard let nanoseconds = user.onCore({ $0.takeMessage(of: size, isPiece: isPiece) }) else { return nil }
+        context.counters.sendsLimited.increment()
+        return UInt32(clamping: nanoseconds / 1_000_000 + 1)
+    }
+
+    /// An action may feed the queue again at once. Its new actions are then performed after those that already wait.
+    func performSendActions() {
+        while let action = sends.nextAction() {
+            switch action {
+            case .checkContact(let peer, let conversation): checkContact(with: peer, in: conversation)
+            case .screen(let command, let ticket): screen(command, ticket)
+            case .propose(let command, let ticket): propose(command, ticket)
+            case .cancel(let calls): node.onCore { $0.leaders.giveUp(calls) }
+            case .accept(let frame, let writesFrame):
+                context.counters.accepted.increment()
+                trace("accepted", frame.id, ["conversation_id": "\(frame.conversation)", "seq": "\(frame.seq)"])
+                if writesFrame { write(frame) }
+            case .refuse(let error): refuse(with: error)
+            case .countUnavailable: context.counters.unavailable.increment()
+            case .setPaused(let isPaused): setPausedBySends(isPaused)
+            case .disconnect(let reason): close(code: 4429, reason: reason)
+            }
+        }
+    }
+
+    /// Gives the queue a result that has come later.
+    private nonisolated func feedSends(_ event: (inout SendQueue, _ now: UInt64) -> Void) {
+        onCore { device in
+            event(&device.sends, device.context.clock.now())
+            device.performSendActions()
+        }
+    }
+
+    /// If this node has the conversation, both users exist and have been allowed to talk. Otherwise their leaders are asked.
+    private func checkContact(with peer: UserID, in conversation: ConversationID) {
+        let done: Contacts.Answer = { [weak self] reception in
+            self?.feedSends { $0.contactChecked(in: conversation, reception, now: $1) }
+        }
+        guard !node.onCore({ $0.knowsConversation(conversation) }) else { return done(.welcome) }
+        node.onCore { [user] in Contacts.of($0).knock(user.id, at: peer, done) }
+    }
+
+    private func screen(_ command: SendCommand, _ ticket: SendQueue.Ticket) {
+        node.onCore {
+            $0.features.screening.screen(command) { [weak self] verdict in
+                self?.feedSends { $0.screened(ticket, verdict, now: $1) }
+            }
+        }
+    }
+
+    private func propose(_ send: SendCommand, _ ticket: SendQueue.Ticket) {
+        let command = Command.send(send)
+        let call = node.onCore {
+            $0.leaders.call(
+                .propose(command), remade: { [weak self] command in self?.onCore { $0.sends.rebased(command) } }
+            ) { [weak self] outcome in
+                self?.feedSends { $0.decided(ticket, outcome.result, now: $1) }
+            }
+        }
+        sends.noteCall(call, of: ticket)
+    }
+}

@@ -1,0 +1,64 @@
+import RoostChat
+import RoostModel
+import RoostProtocol
+
+/// The `error` frames with which a send or a change is refused.
+extension ServerError {
+    static let tooFastDetail = "the user sends more messages or bytes a second than allowed"
+
+    static func tooFast(_ id: MessageID?, retryAfter delay: UInt32) -> ServerError {
+        ServerError(code: .rateLimited, detail: tooFastDetail, retryAfterMilliseconds: delay, id: id)
+    }
+
+    static func tooManyPending(_ id: MessageID?) -> ServerError {
+        ServerError(code: .rateLimited, detail: "too many sends not yet answered", retryAfterMilliseconds: 250, id: id)
+    }
+
+    /// Asks the client to send it again.
+    static func retry(_ id: MessageID?, _ reason: SendHalt.Reason, after delay: UInt32 = 250) -> ServerError {
+        switch reason {
+        case .unavailable:
+            let detail = Rejection.unavailable.toldToDevice.detail
+            return ServerError(code: .unavailable, detail: detail, retryAfterMilliseconds: delay, id: id)
+        case .rateLimited:
+            let detail = "this message or an earlier one came too fast: send the refused ones again, in order"
+            return ServerError(code: .rateLimited, detail: detail, retryAfterMilliseconds: delay, id: id)
+        }
+    }
+
+    /// Nil if the user may write to the recipient.
+    init?(_ reception: Reception, id: MessageID?) {
+        switch reception {
+        case .welcome: return nil
+        case .refused: self.init(code: .notAllowed, detail: "to_user: they do not accept messages from you", id: id)
+        case .blocked: self.init(code: .notAllowed, detail: "you have blocked this user", id: id)
+        case .unknownUser: self.init(code: .unknownUser, detail: "to_user: there is no such user", id: id)
+        case .unavailable: self = .retry(id, .unavailable)
+        }
+    }
+
+    /// - Parameter command: nil for a proposed message, whose command is not kept.
+    init(_ rejection: Rejection, of command: SendCommand?, id: MessageID?) {
+        let (code, detail) =
+            command?.explanation(of: rejection) ?? Self.explanation(of: rejection, to: command)
+            ?? rejection.toldToDevice
+        let delay: UInt32? = code == .unavailable ? 250 : code == .rateLimited ? 1_000 : nil
+        self.init(code: code, detail: detail, retryAfterMilliseconds: delay, id: id)
+    }
+
+    /// Explains the rejections that mean one thing for a message and another for a change.
+    private static func explanation(of rejection: Rejection, to command: SendCommand?)
+        -> (code: ErrorCode, detail: String)?
+    {
+        guard let command, let change = command.change else {
+            guard rejection == .unknownMessage else { return nil }
+            return (.unknownMessage, "reply_to: there is no such message that you can read")
+        }
+        guard rejection == .notAllowed else { return nil }
+        guard command.conversation.isDerived else { return (.notAllowed, "seq: this message is not yours to change") }
+        // A block is not revealed, but it is the only cause for which a direct conversation refuses a reaction.
+        let closed = "this conversation takes no changes to this message from you at the moment"
+        let needsAuthor = change.kind == .edit || change.kind == .delete
+        return (.notAllowed, needsAuthor ? "seq: either you did not send it, or \(closed)" : "seq: \(closed)")
+    }
+}

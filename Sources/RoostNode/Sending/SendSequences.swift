@@ -1,0 +1,87 @@
+import RoostChat
+import RoostModel
+
+/// What a session remembers of each conversation that it has written to lately: how its messages are numbered, whether
+/// sending is halted, and whether the recipient may be written to.
+struct SendSequences: Sendable {
+    private struct Entry: Sendable {
+        /// It rises when messages are abandoned, so that the log refuses those that are still on their way.
+        var run: UInt32
+        var nextCounter: UInt64 = 1
+        var halt: SendHalt?
+        var isContactAllowed = false
+    }
+
+    /// With this many conversations, idle ones are forgotten before another is added.
+    static let maxConversations = 1_024
+    /// The most conversations, including those that are added only because they are halted.
+    static let maxHalted = 16 * maxConversations
+
+    var barriers = SendBarriers()
+    private var entries: [ConversationID: Entry] = [:]
+    /// The run of a new entry, which is above that of every forgotten one.
+    private var firstRun: UInt32 = 1
+
+    var count: Int { entries.count }
+
+    /// Makes the entry if there is none. Changing an optional element of a dictionary would allocate twice.
+    private mutating func change<Value>(_ conversation: ConversationID, _ body: (inout Entry) -> Value) -> Value {
+        body(&entries[conversation, default: Entry(run: firstRun)])
+    }
+
+    /// Returns false if too many other conversations have messages in flight or are halted.
+    mutating func makeRoom(for conversation: ConversationID, beside pending: PendingSends, now: UInt64) -> Bool {
+        guard entries.count >= Self.maxConversations, entries[conversation] == nil else { return true }
+        let busy = Set(pending.all.lazy.filter { $0.counter != nil }.map(\.conversation))
+        for (other, entry) in entries where !busy.contains(other) {
+            guard entry.halt?.isOver(now: now, isBehind: barriers.blocks(other)) ?? true else { continue }
+            firstRun = max(firstRun, entry.run + 1)
+            entries[other] = nil
+        }
+        return entries.count < Self.maxConversations
+    }
+
+    // MARK: Numbering
+
+    /// Returns the order of the next message.
+    /// - Parameter base: the counter of the oldest message that has no result yet, if there is one.
+    mutating func takeOrder(in conversation: ConversationID, session: SessionID, base: UInt64?) -> SendOrder {
+        change(conversation) { entry in
+            let counter = entry.nextCounter
+            entry.nextCounter += 1
+            return SendOrder(session: session, run: entry.run, counter: counter, base: base ?? counter)
+        }
+    }
+
+    func run(of conversation: ConversationID) -> UInt32? { entries[conversation]?.run }
+
+    mutating func beginRun(in conversation: ConversationID) { change(conversation) { $0.run += 1 } }
+
+    // MARK: Contacts
+
+    func isContactAllowed(in conversation: ConversationID) -> Bool { entries[conversation]?.isContactAllowed ?? false }
+
+    mutating func allowContact(in conversation: ConversationID) { change(conversation) { $0.isContactAllowed = true } }
+
+    // MARK: Halting
+
+    /// Halts the conversation until the client repeats a refused message. See `SendHalt`.
+    mutating func halt(_ conversation: ConversationID, at id: MessageID?, _ reason: SendHalt.Reason, now: UInt64) {
+        change(conversation) { entry in
+            if entry.halt == nil { entry.halt = SendHalt(reason, now: now) }
+            entry.halt?.refuse(id)
+        }
+        barriers.raise(conversation)
+    }
+
+    /// Returns why this message must be refused, or nil if the conversation is not halted or the message ends the halt.
+    mutating func haltReason(for id: MessageID?, in conversation: ConversationID, now: UInt64) -> SendHalt.Reason? {
+        guard let reason = entries[conversation]?.halt?.reason else { return nil }
+        let isBehind = barriers.blocks(conversation)
+        return change(conversation) { entry in
+            guard entry.halt?.ends(with: id, now: now, isBehind: isBehind) == true else { return reason }
+            entry.halt = nil
+            return nil
+        }
+    }
+}
