@@ -3,40 +3,46 @@ import RoostStorageAPI
 
 /// `assumeIsolated` without its allocations, for actors that enter each other dozens of times for every message.
 ///
-/// An actor conforms with `@preconcurrency`: the compiler then lets synchronous code call its isolated `enter`, and
-/// checks the executor at run time instead.
+/// An actor conforms with `@preconcurrency`, so that the compiler lets synchronous code call its isolated `enter`. That is
+/// safe only on the core executor. Every build of a checkout checks this at run time, and packages leave the check out.
 protocol Enterable: Sendable {
     associatedtype Entered: Actor
+    nonisolated var context: NodeContext { get }
     func enter<T: Sendable>(_ body: (isolated Entered) -> T) -> T
 }
 
 extension Enterable {
     /// Enters the actor from code that already runs on its executor: no hop, no job, no reordering.
-    func onCore<T: Sendable>(_ body: (isolated Entered) -> T) -> T { enter(body) }
+    func onCore<T: Sendable>(_ body: (isolated Entered) -> T) -> T {
+        #if Development
+        context.checkIsOnCore()
+        #endif
+        return enter(body)
+    }
 }
 
 extension Node: @preconcurrency Enterable {
-    // Safe: only code on the core executor enters it, which debug builds check.
+    // Safe: only code on the core executor enters it, which `onCore` checks.
     func enter<T: Sendable>(_ body: (isolated Node) -> T) -> T { body(self) }
 }
 
 extension Partition: @preconcurrency Enterable {
-    // Safe: only code on the core executor enters it, which debug builds check.
+    // Safe: only code on the core executor enters it, which `onCore` checks.
     func enter<T: Sendable>(_ body: (isolated Partition) -> T) -> T { body(self) }
 }
 
 extension User: @preconcurrency Enterable {
-    // Safe: only code on the core executor enters it, which debug builds check.
+    // Safe: only code on the core executor enters it, which `onCore` checks.
     func enter<T: Sendable>(_ body: (isolated User) -> T) -> T { body(self) }
 }
 
 extension Device: @preconcurrency Enterable {
-    // Safe: only code on the core executor enters it, which debug builds check.
+    // Safe: only code on the core executor enters it, which `onCore` checks.
     func enter<T: Sendable>(_ body: (isolated Device) -> T) -> T { body(self) }
 }
 
 extension PeerQueue: @preconcurrency Enterable {
-    // Safe: only code on the core executor enters it, which debug builds check.
+    // Safe: only code on the core executor enters it, which `onCore` checks.
     func enter<T: Sendable>(_ body: (isolated PeerQueue) -> T) -> T { body(self) }
 }
 
@@ -46,7 +52,6 @@ func inPlace<Value, T>(_ value: inout Value, _ body: (inout Value) -> T) -> T { 
 
 /// An actor that runs on its node's core executor.
 protocol CoreActor: Actor, Enterable where Entered == Self {
-    nonisolated var context: NodeContext { get }
     /// A closure that finds this actor on the core executor, and does not keep it alive once it has stopped.
     nonisolated var finder: @Sendable () -> Self? { get }
 }

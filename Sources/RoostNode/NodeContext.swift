@@ -22,6 +22,8 @@ package final class NodeContext: Sendable {
     package let secretBytes: @Sendable (Int) -> [UInt8]
     /// All actors of the node live on this executor and enter one another synchronously.
     package let executor: any SerialExecutor
+    /// Ends the process unless it is called on that executor.
+    let checkIsOnCore: @Sendable () -> Void
     package let counters = NodeCounters()
     let filterBudget = MessageFilter.Budget(ids: 8_000_000)
     /// Microseconds to subtract from the wall clock. 0 unless the peers' clocks show that it is wrong.
@@ -34,6 +36,7 @@ package final class NodeContext: Sendable {
         storage: any Storage, logger: Logger,
         userID: @escaping @Sendable (String) -> UserID?,
         secretBytes: @escaping @Sendable (Int) -> [UInt8], executor: any SerialExecutor,
+        checkIsOnCore: @escaping @Sendable () -> Void,
         zoneOffset: @escaping ZoneOffset = { _, _ in 0 }
     ) {
         self.zoneOffset = zoneOffset
@@ -50,6 +53,7 @@ package final class NodeContext: Sendable {
         self.userID = userID
         self.secretBytes = secretBytes
         self.executor = executor
+        self.checkIsOnCore = checkIsOnCore
     }
 
     var partitionCount: Int { configuration.partitions }

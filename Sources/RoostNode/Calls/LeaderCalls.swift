@@ -248,6 +248,6 @@ private actor Gathering {
 }
 
 extension Gathering: @preconcurrency Enterable {
-    // Safe: only code on the core executor enters it, which debug builds check.
+    // Safe: only code on the core executor enters it, which `onCore` checks.
     func enter<T: Sendable>(_ body: (isolated Gathering) -> T) -> T { body(self) }
 }

@@ -126,6 +126,7 @@ struct NodeProcess: Sendable {
         let context = NodeContext(
             configuration: config, id: own.id, clock: NIOClock(loop: loop), transport: transport, storage: storage,
             logger: logger, userID: UsernameRules.userID(of:), secretBytes: randomBytes, executor: loop.executor,
+            checkIsOnCore: CoreThread.check(of: loop),
             zoneOffset: QuietSettings.offset)
         let node = Node(
             context: context, facts: opened.facts, seed: seeds.next(), onLeft: left, onFailure: failed)

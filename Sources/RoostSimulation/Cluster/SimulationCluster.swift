@@ -132,7 +132,7 @@ package final class SimulationCluster: @unchecked Sendable {
         let context = NodeContext(
             configuration: own, id: id, clock: clock, transport: network.transport(of: id),
             storage: storage, logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
-            secretBytes: { secrets.take($0) }, executor: executor)
+            secretBytes: { secrets.take($0) }, executor: executor, checkIsOnCore: executor.checkIsolated)
         let node = Node(
             context: context, facts: facts, seed: seed, onLeft: { [weak self] in self?.left(id) },
             onFailure: { [weak self] in self?.ended(id, $0) })
