@@ -6,7 +6,7 @@ import Testing
     @Test func accountsAreStoredInOnePlace() throws {
         let writers = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostChat") }
             .filter { try SourceTree.text($0.path).contains("append(.account(") }
-        #expect(writers.map(\.path) == ["Sources/RoostChat/News/NewsJournal.swift"])
+        #expect(writers.map(\.path) == ["Sources/RoostChat/Delivery/News/NewsJournal.swift"])
     }
 
     private func report(_ pattern: String, _ rule: String, in files: [SourceFile], except allowed: [Allowed] = [])
