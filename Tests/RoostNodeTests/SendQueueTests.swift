@@ -206,7 +206,8 @@ import Testing
             for command in driver.proposed[proposedBefore...] where command.change == nil {
                 #expect(command.id.uuid.low < refusedBefore[command.conversation] ?? .max, "seed \(seed): it overtakes")
             }
-            for case .refused(let number, let code) in driver.responses[respondedBefore...] where code?.retryable == true {
+            for case .refused(let number, let code) in driver.responses[respondedBefore...]
+            where code?.retryable == true {
                 if let id = messages[number] { firstRefused[id] = min(number, firstRefused[id] ?? .max) }
             }
         }

@@ -105,7 +105,8 @@ extension Node {
     package func describe(session: SessionID) -> String {
         guard let device = users.allDevices.first(where: { $0.session == session }) else { return "not here" }
         let streams = streams.receivers.map { "\($0.phase) by \($0.leader?.name ?? "nobody") in \($0.term)" }
-        let unanswered = context.allPartitions.filter { id in device.onCore { $0.partitions.unanswered[id] } }.map(\.value)
+        let unanswered = context.allPartitions.filter { id in device.onCore { $0.partitions.unanswered[id] } }.map(
+            \.value)
         return "unanswered \(unanswered), \(device.onCore { $0.window.summary }); \(streams)"
     }
 

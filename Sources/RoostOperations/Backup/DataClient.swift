@@ -39,7 +39,8 @@ package final class DataClient: Sendable {
 
     static let notUpgraded = NodeRunError(
         .unavailable,
-        "the cluster has nodes that are older than Roost 1.4: finish the upgrade, or run this command with their version")
+        "the cluster has nodes that are older than Roost 1.4: finish the upgrade, or run this command with their version"
+    )
 
     /// Longer than an election takes.
     private static let patienceWithRefusals: Duration = .seconds(15)

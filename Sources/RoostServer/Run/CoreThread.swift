@@ -17,7 +17,8 @@ package enum CoreThread {
     }
 
     private static func report() {
-        let text = (["an actor was entered from another thread than the node's event loop"] + Thread.callStackSymbols)
+        let text =
+            (["an actor was entered from another thread than the node's event loop"] + Thread.callStackSymbols)
             .joined(separator: "\n") + "\n"
         try? FileHandle.standardError.write(contentsOf: Data(text.utf8))
         guard let path = getenv(reportVariable) else { return }

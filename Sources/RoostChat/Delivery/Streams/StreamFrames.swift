@@ -75,7 +75,9 @@ package struct OpenRequest: FrameBody, Sendable, Equatable {
 
     static var tag: UInt8 { 0x40 }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 { resumption != nil || sessions.contains(where: \.isResumed) ? News.since : PeerFrameCodec.oldest }
+    var since: UInt16 {
+        resumption != nil || sessions.contains(where: \.isResumed) ? News.since : PeerFrameCodec.oldest
+    }
     var frame: PeerFrame { .open(self) }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -51,7 +51,8 @@ extension Device {
         case .changed: describe(conversation)
         case .outdated(let outdated): if wantsState { note(outdated, in: conversation) }
         case .profile(let user): refresh(.profile(user))
-        case .receipts(let needsFocus): if !needsFocus || activity.focus == conversation { refresh(.receipts(conversation)) }
+        case .receipts(let needsFocus):
+            if !needsFocus || activity.focus == conversation { refresh(.receipts(conversation)) }
         case .everything: endOutdatedSession()
         }
     }

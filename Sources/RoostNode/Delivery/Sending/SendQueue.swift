@@ -235,8 +235,12 @@ struct SendQueue: Sendable {
 
     // MARK: Retries
 
-    private mutating func halt(_ conversation: ConversationID, at id: MessageID?, _ reason: SendHalt.Reason, now: UInt64) {
-        guard sequences.count < SendSequences.maxHalted || sequences.makeRoom(for: conversation, beside: pending, now: now)
+    private mutating func halt(
+        _ conversation: ConversationID, at id: MessageID?, _ reason: SendHalt.Reason, now: UInt64
+    ) {
+        guard
+            sequences.count < SendSequences.maxHalted
+                || sequences.makeRoom(for: conversation, beside: pending, now: now)
         else { return actions.append(.disconnect(reason: "too many conversations with refused sends")) }
         sequences.halt(conversation, at: id, reason, now: now)
     }
