@@ -10,8 +10,7 @@ extension Device {
         let limit = context.configuration.limits.maxContent
         if piece.end > limit {
             write(ServerError(ofPiece: id, beyond: limit))
-        } else if let wait = sends.countRefusal(chargeRateLimit(for: piece.text.utf8.count, isPiece: true)) {
-            performSendActions()
+        } else if let wait = chargePiece(of: piece.text.utf8.count) {
             write(ServerError(ofPiece: id, .rateLimited, ServerError.tooFastDetail, retryAfter: wait))
         } else {
             let answer = OpenAnswer(id: id, sender: request.user)

@@ -45,15 +45,21 @@ extension Device {
         performSendActions()
     }
 
+    /// Charges a piece of a streamed answer or a call's signal, and returns the milliseconds to wait if it comes too fast.
+    func chargePiece(of size: Int) -> UInt32? {
+        defer { performSendActions() }
+        return sends.countRefusal(chargeRateLimit(for: size, isPiece: true))
+    }
+
     /// Charges a message to the user. If they are over their limit, it returns the milliseconds to wait.
-    nonisolated func chargeRateLimit(for size: Int, isPiece: Bool = false) -> UInt32? {
+    private nonisolated func chargeRateLimit(for size: Int, isPiece: Bool = false) -> UInt32? {
         guard let nanoseconds = user.onCore({ $0.takeMessage(of: size, isPiece: isPiece) }) else { return nil }
         context.counters.sendsLimited.increment()
         return UInt32(clamping: nanoseconds / 1_000_000 + 1)
     }
 
     /// An action may feed the queue again at once. Its new actions are then performed after those that already wait.
-    func performSendActions() {
+    private func performSendActions() {
         while let action = sends.nextAction() {
             switch action {
             case .checkContact(let peer, let conversation): checkContact(with: peer, in: conversation)

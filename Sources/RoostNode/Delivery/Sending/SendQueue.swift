@@ -91,7 +91,7 @@ struct SendQueue: Sendable {
         enterScreening(change)
     }
 
-    /// Takes the outcome of charging the rate limit, and returns it. The pieces of streamed answers count too.
+    /// Takes the outcome of charging the rate limit, and returns it. Streamed pieces and the signals of calls count too.
     mutating func countRefusal(_ delay: UInt32?) -> UInt32? {
         refusalsInARow = delay == nil ? 0 : refusalsInARow + 1
         if refusalsInARow > Self.maxRefusalsInARow {

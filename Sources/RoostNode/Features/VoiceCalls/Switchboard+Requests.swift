@@ -112,8 +112,8 @@ extension Switchboard {
         guard call.peer(of: device.party) != nil else {
             return device.refuse(call: key.id, .notAllowed, "id: this device is not in an active call with this id")
         }
-        if let wait = device.onCore({ $0.wait(toSend: data.readableBytes, isPiece: true) }) {
-            return device.onCore { $0.refuse(.rateLimited, Device.tooFast, id: key.id, retryAfter: wait) }
+        if let wait = device.onCore({ $0.chargePiece(of: data.readableBytes) }) {
+            return device.onCore { $0.refuse(with: .tooFast(key.id, retryAfter: wait)) }
         }
         broadcast([CallNews(call, from: device.party, signal: data)])
     }

@@ -43,7 +43,7 @@ final class Switchboard: NodeFeature {
         case .check(let calls):
             for call in calls {
                 guard let timeOut = known.timeOut(of: call, now: now, time: parts.clock.time) else { continue }
-                let failure: ActOnCallCommand? = knowsConnections ? known.failure(of: call) : nil
+                let failure: ActOnCallCommand? = known.failure(of: call)
                 parts.leaders.call(.propose(failure.map(Command.init) ?? Command(timeOut))) { _ in }
             }
         case .ring(let call): notifier.send(UrgentNotice(ringing: call, isWithdrawn: false))
