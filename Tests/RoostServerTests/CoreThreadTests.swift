@@ -19,6 +19,7 @@ import Testing
             setenv(CoreThread.reportVariable, path, 1)
             CoreThread.check(of: MultiThreadedEventLoopGroup.singleton.next())()
         }
-        #expect(try String(contentsOfFile: path, encoding: .utf8).hasPrefix(Self.message))
+        let report = try String(contentsOfFile: path, encoding: .utf8)
+        #expect(report.hasPrefix(Self.message))
     }
 }

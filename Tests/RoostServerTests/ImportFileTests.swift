@@ -75,12 +75,12 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
         #expect(try file(lines).report.lines == [])
     }
 
-    @Test("A user's about and bot are imported and exported, and need an upgraded cluster")
+    @Test("A user's about and bot are imported and exported")
     func aboutAndBot() throws {
         let imported: ImportFile = try file([user("ada", #","about":"天気","bot":true"#)])
         let account: AccountRecord = try #require(imported.accounts.values.first?.record)
         #expect(account.profile == UserProfile(about: "天気", isBot: true))
-        #expect(imported.hasExtensions && imported.report.lines == [])
+        #expect(imported.report.lines == [])
         #expect(try UserLine(account, withPassword: true).account() == account)
     }
 

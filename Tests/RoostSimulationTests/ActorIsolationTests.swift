@@ -14,6 +14,7 @@ import Testing
             FileHandle.standardError.write(Data("entering from outside".utf8))
             _ = node.onCore { $0.sessionCount }
         }
-        #expect(String(decoding: result?.standardErrorContent ?? [], as: UTF8.self).contains("entering from outside"))
+        let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+        #expect(errors.contains("entering from outside"))
     }
 }

@@ -3,7 +3,7 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-package import RoostServer
+internal import RoostServer
 
 /// The calling side of `DataRoutes`. It keeps to a rate, and tries the next node when one fails.
 package final class DataClient: Sendable {

@@ -79,7 +79,7 @@ extension Device {
     }
 
     /// Gives the queue a result that has come later.
-    private nonisolated func feedSends(_ event: (inout SendQueue, _ now: UInt64) -> Void) {
+    private nonisolated func feedSends(_ event: @Sendable (inout SendQueue, _ now: UInt64) -> Void) {
         onCore { device in
             event(&device.sends, device.context.clock.now())
             device.performSendActions()
