@@ -246,7 +246,7 @@ let package = Package(
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
                 "RoostHTTP", "RoostServer", "RoostFiles", "RoostPush", "RoostPreviews", "RoostMCP", "RoostVoiceCalls",
                 "RoostRoutes", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1, "CZip",
-                nioConcurrency, nioTLS, logging, crypto,
+                nioConcurrency, nioTLS, logging, crypto, .product(name: "InMemoryLogging", package: "swift-log"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),

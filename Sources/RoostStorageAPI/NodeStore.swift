@@ -85,10 +85,10 @@ package struct NodeFacts: Sendable, Equatable {
         self.joinsOnly = joinsOnly
     }
 
+    package func givenBack(in partition: PartitionID) -> GivenBack? { givenBack.first { $0.partition == partition } }
+
     /// This node's replicas of the partition with a lower number have been given back.
-    package func lowestReplicaNumber(in partition: PartitionID) -> UInt64 {
-        givenBack.first { $0.partition == partition }?.number ?? 0
-    }
+    package func lowestReplicaNumber(in partition: PartitionID) -> UInt64 { givenBack(in: partition)?.number ?? 0 }
 
     package mutating func set(_ item: GivenBack) {
         givenBack.removeAll { $0.partition == item.partition }

@@ -1,3 +1,4 @@
+import InMemoryLogging
 import Logging
 import NIOConcurrencyHelpers
 import NIOCore
@@ -176,7 +177,7 @@ import Testing
 
     // MARK: Downloads
 
-    private func download(from s3: FakeS3, memory: CallMemory, log: RecordedLines = RecordedLines()) throws
+    private func download(from s3: FakeS3, memory: CallMemory, log: InMemoryLogHandler = InMemoryLogHandler()) throws
         -> FileDownload
     {
         let store = FileStore(
@@ -209,26 +210,12 @@ import Testing
     }
 
     @Test func aBrokenDownloadIsLogged() async throws {
-        let log = RecordedLines()
+        let log = InMemoryLogHandler()
         let download = try self.download(from: FakeS3 { _ in .s3(503, "SlowDown") }, memory: CallMemory(0), log: log)
         await #expect(throws: S3Failure.self) { try await download.next(7..<9) }
-        #expect(log.all == ["file \(file): a download broke off at byte 7: S3 GET at s3.example: 503 SlowDown"])
-    }
-
-    private struct RecordedLines: LogHandler {
-        private let lines = NIOLockedValueBox<[String]>([])
-        var metadata: Logger.Metadata = [:]
-        var logLevel = Logger.Level.warning
-
-        init() {}
-
-        var all: [String] { lines.withLockedValue { $0 } }
-
-        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-            get { metadata[key] }
-            set { metadata[key] = newValue }
-        }
-
-        func log(event: LogEvent) { lines.withLockedValue { $0.append("\(event.message)") } }
+        #expect(
+            log.entries.map(\.message.description) == [
+                "file \(file): a download broke off at byte 7: S3 GET at s3.example: 503 SlowDown"
+            ])
     }
 }

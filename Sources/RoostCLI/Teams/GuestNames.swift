@@ -1,4 +1,5 @@
 internal import RoostClient
+internal import RoostModel
 
 /// Somebody whose name the terminal shows.
 protocol NamedPerson {
@@ -12,7 +13,7 @@ extension NamedPerson {
 
 extension User: NamedPerson {
     /// The username of an incoming webhook is only an id, so its name is shown instead.
-    var hookName: String? { isBot && username.hasPrefix("hook:") ? name.map { "\($0) (webhook)" } : nil }
+    var hookName: String? { HookBot.isOne(username: username, isBot: isBot) ? name.map { "\($0) (webhook)" } : nil }
 }
 
 extension Conversation.Member: NamedPerson {}

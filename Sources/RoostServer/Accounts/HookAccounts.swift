@@ -4,15 +4,13 @@ package import RoostModel
 internal import RoostNode
 
 extension IncomingHook {
-    fileprivate static let usernamePrefix: String = "hook:"
-
     /// The username of the bot that is made for a new hook.
-    package static func username(of id: InviteID) -> String { "\(usernamePrefix)\(id)" }
+    package static func username(of id: InviteID) -> String { "\(HookBot.usernamePrefix)\(id)" }
 }
 
 extension AccountRecord {
     /// Whether this is the bot that an incoming hook posts as.
-    package var isHook: Bool { profile.isBot && username.hasPrefix(IncomingHook.usernamePrefix) }
+    package var isHook: Bool { HookBot.isOne(username: username, isBot: profile.isBot) }
 }
 
 extension NodeService {

@@ -4,16 +4,14 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Looks up the profiles and receipts that this node's sessions lack. Sessions that lack the same part share one read, and
-/// those that ask meanwhile wait for the next, because the change may be newer than the read.
+/// Looks up the profiles and receipts that this node's sessions lack. Sessions that lack the same part share one read.
 final class Refresher: NodeFeature {
     /// A lookup is given up after so many nanoseconds, so that it does not hold up the other parts of its sessions.
     private static let patience: UInt64 = 1_000_000_000
 
     let life: NodeLife
     private let leaders: LeaderCalls
-    /// A part has an entry for as long as it is being read.
-    private var waiting: [ShownPart: [Device]] = [:]
+    private var rounds = Rounds<ShownPart, [Device]>(nobody: [])
 
     init(_ parts: FeatureParts) {
         life = parts.life
@@ -24,18 +22,15 @@ final class Refresher: NodeFeature {
 
     var metrics: [MetricsView.Family] { [] }
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
-    func stop() { waiting = [:] }
+    func stop() { rounds.removeAll() }
 
     /// The device's `refreshed` is called with the outcome.
     func add(_ device: Device, to part: ShownPart) {
-        // The other receivers of the same news come in this turn.
-        if waiting[part] == nil { schedule(after: 0) { $0.beginRound(part) } }
-        waiting[part, default: []].append(device)
+        if rounds.join(part, { $0.append(device) }) { schedule(after: 0) { $0.beginRound(part) } }
     }
 
     private func beginRound(_ part: ShownPart) {
-        guard let devices = waiting[part], !devices.isEmpty else { return waiting[part] = nil }
-        waiting[part] = []
+        guard let devices = rounds.begin(part) else { return }
         let viewers = Set(devices.map(\.user.id)).sorted()
         let done = callback { (refresher, result: Result<[ViewedFrame], Rejection>) in
             let frames = result.map { Dictionary($0.flatMap { frame in frame.viewers.map { ($0, frame) } }) { $1 } }

@@ -14,8 +14,8 @@ final class UpdateFetcher: NodeFeature {
     let life: NodeLife
     private let leaders: LeaderCalls
     private let users: Users
-    /// The slots of the sessions that wait. A conversation has an entry while it is read or rests.
-    private var waiting: [ConversationID: OrderedSet<UInt32>] = [:]
+    /// The sessions wait by their slots.
+    private var rounds = Rounds<ConversationID, OrderedSet<UInt32>>(nobody: [])
     private var isStopped: Bool = false
 
     init(_ parts: FeatureParts) { (life, leaders, users) = (parts.life, parts.leaders, parts.users) }
@@ -24,18 +24,19 @@ final class UpdateFetcher: NodeFeature {
 
     var metrics: [MetricsView.Family] { [] }
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
-    func stop() { (waiting, isStopped) = ([:], true) }
+
+    func stop() {
+        rounds.removeAll()
+        isStopped = true
+    }
 
     func add(_ slot: UInt32, to conversation: ConversationID) {
         guard !isStopped else { return }
-        // The other receivers of the same event come in this turn.
-        if waiting[conversation] == nil { schedule(after: 0) { $0.beginRound(conversation) } }
-        waiting[conversation, default: []].append(slot)
+        if rounds.join(conversation, { $0.append(slot) }) { schedule(after: 0) { $0.beginRound(conversation) } }
     }
 
     private func beginRound(_ conversation: ConversationID) {
-        guard let slots = waiting[conversation], !slots.isEmpty else { return waiting[conversation] = nil }
-        waiting[conversation] = []
+        guard let slots = rounds.begin(conversation) else { return }
         fetch(conversation, for: Array(slots)[...], of: slots.count)
     }
 

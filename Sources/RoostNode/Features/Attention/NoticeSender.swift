@@ -14,8 +14,7 @@ final class NoticeSender: NodeFeature {
 
     let life: NodeLife
     private let leaders: LeaderCalls
-    /// A conversation has an entry while it is read or rests.
-    private var waiting: [ConversationID: OrderedDictionary<ObjectIdentifier, Asker>] = [:]
+    private var rounds = Rounds<ConversationID, OrderedDictionary<ObjectIdentifier, Asker>>(nobody: [:])
 
     init(_ parts: FeatureParts) { (life, leaders) = (parts.life, parts.leaders) }
 
@@ -23,7 +22,7 @@ final class NoticeSender: NodeFeature {
 
     var metrics: [MetricsView.Family] { [] }
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
-    func stop() { waiting = [:] }
+    func stop() { rounds.removeAll() }
 
     /// The device has just been sent this event.
     func consider(_ event: Message, for device: Device) {
@@ -31,18 +30,15 @@ final class NoticeSender: NodeFeature {
         let (user, conversation) = (device.user.id, event.conversation)
         let candidate = NotificationCandidate(event, for: user)
         guard !candidate.subject.isVoid, event.sender != user || candidate.subject.isReminder else { return }
-        // The other receivers of the same event come in this turn.
-        if waiting[conversation] == nil { schedule(after: 0) { $0.beginRound(conversation) } }
-        waiting[conversation, default: [:]][ObjectIdentifier(device), default: (device, NoticeRequest(of: user))]
-            .request.add(candidate)
+        let isFirst = rounds.join(conversation) {
+            $0[ObjectIdentifier(device), default: (device, NoticeRequest(of: user))].request.add(candidate)
+        }
+        if isFirst { schedule(after: 0) { $0.beginRound(conversation) } }
     }
 
     /// A user whose account cannot be read is notified by the defaults, so that they miss nothing.
     private func beginRound(_ conversation: ConversationID) {
-        guard let askers = waiting[conversation]?.values.elements, !askers.isEmpty else {
-            return waiting[conversation] = nil
-        }
-        waiting[conversation] = [:]
+        guard let askers = rounds.begin(conversation)?.values.elements else { return }
         let senders = Set(askers.lazy.flatMap(\.request.candidates).map(\.subject.sender)).sorted()
         let reads = Dictionary(grouping: askers.map(\.request.user)) { context.partition(of: $0) }
             .sorted { $0.key < $1.key }.map {

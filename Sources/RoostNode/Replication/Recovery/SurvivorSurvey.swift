@@ -81,7 +81,7 @@ package struct SurvivorSurvey: Sendable, Equatable {
             let id = PartitionID(UInt16(number))
             let restored = try load(id)
             // An unfinished deletion resumes at the next start.
-            let isBeingDeleted = facts.givenBack.contains { $0.partition == id && $0.isBeingDeleted }
+            let isBeingDeleted = facts.givenBack(in: id)?.isBeingDeleted == true
             guard restored.lastIndex > 0, !isBeingDeleted else { continue }
             let configuration = restored.allConfigurations.last ?? founded
             let lastTerm = restored.termRuns.last?.term ?? restored.base.term

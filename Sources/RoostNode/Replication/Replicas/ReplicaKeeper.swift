@@ -50,7 +50,6 @@ final class ReplicaKeeper: NodePart {
     var isBusy: Bool { !replicas.loading.isEmpty || !rebuilding.isEmpty || repairs.waitingRows > 0 }
     var deleting: [PartitionID] { life.facts.givenBack.filter(\.isBeingDeleted).map(\.partition) }
 
-    private func givenBack(_ id: PartitionID) -> GivenBack? { life.facts.givenBack.first { $0.partition == id } }
     private func number(of store: StoreID) -> UInt64? { life.facts.store.replicaNumber(of: store) }
 
     // MARK: Coming
@@ -69,7 +68,7 @@ final class ReplicaKeeper: NodePart {
             let number = number(of: envelope.toStore), !replicas.loading.contains(id), rebuilding[id] == nil,
             !repairs.isRepairing(id)
         else { return }
-        if let given = givenBack(id), number < given.number || given.isBeingDeleted { return }
+        if let given = life.facts.givenBack(in: id), number < given.number || given.isBeingDeleted { return }
         if let partition = replicas[id] {
             // The removal of the older one is committed, or the leader could not have made this one.
             guard let own = self.number(of: partition.me.store), number > own else { return }
@@ -94,7 +93,7 @@ final class ReplicaKeeper: NodePart {
     /// of other replicas first; damaged tables are rebuilt. Nothing is loaded that is about
     /// to be cleared or deleted.
     func load(_ id: PartitionID) {
-        guard Int(id.value) < founding.count, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true,
+        guard Int(id.value) < founding.count, replicas[id] == nil, life.facts.givenBack(in: id)?.isBeingDeleted != true,
             !clearing.contains(id), !quarantine.contains(id),
             !resting.contains(id), replicas.beginLoading(id)
         else { return }
@@ -293,7 +292,7 @@ final class ReplicaKeeper: NodePart {
 
     private func deleteLog(_ id: PartitionID, from last: UInt64) {
         guard last > 0 else {
-            guard let given = givenBack(id) else { return }
+            guard let given = life.facts.givenBack(in: id) else { return }
             return life.saveFacts({ $0.set(GivenBack(partition: id, number: given.number, isBeingDeleted: false)) })
         }
         let first = last > Self.rowsAStep ? last - Self.rowsAStep + 1 : 1
