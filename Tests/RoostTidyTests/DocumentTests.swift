@@ -22,7 +22,9 @@ import Testing
     @Test func knobsHaveTheirRow() throws {
         let knobs = try SourceTree.sources
             .map { try SourceTree.text($0.path) }.filter { $0.has("[ConfigKnob<") }.joined()
-        let config = try ["ClusterConfig", "Files/FileConfig", "VoiceCalls/VoiceCallConfig"].map {
+        let config = try [
+            "Configuration/ClusterConfig", "Features/Files/FileConfig", "Features/VoiceCalls/VoiceCallConfig",
+        ].map {
             try SourceTree.text("Sources/RoostNode/\($0).swift")
         }.joined()
         let document = try SourceTree.text("docs/reference/configuration.md")

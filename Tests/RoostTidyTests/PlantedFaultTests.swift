@@ -15,8 +15,10 @@ import Testing
     @Test func eachIsPlantedByARuleOrATest() {
         let simulator = SourceTree.sources.filter { $0.module == "RoostSimulation" }.flatMap(\.code)
             .joined(separator: "\n")
-        let tests = SourceTree.tests.filter { $0.module == "RoostSimulationTests" }.flatMap(\.code)
-            .filter { $0.has("planted") }
+        let tests = SourceTree.tests.filter { ["RoostSimulationTests", "RoostChatTests"].contains($0.module) }.flatMap(
+            \.code
+        )
+        .filter { $0.has("planted") }
         for (name, _) in faults {
             let hasRule = simulator.has(", .\(name),")
             let hasTest = tests.contains { $0.has(".\(name)") }
