@@ -3,15 +3,18 @@
 import contextlib
 import http.client
 import json
-import os
 import subprocess
+import sys
 import time
 import uuid
 from pathlib import Path
 from urllib.parse import urlsplit
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Support"))
+
+from local_cluster import ROOST, LocalCluster, local_nodes, write_cluster_json
+
 REPOSITORY = Path(__file__).parents[2]
-ROOST = Path(os.environ.get("ROOST", REPOSITORY / ".build/release/roost")).resolve()
 PATIENCE = 120
 PASSWORD = "correct horse battery"
 
@@ -45,26 +48,17 @@ def succeed(*arguments, **options):
     return answer
 
 
-class Team(contextlib.ExitStack):
+class Team(LocalCluster):
     def __init__(self, directory, port, count, **settings):
-        super().__init__()
-        nodes = [
-            {"id": f"n{n}", "host": "127.0.0.1", "data_dir": f"n{n}"}
-            | {f"{kind}_port": port + 3 * n + step for step, kind in enumerate(("client", "peer", "admin"))}
-            for n in range(count)
-        ]
-        self.directory = directory
+        super().__init__(directory)
+        nodes = local_nodes((f"n{n}" for n in range(count)), port)
         self.urls = [f"http://127.0.0.1:{node['client_port']}" for node in nodes]
         self.admin = f"http://127.0.0.1:{port + 2}/admin"
-        usual = {"cluster": "test", "replication": count, "partitions": 4, "security": {"scrypt_log_n": 10}}
+        usual = {"partitions": 4, "security": {"scrypt_log_n": 10}}
         # The machine may be busy with other tests.
         usual["timing"] = {"http_timeout_ms": 30_000}
-        (directory / "cluster.json").write_text(json.dumps(usual | settings | {"nodes": nodes}))
-        log = self.enter_context((directory / "log").open("w"))
-        process = subprocess.Popen([ROOST, "up"], cwd=directory, stdout=subprocess.PIPE, stderr=log, text=True)
-        self.callback(process.communicate)
-        self.callback(process.terminate)
-        assert any(line.startswith("cluster test ready") for line in process.stdout), (directory / "log").read_text()
+        write_cluster_json(directory, nodes, **(usual | settings))
+        self.up()
         self.key = succeed("POST", self.admin + "/apikeys", {"name": "tests", "scope": "write"})["key"]
 
     def user(self, name, username=None):

@@ -84,8 +84,7 @@ def test_the_doctor_warns_until_there_is_a_team(team, ann):
     team.close()
     file = team.directory / "cluster.json"
     file.write_text(file.read_text().replace('"data_dir"', '"client_url": "https://chat.example", "data_dir"'))
-    process = team.enter_context(subprocess.Popen([ROOST, "up"], cwd=team.directory, stdout=subprocess.DEVNULL))
-    team.callback(process.terminate)
+    team.up()
     # The warning can appear while the node is still starting, which the doctor rightly reports as a failure.
     until(lambda: "roost team setup" in (now := str(request("GET", team.admin + "/health"))) and "critical" not in now)
     assert warns()

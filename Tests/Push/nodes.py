@@ -3,8 +3,8 @@
 import contextlib
 import json
 import os
-import socket
 import subprocess
+import sys
 import time
 import uuid
 from pathlib import Path
@@ -13,7 +13,9 @@ from urllib.request import ProxyHandler, Request, build_opener
 
 from stand_ins import KEY_ID, PATIENCE, TEAM_ID, TOPIC, pem
 
-ROOST = Path(os.environ.get("ROOST", Path(__file__).parents[2] / ".build/release/roost")).resolve()
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Support"))
+
+from local_cluster import ROOST, LocalCluster, free_ports, local_nodes, write_cluster_json
 
 
 def until(condition):
@@ -46,54 +48,37 @@ class Nodes(contextlib.ExitStack):
         super().__init__()
         self.directory = directory
         self._environment = os.environ | (environment or {})
-        self._processes = {}
-        self.nodes = [
-            {"id": f"n{n}", "host": "127.0.0.1", "data_dir": f"n{n}"}
-            | {f"{kind}_port": self._free_port() for kind in ("client", "peer", "admin")}
-            for n in range(count)
-        ]
+        self.nodes = local_nodes((f"n{n}" for n in range(count)), free_ports(self))
+        self._cluster = self.enter_context(LocalCluster(directory, environment=environment))
         (directory / "AuthKey.p8").write_text(pem(apns.key))
         (directory / "account.json").write_text(json.dumps(fcm.account))
         self.push = push | {
             "apns": {"key_file": "AuthKey.p8", "key_id": KEY_ID, "team_id": TEAM_ID, "topic": TOPIC, "url": apns.url},
             "fcm": {"service_account_file": "account.json", "url": fcm.url},
         }
-        self.callback(lambda: [self.kill(index) for index in list(self._processes)])
 
-    def _free_port(self):
-        # Stays bound, so that the system gives it to nobody else. A server can still listen on it.
-        holder = self.enter_context(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return holder.getsockname()[1]
-
-    def _command(self, *arguments):
-        config = {"cluster": "push", "replication": len(self.nodes), "partitions": 4, "nodes": self.nodes}
-        (self.directory / "cluster.new").write_text(json.dumps(config | {"push": self.push}))
-        (self.directory / "cluster.new").replace(self.directory / "cluster.json")
-        return {"args": [ROOST, *arguments], "cwd": self.directory, "env": self._environment}
+    def _write_config(self):
+        """Runs before each command, because tests change `push` in between."""
+        write_cluster_json(self.directory, self.nodes, cluster="push", partitions=4, push=self.push)
 
     def run(self, *arguments):
-        return subprocess.run(**self._command(*arguments), capture_output=True, text=True, timeout=PATIENCE)
+        self._write_config()
+        place = {"cwd": self.directory, "env": self._environment}
+        return subprocess.run([ROOST, *arguments], **place, capture_output=True, text=True, timeout=PATIENCE)
 
     def start(self):
-        for index, node in enumerate(self.nodes):
-            if index not in self._processes:
-                with (self.directory / f"{node['id']}.log").open("a") as log:
-                    command = self._command("node", "--id", node["id"])
-                    self._processes[index] = subprocess.Popen(**command, stdout=log, stderr=log)
-        until(lambda: all(self.admin("/readyz", index) for index in self._processes))
+        self._write_config()
+        self._cluster.start_nodes()
+        self._cluster.wait_until_ready(PATIENCE)
         body = {"name": uuid.uuid4().hex, "scope": "write"}
         self._key = until(lambda: call("POST", self._url("admin", "/admin/apikeys"), body))["key"]
         until(lambda: self.api("PUT", "/server/users/ann", {"name": "Анна"}))
 
     def kill(self, index):
-        process = self._processes.pop(index)
-        process.kill()
-        process.wait()
+        self._cluster.kill(index)
 
     def _url(self, kind, path, index=None):
-        node = self.nodes[min(self._processes) if index is None else index]
+        node = self.nodes[min(self._cluster.processes) if index is None else index]
         return f"http://127.0.0.1:{node[f'{kind}_port']}{path}"
 
     def admin(self, path, index=None):

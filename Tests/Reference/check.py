@@ -8,7 +8,6 @@ Starts a node of its own, because the generated calls create, change and delete 
 """
 
 import json
-import socket
 import subprocess
 import sys
 import tempfile
@@ -20,6 +19,10 @@ import jsonschema_rs
 import requests
 from websockets.sync.client import connect
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Support"))
+
+from local_cluster import LocalCluster, free_ports, local_nodes, write_cluster_json
+
 CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
 
 
@@ -30,21 +33,14 @@ def call(method, url, body=None, headers=None):
 
 
 def start_node(program, folder, cleanup):
-    with ExitStack() as sockets:
-        ports = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(3)]
-    node = dict(zip(["client_port", "admin_port", "peer_port"], ports), id="one", host="127.0.0.1", data_dir="data")
-    config = {
-        "cluster": "reference", "replication": 1, "partitions": 2, "nodes": [node],
-        "limits": {"calls_per_second_user": 0, "failed_logins_per_minute": 0}, "timing": {"http_timeout_ms": 60_000},
-    }
-    (folder / "cluster.json").write_text(json.dumps(config))
-    process = subprocess.Popen(
-        [program, "node", "--id", "one", "--log-level", "error", "--exit-with-parent"],
-        cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-    cleanup.callback(process.wait)
-    cleanup.callback(process.kill)
-    assert process.stdout.readline().startswith(b"ready"), "the node did not start"
-    return [f"http://127.0.0.1:{port}" for port in ports[:2]]
+    (node,) = local_nodes(["one"], free_ports(cleanup))
+    write_cluster_json(
+        folder, [node], cluster="reference", partitions=2,
+        limits={"calls_per_second_user": 0, "failed_logins_per_minute": 0}, timing={"http_timeout_ms": 60_000})
+    cluster = cleanup.enter_context(LocalCluster(folder, program, log="terminal"))
+    cluster.start_nodes("--log-level", "error", "--exit-with-parent")
+    cluster.wait_until_ready()
+    return [f"http://127.0.0.1:{node[port]}" for port in ("client_port", "admin_port")]
 
 
 def upload(client, headers):

@@ -1,18 +1,21 @@
 """Runs the files of deploy/ against real nodes: ROOST=.build/release/roost python3 -m unittest discover deploy/tests"""
 
 import http.client
-import json
 import os
 import shutil
-import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
+from contextlib import ExitStack
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import ROOST, LocalCluster, free_ports, local_nodes, write_cluster_json
+
 DEPLOY = Path(__file__).resolve().parent.parent
-ROOST = Path(os.environ.get("ROOST", DEPLOY.parent / ".build/release/roost")).resolve()
 PATIENCE = 120
 TOKEN = "a-token-for-the-tests"
 
@@ -51,11 +54,7 @@ class DeployTest(unittest.TestCase):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="roost-deploy-")))
 
     def free_port(self):
-        # Stays bound, so that the system gives it to nobody else. A server can still listen on it.
-        holder = self.enterContext(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return holder.getsockname()[1]
+        return next(free_ports(self.enterContext(ExitStack())))
 
     def execute(self, *command, status=0, input=None):
         result = subprocess.run(
@@ -92,15 +91,12 @@ class DeployTest(unittest.TestCase):
         (self.directory / Path(example).name).write_text(text)
 
     def write_config(self, count, node=None, **settings):
-        self.nodes = [
-            {"id": f"node-{n}", "host": "127.0.0.1", "data_dir": f"data/node-{n}", **(node or {})}
-            | {f"{kind}_port": self.free_port() for kind in ("client", "peer", "admin")}
-            for n in range(1, count + 1)]
-        config = {"cluster": "test", "replication": count, "partitions": 4, "nodes": self.nodes, **settings}
-        (self.directory / "cluster.json").write_text(json.dumps(config))
+        nodes = local_nodes((f"node-{n}" for n in range(1, count + 1)), free_ports(self.enterContext(ExitStack())))
+        self.nodes = [each | {"data_dir": f"data/{each['id']}", **(node or {})} for each in nodes]
+        write_cluster_json(self.directory, self.nodes, **{"partitions": 4, **settings})
 
-    def start_nodes(self):
-        processes = [
-            self.start(node["id"], ROOST, "node", "--id", node["id"], "--log-format", "json") for node in self.nodes]
-        self.until("all nodes are ready", lambda: all(get(node["admin_port"], "/readyz") for node in self.nodes))
-        return processes
+    def start_nodes(self, log_format="json"):
+        cluster = self.enterContext(LocalCluster(self.directory, ROOST))
+        cluster.start_nodes("--log-format", log_format)
+        cluster.wait_until_ready(PATIENCE)
+        return list(cluster.processes.values())

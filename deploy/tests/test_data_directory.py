@@ -1,6 +1,5 @@
 """A data directory as an operator may leave it after copying files by hand."""
 
-import json
 import os
 
 from support import ROOST, DeployTest, needs
@@ -12,9 +11,7 @@ AS_PLAIN_USER = ["setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_ove
 @needs("setpriv")
 class DataDirectoryTest(DeployTest):
     def test_a_database_that_the_user_may_not_write_is_named(self):
-        ports = {name: self.free_port() for name in ("client_port", "peer_port", "admin_port")}
-        node = {"id": "node-1", "host": "127.0.0.1", "data_dir": "data", **ports}
-        (self.directory / "cluster.json").write_text(json.dumps({"cluster": "test", "replication": 1, "nodes": [node]}))
+        self.write_config(1, node={"data_dir": "data"})
         (self.directory / "data").mkdir()
         (self.directory / "data/roost.db").touch(mode=0o400)
 

@@ -6,7 +6,7 @@ from contextlib import closing
 from datetime import datetime
 from urllib.parse import parse_qs, urlsplit
 
-from support import DEPLOY, PATIENCE, ROOST, DeployTest, get, needs
+from support import DEPLOY, PATIENCE, DeployTest, needs
 
 PASSWORD = "correct horse battery"
 INNOCENT = "192.0.2.66"
@@ -31,8 +31,7 @@ class Fail2banTest(DeployTest):
     def log_of_guesses(self, log_format):
         security = {"trusted_proxies": ["127.0.0.1"], "scrypt_log_n": 10}
         self.write_config(1, security=security, timing={"http_timeout_ms": 60_000})
-        self.start("node", ROOST, "node", "--id", "node-1", "--log-format", log_format)
-        self.until("the node is ready", lambda: get(self.nodes[0]["admin_port"], "/readyz"))
+        self.start_nodes(log_format)
         account = {"username": IMITATOR, "password": PASSWORD}
         self.request("POST /api/register", account)
         token = self.request("POST /api/login", account)["access_token"]
@@ -44,7 +43,7 @@ class Fail2banTest(DeployTest):
         self.request("PUT /api/me/totp", {"code": code}, token=token)
         self.request("POST /api/login", account, status=403)
         self.request("POST /api/login", account | {"code": code}, GUESSERS[3], 403)
-        log = self.directory / "node.log"
+        log = self.directory / "node-1.log"
         self.until("the last guess is logged", lambda: "code_failed" in log.read_text())
         return log.read_text().splitlines()
 
