@@ -6,6 +6,7 @@ Needs `pip install websockets`, Linux, and 3 GB in the temporary directory for a
 """
 
 import json
+import math
 import os
 import random
 import subprocess
@@ -20,10 +21,13 @@ from urllib.request import Request, urlopen
 
 from websockets.sync.client import connect
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, local_nodes, write_cluster_json
+
 PORT = 19_400
 # Enough to fill the cache.
 VISITS = 3_000
-NODE = {"id": "one", "host": "127.0.0.1", "client_port": PORT, "peer_port": PORT + 1, "admin_port": PORT + 2}
 
 
 def call(path, body=None, token=None):
@@ -37,22 +41,12 @@ def credentials(number):
 
 
 @contextmanager
-def running(program, config):
-    command = [program, "node", "--id", "one", "--config", config]
-    process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    try:
-        while True:
-            try:
-                urlopen(f"http://127.0.0.1:{PORT + 2}/readyz").close()
-                break
-            except OSError:
-                if process.poll() is not None:
-                    sys.exit(f"the node has ended with status {process.returncode}")
-                time.sleep(0.01)
-        yield process.pid
-    finally:
-        process.terminate()
-        process.wait()
+def running(program, directory):
+    with LocalCluster(directory, program, log="nowhere") as cluster:
+        cluster.start_nodes()
+        cluster.wait_until_ready(math.inf, pause_seconds=0.01)
+        yield cluster.pid(0)
+        cluster.stop_nodes()
 
 
 def peak_megabytes(pid):
@@ -89,9 +83,9 @@ def visit(number, accounts, times):
 
 def measure(program, accounts, directory):
     config = directory / "cluster.json"
-    nodes = [NODE | {"data_dir": str(directory / "data")}]
-    config.write_text(json.dumps({"cluster": "b", "replication": 1, "nodes": nodes, "security": {"scrypt_log_n": 10}}))
-    with running(program, config):
+    nodes = [node | {"data_dir": str(directory / "data")} for node in local_nodes(["one"], PORT)]
+    write_cluster_json(directory, nodes, cluster="b", security={"scrypt_log_n": 10})
+    with running(program, directory):
         call("register", credentials(0))
         # Until the account's row is written.
         time.sleep(2)
@@ -101,7 +95,7 @@ def measure(program, accounts, directory):
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
         row = [f"{accounts:,}", os.fstat(file.fileno()).st_size >> 20]
     began = time.perf_counter()
-    with running(program, config) as pid:
+    with running(program, directory) as pid:
         row += [f"{time.perf_counter() - began:.2f}", peak_megabytes(pid)]
         times = defaultdict(list)
         for number in random.Random(1).sample(range(accounts), min(VISITS, accounts)):

@@ -3,12 +3,12 @@
 import asyncio
 import gzip
 import json
-import subprocess
+import sys
 import time
 import uuid
 from collections import Counter
 from collections.abc import AsyncIterator
-from contextlib import ExitStack, asynccontextmanager, suppress
+from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -16,24 +16,26 @@ import aiohttp
 from aiohttp import web
 from records import Record
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, local_nodes, write_cluster_json
+
 PORT = 24_800
 PUSH_PORT = PORT + 99
 
 
 def write_config(directory: Path, nodes: int) -> None:
-    ports = [{"client_port": at, "peer_port": at + 1, "admin_port": at + 2} for at in range(PORT, PORT + 3 * nodes, 3)]
     hook = {"url": f"http://127.0.0.1:{PUSH_PORT}/", "secret": "whsec_" + "A" * 32, "events": ["push.*"]}
     rates = ("messages", "bytes", "deliveries", "calls", "cold_rows")
-    config = {
-        "cluster": "company",
-        "replication": min(nodes, 3),
-        "nodes": [{"id": f"n{n}", "host": "127.0.0.1", "data_dir": f"n{n}", **each} for n, each in enumerate(ports)],
-        "limits": {"max_members": 4_096} | {f"{rate}_per_second_user": 0 for rate in rates},
-        "timing": {"heartbeat_seconds": 3_600},
-        "durability": {"scrub_days": 0},
-        "hooks": [hook | {"allow_private": True}],
-    }
-    (directory / "cluster.json").write_text(json.dumps(config))
+    write_cluster_json(
+        directory,
+        local_nodes((f"n{n}" for n in range(nodes)), PORT),
+        cluster="company",
+        limits={"max_members": 4_096} | {f"{rate}_per_second_user": 0 for rate in rates},
+        timing={"heartbeat_seconds": 3_600},
+        durability={"scrub_days": 0},
+        hooks=[hook | {"allow_private": True}],
+    )
 
 
 class Session:
@@ -132,23 +134,16 @@ class Office:
                 return
 
 
-def start_node(program: Path, directory: Path, number: int) -> subprocess.Popen[bytes]:
-    command = [str(program), "node", "--id", f"n{number}", "--log-level", "error"]
-    return subprocess.Popen(command, cwd=directory, stdout=subprocess.DEVNULL)
-
-
 @asynccontextmanager
 async def running(program: Path, directory: Path, nodes: int) -> AsyncIterator[Office]:
-    with ExitStack() as stack:
-        pids = []
-        for number in range(nodes):
-            node = stack.enter_context(start_node(program, directory, number))
-            stack.callback(node.terminate)
-            pids.append(node.pid)
+    with LocalCluster(directory, program, log="terminal") as cluster:
+        cluster.start_nodes("--log-level", "error")
+        cluster.callback(cluster.stop_nodes)
+        pids = [cluster.pid(index) for index in range(nodes)]
         async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0), auto_decompress=False) as client:
             office = Office(client, pids)
             server = web.Server(office.take_push)
-            stack.callback((await asyncio.get_running_loop().create_server(server, "127.0.0.1", PUSH_PORT)).close)
+            cluster.callback((await asyncio.get_running_loop().create_server(server, "127.0.0.1", PUSH_PORT)).close)
             for tries_left in reversed(range(60)):
                 await asyncio.sleep(1)
                 try:

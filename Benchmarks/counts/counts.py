@@ -15,6 +15,7 @@ from functools import partial
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "latency"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
 
 from harness import write_config
 from loads import PHONES, Chatters, MessageLoad, Phones

@@ -5,14 +5,13 @@ import shutil
 import socket
 import struct
 import subprocess
-import time
-import urllib.request
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Protocol
 
-from harness import ADMIN_PORT, PORT
+from harness import PORT
+from local_cluster import LocalCluster, StartError
 
 Counts = dict[str, float]
 PRELOADED = ("allocations", "packets", "frames", "statements")
@@ -24,8 +23,8 @@ class Failure(Exception):
 
 
 class Meter(Protocol):
-    def command(self, program: Path) -> list[str]:
-        """How to run the program, so that it can be measured."""
+    def prefix(self) -> list[str]:
+        """The command that runs the program, so that it can be measured."""
 
     def attach(self, pids: list[int]) -> None:
         """Called once, when the nodes are ready."""
@@ -66,8 +65,8 @@ class NativeMeter:
             if subprocess.run([*SYSTEM_CALLS, "true"], capture_output=True).returncode != 0:
                 raise Failure("perf may not count system calls: run this as root, or pass --no-system-calls")
 
-    def command(self, program: Path) -> list[str]:
-        return ["env", self.preload, f"ROOST_COUNTS={self.file}", str(program)]
+    def prefix(self) -> list[str]:
+        return ["env", self.preload, f"ROOST_COUNTS={self.file}"]
 
     def attach(self, pids: list[int]) -> None:
         self.pids = pids
@@ -114,11 +113,11 @@ class InstructionMeter:
         for tool in ("valgrind", "vgdb"):
             need(tool, "install Debian's package valgrind, or leave out --instructions")
 
-    def command(self, program: Path) -> list[str]:
+    def prefix(self) -> list[str]:
         return [
             *("env", self.preload),
             *("valgrind", "--quiet", "--tool=callgrind", "--fair-sched=yes", "--instr-atstart=no"),
-            *(f"--callgrind-out-file={self.directory}/callgrind.%p", str(program)),
+            f"--callgrind-out-file={self.directory}/callgrind.%p",
         ]
 
     def attach(self, pids: list[int]) -> None:
@@ -157,31 +156,15 @@ def check_ports() -> None:
             raise Failure(f"port {port} is in use: the nodes need {PORT} to {PORT + 8}") from error
 
 
-def is_ready(node: int) -> bool:
-    try:
-        urllib.request.urlopen(f"http://127.0.0.1:{ADMIN_PORT + 3 * node}/readyz", timeout=10).close()
-    except OSError:
-        return False
-    return True
-
-
 @contextmanager
 def nodes(program: Path, directory: Path, meter: Meter) -> Iterator[None]:
     """Runs the nodes of the directory's cluster.json, on the data that is there."""
     check_ports()
-    with ExitStack() as stack:
-        processes = []
-        for node in range(3):
-            command = [*meter.command(program), "node", f"--id=node-{node}", "--log-level=error", "--exit-with-parent"]
-            # The end of its input tells a node that its parent is gone.
-            process = subprocess.Popen(command, cwd=directory, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
-            stack.enter_context(process)
-            stack.callback(process.kill)
-            processes.append(process)
-        deadline = time.monotonic() + 300
-        while not all(map(is_ready, range(3))):
-            if time.monotonic() > deadline or any(process.poll() is not None for process in processes):
-                raise Failure(f"the nodes of {program} did not start")
-            time.sleep(0.2)
-        meter.attach([process.pid for process in processes])
+    with LocalCluster(directory, program, prefix=meter.prefix(), log="terminal") as cluster:
+        cluster.start_nodes("--log-level=error", "--exit-with-parent")
+        try:
+            cluster.wait_until_ready(300, pause_seconds=0.2)
+        except StartError as error:
+            raise Failure(f"the nodes of {program} did not start") from error
+        meter.attach([cluster.pid(index) for index in range(3)])
         yield

@@ -14,20 +14,21 @@ import tempfile
 import time
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, free_ports, local_nodes, write_cluster_json
+
 DEVICES = 25
 # Pings, because the node keeps nothing of them: what remains belongs to the connection.
 PING = b"\x89\xfd" + bytes(4) + b"p" * 125
 PONG = b"\x8a\x7d" + b"p" * 125
 
 
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return int(listener.getsockname()[1])
-
-
 class Node:
-    def __init__(self, program: str, directory: Path, *, has_tls: bool) -> None:
-        self.port = free_port()
+    def __init__(self, cluster: LocalCluster, *, has_tls: bool) -> None:
+        directory = cluster.directory
+        nodes = local_nodes(["node-1"], free_ports(cluster))
+        self.port = nodes[0]["client_port"]
         self.tls = None
         security: dict[str, object] = {"scrypt_log_n": 10}
         if has_tls:
@@ -37,23 +38,19 @@ class Node:
             security |= {"client_certificate": str(certificate), "client_key": str(key)}
             self.tls = ssl.create_default_context(cafile=certificate)
             self.tls.set_ecdh_curve("X25519")
-        ports = {"client_port": self.port, "peer_port": free_port(), "admin_port": free_port()}
-        node = {"id": "node-1", "host": "127.0.0.1", "data_dir": "data/node-1", **ports}
-        config = {"cluster": "sessions", "replication": 1, "nodes": [node], "security": security}
-        config["timing"] = {"heartbeat_seconds": 3600}
-        config["limits"] = {"bytes_per_second_user": 0, "messages_per_second_user": 0}
-        (directory / "cluster.json").write_text(json.dumps(config))
-        command = [program, "node", "--id", "node-1"]
-        self.process = subprocess.Popen(command, cwd=directory, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        ready = f"curl -fs --retry 60 --retry-delay 1 --retry-all-errors 127.0.0.1:{ports['admin_port']}/readyz"
-        subprocess.run(ready.split(), check=False, capture_output=True)
+        timing = {"heartbeat_seconds": 3600}
+        limits = {"bytes_per_second_user": 0, "messages_per_second_user": 0}
+        write_cluster_json(directory, nodes, cluster="sessions", security=security, timing=timing, limits=limits)
+        cluster.start_nodes()
+        cluster.wait_until_ready()
+        self.pid = cluster.pid(0)
 
     def memory_bytes(self) -> int:
         time.sleep(3)
-        return 1024 * int(Path(f"/proc/{self.process.pid}/status").read_text().split("RssAnon:")[1].split()[0])
+        return 1024 * int(Path(f"/proc/{self.pid}/status").read_text().split("RssAnon:")[1].split()[0])
 
     def microseconds(self) -> float:
-        threads = Path(f"/proc/{self.process.pid}/task").glob("*/schedstat")
+        threads = Path(f"/proc/{self.pid}/task").glob("*/schedstat")
         return sum(int(thread.read_text().split()[0]) for thread in threads) / 1000
 
     def connect(self) -> socket.socket:
@@ -120,13 +117,12 @@ def measure(node: Node, count: int) -> str:
 
 def main(program: str, count: str = "2000") -> None:
     for has_tls in (False, True):
-        with tempfile.TemporaryDirectory() as directory:
-            node = Node(str(Path(program).resolve()), Path(directory), has_tls=has_tls)
-            try:
-                print("TLS:  " if has_tls else "plain:", measure(node, int(count)), flush=True)
-            finally:
-                node.process.kill()
-                node.process.wait()
+        with (
+            tempfile.TemporaryDirectory() as directory,
+            LocalCluster(Path(directory), Path(program).resolve(), log="nowhere") as cluster,
+        ):
+            node = Node(cluster, has_tls=has_tls)
+            print("TLS:  " if has_tls else "plain:", measure(node, int(count)), flush=True)
 
 
 if __name__ == "__main__":

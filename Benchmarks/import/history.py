@@ -19,7 +19,10 @@ from collections.abc import Iterator
 from itertools import groupby
 from pathlib import Path
 from typing import Any
-from urllib.request import urlopen
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, local_nodes, write_cluster_json
 
 PORT = 19_500
 TEXT = "shall we meet at the lake on Saturday or is Sunday better für alle 明天见 привет 🙂"
@@ -84,27 +87,11 @@ def slack(folder: Path, count: int) -> Path:
 FORMATS = {"whatsapp": whatsapp, "telegram": telegram, "slack": slack}
 
 
-def wait_for(cluster: subprocess.Popen[bytes]) -> None:
-    while cluster.poll() is None:
-        try:
-            urlopen(f"http://127.0.0.1:{PORT + 2}/readyz").close()
-            return
-        except OSError:
-            time.sleep(0.1)
-    sys.exit(f"the cluster has ended with status {cluster.returncode}")
-
-
 def measure(program: str, product: str, count: int, folder: Path) -> None:
     export = FORMATS[product](folder, count)
-    nodes = [
-        {"id": f"n{port}", "host": "127.0.0.1", "client_port": port, "peer_port": port + 1, "admin_port": port + 2}
-        for port in range(PORT, PORT + 9, 3)
-    ]
-    nodes = [node | {"data_dir": str(folder / str(node["id"]))} for node in nodes]
-    (folder / "cluster.json").write_text(json.dumps({"cluster": "import", "replication": 3, "nodes": nodes}))
-    cluster = subprocess.Popen([program, "up"], cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    try:
-        wait_for(cluster)
+    write_cluster_json(folder, local_nodes((f"n{n}" for n in range(3)), PORT), cluster="import")
+    with LocalCluster(folder, program, log="nowhere") as cluster:
+        cluster.up()
         start = time.monotonic()
         command = [program, "import", "--from", product, str(export), "--timezone", "UTC"]
         with (folder / "output").open("w") as output:
@@ -115,9 +102,6 @@ def measure(program: str, product: str, count: int, folder: Path) -> None:
             sys.exit((folder / "output").read_text())
         cpu = usage.ru_utime + usage.ru_stime
         print(f"{product}: {count} messages in {seconds:.0f} s, {cpu:.0f} s of CPU, {usage.ru_maxrss >> 10} MB")
-    finally:
-        cluster.terminate()
-        cluster.wait()
 
 
 if __name__ == "__main__":

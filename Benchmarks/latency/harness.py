@@ -6,7 +6,7 @@ import os
 import select
 import socket
 import statistics
-import subprocess
+import sys
 import time
 import urllib.error
 import urllib.request
@@ -17,50 +17,30 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Literal
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, local_nodes, write_cluster_json
+
 PORT = 24_700
 ADMIN_PORT = PORT + 2
 Frame = dict[str, Any]
 
 
 def write_config(directory: str, **settings: Any) -> None:
-    ports = [
-        {"client_port": port, "peer_port": port + 1, "admin_port": port + 2}
-        for port in range(PORT, PORT + 9, 3)
-    ]
-    nodes = [
-        {"id": f"node-{n}", "host": "127.0.0.1", "data_dir": f"node-{n}", **each}
-        for n, each in enumerate(ports)
-    ]
-    config = {
-        "cluster": "timed",
-        "replication": 3,
-        "nodes": nodes,
-        "security": {"scrypt_log_n": 10},
-    }
+    nodes = local_nodes((f"node-{n}" for n in range(3)), PORT)
+    config = {"cluster": "timed", "security": {"scrypt_log_n": 10}}
     # The sessions answer no pings.
     timing = settings.get("timing", {}) | {"heartbeat_seconds": 3600}
-    Path(directory, "cluster.json").write_text(
-        json.dumps(config | settings | {"timing": timing})
-    )
+    write_cluster_json(Path(directory), nodes, **(config | settings | {"timing": timing}))
 
 
 @contextmanager
 def cluster(program: str, directory: str, **settings: Any) -> Iterator[None]:
     write_config(directory, **settings)
-    command = [str(Path(program).resolve()), "up", "--log-level", "error"]
-    with subprocess.Popen(
-        command, cwd=directory, stdout=subprocess.PIPE, text=True
-    ) as process:
-        try:
-            next(
-                line
-                for line in process.stdout or []
-                if line.startswith("cluster timed ready")
-            )
-            time.sleep(5)  # The leaders spread over the nodes.
-            yield
-        finally:
-            process.terminate()
+    with LocalCluster(Path(directory), Path(program).resolve(), log="terminal") as nodes:
+        nodes.up("--log-level", "error")
+        time.sleep(5)  # The leaders spread over the nodes.
+        yield
 
 
 def give_way(options: argparse.Namespace) -> None:

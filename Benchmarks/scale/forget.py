@@ -9,15 +9,19 @@ import argparse
 import contextlib
 import json
 import shutil
-import socket
 import sqlite3
 import subprocess
+import sys
 import tempfile
 import time
 import urllib.request
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, free_ports, local_nodes, write_cluster_json
 
 RETENTION, ID_RETENTION = 10, 60
 BYTES_A_MESSAGE = 10
@@ -35,50 +39,34 @@ def wait(what: str, is_done: Callable[[], bool], pause: float = 0.2) -> float:
     raise SystemExit(f"waited ten minutes until {what}")
 
 
-class Cluster:
+class Cluster(LocalCluster):
     def __init__(self, options: argparse.Namespace, directory: Path) -> None:
-        self.options, self.directory = options, directory
+        super().__init__(directory, options.roost)
+        self.options = options
         self.data = directory / NODES[0]
-        self.nodes: dict[str, subprocess.Popen[bytes]] = {}
-        with contextlib.ExitStack() as held:
-            listeners = (held.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3 * len(NODES)))
-            ports = (listener.getsockname()[1] for listener in listeners)
-            self.ports = {node: {f"{kind}_port": next(ports) for kind in ("client", "peer", "admin")} for node in NODES}
+        self.entries = local_nodes(NODES, free_ports(self))
         directory.mkdir()
 
     def start(self, retention: int) -> None:
-        settings = {
-            "cluster": "forget",
-            "replication": 3,
-            "partitions": self.options.partitions,
-            "nodes": [{"id": node, "host": "127.0.0.1", "data_dir": node, **self.ports[node]} for node in NODES],
-            "limits": {f"{what}_per_second_user": 0 for what in ("calls", "deliveries", "messages", "bytes")},
-            "durability": {"retention_seconds": retention, "id_retention_seconds": ID_RETENTION},
-            "security": {"scrypt_log_n": 10},
-        }
-        (self.directory / "cluster.json").write_text(json.dumps(settings))
-        for node in NODES:
-            self.launch(node)
-        wait("the cluster is ready", lambda: all(self.get(node, "/readyz") for node in NODES))
+        write_cluster_json(
+            self.directory,
+            self.entries,
+            cluster="forget",
+            partitions=self.options.partitions,
+            limits={f"{what}_per_second_user": 0 for what in ("calls", "deliveries", "messages", "bytes")},
+            durability={"retention_seconds": retention, "id_retention_seconds": ID_RETENTION},
+            security={"scrypt_log_n": 10},
+        )
+        self.start_nodes()
+        self.wait_until_ready(600, pause_seconds=0.2)
 
-    def launch(self, node: str) -> None:
-        with (self.directory / f"{node}.log").open("a") as log:
-            command = [self.options.roost, "node", "--id", node]
-            self.nodes[node] = subprocess.Popen(command, cwd=self.directory, stdout=log, stderr=log)
-
-    def close(self) -> None:
-        for process in self.nodes.values():
-            process.kill()
-            process.wait()
-
-    def get(self, node: str, path: str) -> str:
-        if self.nodes[node].poll() is not None:
-            raise SystemExit((self.directory / f"{node}.log").read_text())
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.ports[node]['admin_port']}{path}") as answer:
+    def get(self, index: int, path: str) -> str:
+        self.check_running()
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.entries[index]['admin_port']}{path}") as answer:
             return str(answer.read().decode())
 
     def metric(self, name: str) -> int:
-        samples = (line.split() for line in self.get(NODES[0], "/metrics").splitlines())
+        samples = (line.split() for line in self.get(0, "/metrics").splitlines())
         return round(next(float(words[1]) for words in samples if words[:1] == [f"roost_{name}"]))
 
     def bench(self, arguments: str) -> str:
@@ -111,12 +99,11 @@ class Cluster:
 
     def fill_blank_node(self) -> float:
         """Seconds from its start until all its replicas have their state and their vote."""
-        blank = NODES[-1]
-        self.nodes[blank].kill()
-        self.nodes[blank].wait()
-        shutil.rmtree(self.directory / blank)
+        blank = len(NODES) - 1
+        self.kill(blank)
+        shutil.rmtree(self.directory / NODES[blank])
         start = time.monotonic()
-        self.launch(blank)
+        self.start_node(blank)
 
         def is_filled() -> bool:
             return (
@@ -193,7 +180,8 @@ def measure(aged: Cluster, fresh: Cluster, options: argparse.Namespace) -> None:
         print(f"in the end, {(aged.size() - blank_size) / messages:.1f} bytes stay of each of the {messages} messages")
         print(", ".join(f"{path.name} {path.stat().st_size >> 10} KiB" for path in sorted(aged.data.glob("*.db*"))))
         print(leftovers.result(), flush=True)
-    aged.close()
+    for index in range(len(NODES)):
+        aged.kill(index)
     aged.start(retention=0)
     kept = aged.send(options.kept, 0)
     aged.settle()
@@ -212,8 +200,8 @@ def main() -> None:
     options = parser.parse_args()
     with (
         tempfile.TemporaryDirectory() as directory,
-        contextlib.closing(Cluster(options, Path(directory, "aged"))) as aged,
-        contextlib.closing(Cluster(options, Path(directory, "fresh"))) as fresh,
+        Cluster(options, Path(directory, "aged")) as aged,
+        Cluster(options, Path(directory, "fresh")) as fresh,
     ):
         measure(aged, fresh, options)
 

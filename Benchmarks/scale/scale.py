@@ -7,9 +7,14 @@
 
 All figures are sums over the three nodes. docs/reference/performance.md has results.
 """
-import argparse, asyncio, contextlib, glob, json, os, resource, shutil, subprocess, tempfile, time, urllib.request, uuid
+import argparse, asyncio, contextlib, glob, json, os, resource, shutil, subprocess, sys, tempfile, time, uuid
 from collections.abc import Awaitable
+from pathlib import Path
 from typing import Any
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+
+from local_cluster import LocalCluster, local_nodes, write_cluster_json
 
 CHANNEL = str(uuid.UUID(int=1, version=4))
 Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
@@ -19,29 +24,23 @@ class Cluster:
     def __init__(self, options):
         self.roost, self.bench = options.roost, options.bench or options.roost
         self.ports = [options.port + n for n in range(3)]
-        nodes = [dict(id=f"node-{n}", host="127.0.0.1", client_port=port, peer_port=port + 10, admin_port=port + 20,
-                      data_dir=f"node-{n}") for n, port in enumerate(self.ports)]
+        nodes = local_nodes((f"node-{n}" for n in range(3)), (port + step for port in self.ports for step in (0, 10, 20)))
         limits = dict(max_members=100_000, calls_per_second_user=0, deliveries_per_second_user=0,
                       messages_per_second_user=0, bytes_per_second_user=0)
-        with open("cluster.json", "w") as file:
-            json.dump(dict(cluster="scale", replication=3, partitions=options.partitions, nodes=nodes, limits=limits,
-                           durability=dict(cache_bytes=options.cache_bytes), search=options.search, security=dict(scrypt_log_n=10)), file)
-        self.processes = [subprocess.Popen([self.roost, "up"], stdout=open("log", "w"), stderr=subprocess.STDOUT)]
+        write_cluster_json(Path.cwd(), nodes, cluster="scale", partitions=options.partitions, limits=limits,
+                           durability=dict(cache_bytes=options.cache_bytes), search=options.search, security=dict(scrypt_log_n=10))
+        self.local = LocalCluster(Path.cwd(), self.roost)
+        self.processes = []
 
-    def wait(self):
-        for _ in range(600):
-            with contextlib.suppress(OSError):
-                for port in self.ports:
-                    urllib.request.urlopen(f"http://127.0.0.1:{port + 20}/readyz")
-                self.pids = [open(path).read().strip() for path in glob.glob("node-*/roost.lock")]
-                return
-            time.sleep(0.1)
-        raise SystemExit(open("log").read())
+    def start(self):
+        self.local.up()
+        self.pids = [self.local.pid(n) for n in range(3)]
 
     def close(self):
         for process in reversed(self.processes):
             process.terminate()
             process.wait()
+        self.local.close()
 
     def load(self, arguments):
         self.processes.append(subprocess.Popen([self.bench, "bench", *arguments.split()], stdout=subprocess.PIPE))
@@ -63,7 +62,7 @@ def running(options, directory):
     os.makedirs(directory, exist_ok=True)
     os.chdir(directory)
     with contextlib.closing(Cluster(options)) as cluster:
-        cluster.wait()
+        cluster.start()
         yield cluster
 
 
