@@ -41,7 +41,7 @@ const ROUTES = ['direct', 'nginx', 'caddy']
 /** @type {[name: string, routes: string[], play: (team: Team) => Promise<Promise<Figure>[]>][]} */
 const SCENARIOS = [
   ['killed', ['direct'], async team => {
-    team.site.nodes[2].kill('SIGKILL')
+    team.site.processes[2].kill('SIGKILL')
     return exchange(team, 5)
   }],
   ['isolated', ROUTES, async team => {
@@ -49,12 +49,12 @@ const SCENARIOS = [
     return exchange(team, 8)
   }],
   ['frozen', ROUTES, async team => {
-    team.site.nodes[2].kill('SIGSTOP')
+    team.site.processes[2].kill('SIGSTOP')
     return exchange(team, 5, 10)
   }],
   ['frozen-requests', ROUTES, async ({ site, writers }) => {
     await pause(3_000)
-    site.nodes[2].kill('SIGSTOP')
+    site.processes[2].kill('SIGSTOP')
     for (const person of writers) person.type('/search needle')
     const figures = writers.map(person => figure(`${person.name}, s`, person.sees('needle'), 5))
     await pause(site.route === 'direct' ? 0 : 3_000)
@@ -71,14 +71,14 @@ const SCENARIOS = [
     return [figure('dials', team.site.line.dials, 0), ...exchange(team, 3)]
   }],
   ['busy', ['direct'], async team => {
-    const node = team.site.nodes[2]
+    const node = team.site.processes[2]
     const stutter = setInterval(() => node.kill('SIGSTOP') && setTimeout(() => node.kill('SIGCONT'), 1_200), 1_500)
     await chatForHalfAMinute(team)
     clearInterval(stutter)
     return reconnects(team, 1)
   }],
   ['last-node', ['direct', 'nginx'], async team => {
-    for (const index of [0, 1]) team.site.nodes[index].kill('SIGKILL')
+    for (const index of [0, 1]) team.site.processes[index].kill('SIGKILL')
     const told = team.everybody.map(person => figure(`${person.name}, s until limited`, person.sees('limited'), 30))
     await pause(60_000)
     const counts = reconnects(team, 3)
@@ -103,7 +103,7 @@ const SCENARIOS = [
   ['slow-names', ['names'], async team => {
     const { site } = team
     for (const fault of ['slow-names', 'node-2.test']) site.write(fault)
-    for (const index of [0, 1]) site.nodes[index].kill('SIGKILL')
+    for (const index of [0, 1]) site.processes[index].kill('SIGKILL')
     await pause(200)
     site.startNode(0)
     return [...exchange(team, 20), figure('s until the log names DNS', secondsUntil(() => site.log.includes('DNS')), 10)]

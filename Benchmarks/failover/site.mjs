@@ -1,16 +1,14 @@
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { once } from 'node:events'
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { openSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { LocalCluster } from '../../Clients/JavaScript/test/support/cluster.js'
 import { Relay } from './relay.mjs'
 
 export const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url))
-export const ROOST = resolve(process.env.ROOST ?? join(REPOSITORY, '.build/release/roost'))
 export const PASSWORD = 'correct horse battery'
 /** The proxy or the line listens here, and the nodes on the ports after it. */
 const PORT = 19_600
@@ -27,17 +25,13 @@ export async function secondsUntil(condition, limit = 45) {
 }
 
 /** Three nodes and what stands before them. The other nodes reach node-3 through a relay, unless they use names. */
-export class Site {
-  directory = mkdtempSync(join(tmpdir(), 'roost-failover-'))
+export class Site extends LocalCluster {
   peers = new Relay()
   line = new Relay()
-  /** @type {import('node:child_process').ChildProcess[]} */
-  nodes = []
-  /** @type {import('node:child_process').ChildProcess[]} */
-  #children = []
 
   /** @param {string} route `direct`, `names`, `line`, `nginx` or `caddy` */
   constructor(route) {
+    super('failover')
     this.route = route
     this.direct = [1, 4, 7].map(offset => `http://127.0.0.1:${PORT + offset}`)
     /** The addresses that people use. */
@@ -53,12 +47,12 @@ export class Site {
     }))
     const security = { scrypt_log_n: 10, peer_tls: 'off', trusted_proxies: ['127.0.0.1'], cluster_secret_file: 'secret' }
     this.write('secret', randomUUID())
-    this.write('cluster.json', JSON.stringify({ cluster: 'failover', replication: 3, security, nodes }))
+    this.configure(nodes, { cluster: 'failover', security })
     const faults = fileURLToPath(new URL('faults.c', import.meta.url))
     execFileSync('clang', ['-shared', '-fPIC', '-o', join(this.directory, 'faults.so'), faults])
     await this.peers.listen('127.0.0.2', PORT + 8, PORT + 8)
     for (const index of [0, 1, 2]) this.startNode(index)
-    for (const index of [0, 1, 2]) await this.#require(() => this.admin('/readyz', index))
+    for (const index of [0, 1, 2]) await this.#require(() => this.isReady(index))
     if (this.route === 'line') await this.line.listen('127.0.0.1', PORT, PORT + 7)
     if (this.route === 'nginx') this.#startNginx()
     if (this.route === 'caddy') this.#startCaddy()
@@ -67,26 +61,25 @@ export class Site {
 
   async stop() {
     for (const relay of [this.peers, this.line]) relay.stop()
-    await Promise.all(this.#children.map(child => child.kill('SIGKILL') && once(child, 'exit')))
-    rmSync(this.directory, { recursive: true })
+    await super.stop()
   }
 
   /** @param {number} index */
   startNode(index) {
-    this.nodes[index] = this.spawn(ROOST, ['node', '--id', `node-${index + 1}`], { LD_PRELOAD: './faults.so' }, true)
+    return super.startNode(index, [], this.#spawnOptions({ LD_PRELOAD: './faults.so' }, true))
   }
 
   /** @param {string} program @param {string[]} parameters */
   spawn(program, parameters, variables = {}, isLogged = false) {
-    const output = isLogged ? openSync(join(this.directory, 'log'), 'a') : 'pipe'
-    const env = { ...process.env, no_proxy: '*', XDG_CONFIG_HOME: this.directory, ...variables }
-    const child = spawn(program, parameters, { cwd: this.directory, env, stdio: ['pipe', output, output] })
-    this.#children.push(child)
-    return child
+    return this.startProcess(program, parameters, this.#spawnOptions(variables, isLogged))
   }
 
-  /** @param {string} name */
-  write(name, text = '') { writeFileSync(join(this.directory, name), text, { mode: 0o600 }) }
+  /** @param {object} variables @param {boolean} isLogged */
+  #spawnOptions(variables, isLogged) {
+    const output = isLogged ? openSync(join(this.directory, 'log'), 'a') : 'pipe'
+    const env = { ...process.env, no_proxy: '*', XDG_CONFIG_HOME: this.directory, ...variables }
+    return { env, stdio: ['pipe', output, output] }
+  }
 
   /** @param {string} name */
   remove(name) { rmSync(join(this.directory, name)) }
@@ -95,7 +88,7 @@ export class Site {
 
   /** @param {string} path @returns {Promise<any>} */
   async admin(path, index = 0) {
-    const response = await fetch(`http://127.0.0.1:${PORT + 3 * index + 3}${path}`)
+    const response = await fetch(this.adminURL(index) + path)
     return response.ok && response.json()
   }
 

@@ -1,11 +1,12 @@
 import { once } from 'node:events'
 import { join } from 'node:path'
 import process from 'node:process'
-import { PASSWORD, REPOSITORY, ROOST, secondsUntil } from './site.mjs'
+import { binary } from '../../Clients/JavaScript/test/support/cluster.js'
+import { PASSWORD, REPOSITORY, secondsUntil } from './site.mjs'
 
 /** The clients may come from the checkout of an earlier release, which must be built. */
 const CHECKOUT = process.env.ROOST_CLIENTS ?? REPOSITORY
-const TERMINAL = process.env.ROOST_CLIENTS ? join(CHECKOUT, '.build/release/roost') : ROOST
+const TERMINAL = process.env.ROOST_CLIENTS ? join(CHECKOUT, '.build/release/roost') : binary
 const HERE = join(REPOSITORY, 'Benchmarks/failover')
 
 /** Somebody whose SDK runs in a process of its own. The Swift SDK runs in the terminal client. */

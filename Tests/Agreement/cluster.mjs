@@ -1,12 +1,11 @@
-import { execFile, spawn } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
 import { promisify } from 'node:util'
-import { binary } from '../../Clients/JavaScript/test/support/cluster.js'
+import { LocalCluster, binary } from '../../Clients/JavaScript/test/support/cluster.js'
 import { until } from './patience.mjs'
 
 export const ISSUER = { name: 'acme', issuer: 'acme', audience: 'roost', secret: 'a secret of the identity provider' }
@@ -40,31 +39,23 @@ async function freePort() {
 }
 
 const running = new Set()
-process.on('exit', () => running.forEach(cluster => cluster.remove()))
+process.on('exit', () => running.forEach(cluster => cluster.discard()))
 
-/** Real nodes on this machine. Unlike under `roost up`, a node that was killed stays down until it is started. */
-export class Cluster {
-  directory = mkdtempSync(join(tmpdir(), 'roost-agreement-'))
-  nodes = []
-  #processes = []
-
+/** The nodes that the comparison runs on. Unlike under `roost up`, a killed node stays down until it is started. */
+export class Cluster extends LocalCluster {
   static async start(count) {
-    const cluster = new Cluster()
+    const cluster = new Cluster('agreement')
     running.add(cluster)
+    const nodes = []
     for (let index = 0; index < count; index++) {
       const ports = { client_port: await freePort(), peer_port: await freePort(), admin_port: await freePort() }
-      cluster.nodes.push({ id: `node-${index}`, host: '127.0.0.1', data_dir: `data/${index}`, ...ports })
+      nodes.push({ id: `node-${index}`, host: '127.0.0.1', data_dir: `data/${index}`, ...ports })
     }
-    const config = { ...SETTINGS, replication: count, nodes: cluster.nodes }
-    writeFileSync(join(cluster.directory, 'cluster.json'), JSON.stringify(config))
-    writeFileSync(join(cluster.directory, 'secret'), 'a secret of the nodes', { mode: 0o600 })
+    cluster.configure(nodes, SETTINGS)
+    cluster.write('secret', 'a secret of the nodes')
     await cluster.#startAll()
     return cluster
   }
-
-  url(index) { return `http://127.0.0.1:${this.nodes[index].client_port}` }
-
-  adminURL(index) { return `http://127.0.0.1:${this.nodes[index].admin_port}` }
 
   /** Runs a command of `roost` in the cluster's directory, and resolves with its output. */
   async run(...words) {
@@ -72,22 +63,17 @@ export class Cluster {
   }
 
   async start(index) {
-    const words = ['node', '--id', this.nodes[index].id, '--log-level', 'error', '--exit-with-parent']
-    const child = spawn(binary, words, { cwd: this.directory, stdio: ['pipe', 'ignore', 'pipe'] })
-    this.#processes[index] = child
+    const stdio = ['pipe', 'ignore', 'pipe']
+    const child = this.startNode(index, ['--log-level', 'error', '--exit-with-parent'], { stdio })
     let log = ''
     child.stderr.on('data', data => (log += data))
     child.on('close', (code, signal) => {
       if (signal !== 'SIGKILL') console.error(`a node has ended with ${code ?? signal}:\n${log.slice(-2_000)}`)
     })
-    await until(async () => ((await fetch(`${this.adminURL(index)}/readyz`)).ok ? [] : ['a node is not ready']))
+    await until(async () => (await this.isReady(index) ? [] : ['a node is not ready']))
   }
 
-  signal(index, name) { this.#processes[index].kill(name) }
-
-  async kill(index) {
-    if (this.#processes[index].kill('SIGKILL')) await once(this.#processes[index], 'exit')
-  }
+  signal(index, name) { this.processes[index].kill(name) }
 
   /** Replaces all data with the backup in `folder`. The nodes keep their addresses. */
   async restore(folder) {
@@ -97,15 +83,9 @@ export class Cluster {
     await this.#startAll()
   }
 
-  async stop() {
-    await this.#killAll()
-    this.remove()
-  }
-
-  remove() {
+  discard() {
     running.delete(this)
-    for (const child of this.#processes) child.kill('SIGKILL')
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
+    super.discard()
   }
 
   #killAll() { return Promise.all(this.nodes.map((_, index) => this.kill(index))) }

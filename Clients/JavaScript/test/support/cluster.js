@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -12,8 +13,80 @@ export const binary = resolve(process.env.ROOST ?? built)
 /** For `test(name, { skip }, …)`: why there can be no cluster here. */
 export const skip = skipUnless(existsSync(binary), `no roost at ${binary}: build it, or name one in ROOST`)
 
+/**
+ * Real nodes on this machine, in a directory of their own. All tests and benchmarks in JavaScript start their nodes
+ * with this class, most of them through `Cluster`. A node of `startNode` stays down when it is killed.
+ */
+export class LocalCluster {
+  /** @type {Record<string, any>[]} the entries of `nodes` in cluster.json */
+  nodes = []
+  /** @type {import('node:child_process').ChildProcess[]} the latest process of `startNode` for each node */
+  processes = []
+  /** @type {import('node:child_process').ChildProcess[]} */
+  #children = []
+
+  /** @param {string} name becomes a part of the directory's name */
+  constructor(name) {
+    this.directory = mkdtempSync(join(tmpdir(), `roost-${name}-`))
+  }
+
+  /** Writes cluster.json. @param {Record<string, any>[]} nodes @param {object} settings */
+  configure(nodes, settings) {
+    this.nodes = nodes
+    this.write('cluster.json', JSON.stringify({ replication: Math.min(3, nodes.length), ...settings, nodes }))
+  }
+
+  /** Writes a file that only its owner may read, as nodes demand of secrets. @param {string} name */
+  write(name, text = '') { writeFileSync(join(this.directory, name), text, { mode: 0o600 }) }
+
+  /** @param {number} index */
+  url(index) { return `http://127.0.0.1:${this.nodes[index].client_port}` }
+
+  /** @param {number} index */
+  adminURL(index) { return `http://127.0.0.1:${this.nodes[index].admin_port}` }
+
+  /**
+   * Starts a program in the cluster's directory. It is killed when the cluster stops.
+   * @param {string} program @param {string[]} parameters @param {object} [options] those of Node's `spawn`
+   */
+  startProcess(program, parameters, options) {
+    const child = spawn(program, parameters, { cwd: this.directory, ...options })
+    this.#children.push(child)
+    return child
+  }
+
+  /**
+   * Runs `roost node`, and does not wait for it.
+   * @param {number} index @param {string[]} [parameters] @param {object} [options] those of Node's `spawn`
+   */
+  startNode(index, parameters = [], options = {}) {
+    this.processes[index] = this.startProcess(binary, ['node', '--id', this.nodes[index].id, ...parameters], options)
+    return this.processes[index]
+  }
+
+  /** @param {number} index */
+  isReady(index) { return fetch(`${this.adminURL(index)}/readyz`).then(({ ok }) => ok, () => false) }
+
+  /** Ends a node as a power cut would. @param {number} index */
+  async kill(index) { await killAndWait(this.processes[index]) }
+
+  async stop() {
+    await Promise.all(this.#children.map(killAndWait))
+    this.discard()
+  }
+
+  /** Kills all processes and removes the directory without waiting, so that a handler of `exit` can call it. */
+  discard() {
+    for (const child of this.#children) child.kill('SIGKILL')
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
+  }
+}
+
+/** @param {import('node:child_process').ChildProcess} child */
+const killAndWait = child => child.kill('SIGKILL') && once(child, 'exit')
+
 /** A cluster of real nodes on this machine, which `roost up` starts, and starts again when they are killed. */
-export class Cluster {
+export class Cluster extends LocalCluster {
   /** @param {number} port the first of those that it takes; each node takes three */
   static async start(port, { nodes = 3, config = {} } = {}) {
     const cluster = new Cluster(port, nodes, config)
@@ -22,7 +95,7 @@ export class Cluster {
   }
 
   constructor(port, count, config) {
-    this.directory = mkdtempSync(join(tmpdir(), 'roost-client-'))
+    super('client')
     const nodes = Array.from({ length: count }, (_, index) => ({
       id: `node-${index + 1}`,
       host: '127.0.0.1',
@@ -31,16 +104,15 @@ export class Cluster {
       admin_port: port + 3 * index + 2,
       data_dir: join(this.directory, `node-${index + 1}`),
     }))
-    this.urls = nodes.map(node => `http://127.0.0.1:${node.client_port}`)
-    this.adminURLs = nodes.map(node => `http://127.0.0.1:${node.admin_port}`)
-    const file = join(this.directory, 'cluster.json')
     // Passwords are cheap: many sign up at once.
-    const settings = { cluster: 'test', replication: Math.min(3, count), security: { scrypt_log_n: 10 }, ...config }
-    writeFileSync(file, JSON.stringify({ ...settings, nodes }))
+    this.configure(nodes, { cluster: 'test', security: { scrypt_log_n: 10 }, ...config })
+    this.urls = nodes.map((_, index) => this.url(index))
+    this.adminURLs = nodes.map((_, index) => this.adminURL(index))
+    const file = join(this.directory, 'cluster.json')
     // Only the built-in pages are joined and have a version, as users get them.
     const pages = process.env.ROOST_WEB_DIR ? ['--web-dir', repository] : []
     const options = ['--config', file, ...pages, '--log-level', 'warning']
-    this.process = spawn(binary, ['up', ...options], { cwd: this.directory })
+    this.process = this.startProcess(binary, ['up', ...options])
     this.ended = new Promise(resolve => this.process.on('exit', resolve))
     this.ready = new Promise((resolve, reject) => {
       let said = ''
@@ -66,6 +138,6 @@ export class Cluster {
   async stop() {
     this.process.kill('SIGTERM')
     await this.ended
-    rmSync(this.directory, { recursive: true, force: true })
+    await super.stop()
   }
 }
