@@ -37,7 +37,7 @@ export class HandedOut {
 
   /** @param {import('./wire').Change} edit */
   edited(edit) {
-    const copy = this.#copies.get(`${edit.conversation_id}/${edit.target}`)
+    const copy = this.#copies.get(keyOf({ conversation_id: edit.conversation_id, seq: edit.target }))
     if (copy) copy.editedAt = Math.max(copy.editedAt, edit.sent_at ?? 0)
     this.#core.owner.outdated('edited', this.#core.views.edit(edit))
   }
@@ -45,7 +45,7 @@ export class HandedOut {
   /** @param {import('../client').Gone} gone */
   gone(gone) {
     const { conversationId: id, from, to } = gone
-    if (from === to && this.#copies.get(`${id}/${from}`)?.isGone) return
+    if (from === to && this.#copies.get(keyOf({ conversation_id: id, seq: from }))?.isGone) return
     for (const copy of this.#of(id)) if (from <= copy.seq && copy.seq <= to) copy.isGone = true
     this.#core.files.forget()
     this.#core.owner.outdated('gone', gone)
