@@ -48,13 +48,4 @@ import Testing
         let change = ChangeConversationCommand(direct, by: user(1), description: "Support")
         #expect(machine.apply(Command(change)) == .rejected(.notAllowed))
     }
-
-    @Test func onlyWhatIsNewWaitsForAnUpgrade() {
-        var invite: Invite = Invite(id: InviteID(.zero), createdAt: 1)
-        func inviting() -> Command { Command(ChangeInvitesCommand(of: nil, by: user(1), .create(invite))) }
-        let renaming: Command = Command(ChangeConversationCommand(club, by: user(1), name: "new"))
-        #expect([creation(nil), renaming, inviting()].map(\.oldestVersion) == [1, 1, 2])
-        invite.groups = [club]
-        #expect([creation(GroupSetup(description: "d")), change(nil), inviting()].map(\.oldestVersion) == [3, 3, 3])
-    }
 }

@@ -1,6 +1,9 @@
 import RoostModel
 
 /// Events of one conversation that have more receivers than one step can serve. Most events need only one step.
+///
+/// `LeaderStreams` runs this for each applied event. `Partition+Streams.swift` then sends each node its part of the output as a
+/// `DeliverBatch`, with the next position of that node's stream.
 struct FanOut: Sendable {
     private static let eventsAPass = 16
     private static let bytesAPass = 32_768

@@ -69,6 +69,7 @@ extension PartitionState {
         let identity = PendingMessages.Identity(
             conversation: command.conversation, sender: command.sender, id: command.id)
         let first: (seq: UInt64, sentAt: Int64, hash: UInt64, expiresAt: Int64?)
+        // An id is forgotten `id_retention_seconds` after retention has removed its message.
         let floor = idFloor(of: command.conversation)
         if let answer = pending[identity], answer.seq > floor {
             first = (answer.seq, answer.sentAt, answer.contentHash, answer.expiresAt)

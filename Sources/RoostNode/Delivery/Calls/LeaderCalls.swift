@@ -176,6 +176,7 @@ final class LeaderCalls: NodePart {
             if calls.outOfOrder(result.id) == nil { giveUp([result.id]) }
         case .applied(let answer):
             guard let call = calls.remove(result.id) else { return }
+            // A call that went to several leaders may have a copy that still commits, so one refusal does not settle it.
             if call.isScattered, case .rejected = answer { return call.completion(.unavailable) }
             call.completion(.applied(answer))
         case .notLeader(let hint):

@@ -95,6 +95,8 @@ extension Device {
         }
     }
 
+    /// Cursors are committed in batches, about a second later. Whatever lies above the committed cursor is sent again in the
+    /// device's next session.
     func advanceCursor(of conversation: ConversationID, towards wanted: UInt64) {
         let seq: UInt64 = updates.advance(conversation, towards: wanted)
         let advance = CursorAdvance(user: request.user, device: request.device, conversation: conversation, seq: seq)

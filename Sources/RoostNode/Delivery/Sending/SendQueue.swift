@@ -189,6 +189,8 @@ struct SendQueue: Sendable {
 
     // MARK: Stage 3: the leader's decision
 
+    /// The log applies a session's messages to a conversation in the order of their `counter`. It waits for none below the
+    /// `base`, which is the oldest without a result. A new `run` begins when proposed messages are abandoned.
     private mutating func propose(_ send: Submission) {
         var command = send.command
         guard !send.isChange else {

@@ -405,7 +405,8 @@ final class IncomingStreams: NodePart {
         }
     }
 
-    /// Returns true if the status names another leader.
+    /// A leader reports its stream's position and subscriptions once a second. If they differ from those here, the stream is
+    /// opened again, so the loss of a last batch shows too. Returns true if the status names another leader.
     func received(_ status: StreamStatus, from node: NodeID) -> Bool {
         let index = Int(status.partition.value)
         guard index < receivers.count else { return false }
