@@ -33,6 +33,8 @@ extension RaftGroup {
         case fitness(Bool)
         /// Nodes that should not be made to lead; replaces those named before.
         case peersUnfit([NodeID])
+        /// Whether this node and most others run only for moments. Messages then take longer than an election timeout.
+        case clusterLags(Bool)
         case stepDown
         /// The node, which may be this one, drains: it is not handed leadership. A draining peer still campaigns where
         /// nobody else does, but leaves the others time to be first.

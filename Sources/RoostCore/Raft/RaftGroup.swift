@@ -31,7 +31,9 @@ package import NIOCore
 package struct RaftGroup: Sendable {
     package let id: PartitionID
     package let me: RaftPeer
-    package let options: RaftOptions
+    package internal(set) var options: RaftOptions
+    /// The configured `options.electionTimeout`, which is longer while the cluster lags.
+    let usualElectionTimeout: UInt64
 
     package internal(set) var role = Role.follower
     package internal(set) var leader: RaftPeer?
@@ -153,6 +155,7 @@ package struct RaftGroup: Sendable {
         self.id = id
         self.me = me
         self.options = options
+        usualElectionTimeout = options.electionTimeout
         log = RaftLog(restored)
         // A repair may have brought a base from a later term, in which this peer has not voted.
         hardState =
@@ -193,6 +196,7 @@ package struct RaftGroup: Sendable {
         case .fitness(let isFit): setFitness(isFit, now, &actions)
         case .peersUnfit(let nodes): setUnfit(nodes, now, &actions)
         case .history(let history, let peer): compare(history, of: peer, now, &actions)
+        case .clusterLags(let lags): setClusterLags(lags, now)
         case .stepDown: if role == .leader { becomeFollower(term: term, leader: nil, now, &actions) }
         }
         finish(now, &actions)

@@ -42,7 +42,11 @@ extension Node {
             // A late event loop may have missed the answer to a probe.
             gossip.tell(.localHealth(penalty: lag))
         }
-        if lagDetector.tick(lag: lag) { reviewFitness() }
+        let hasLagChanged = lagDetector.tick(lag: lag)
+        if hasLagChanged { reviewFitness() }
+        if hasLagChanged || lagDetector.isLagging {
+            replicas.tell(.clusterLags(lagDetector.isLagging && fitness.areOthersNoBetter))
+        }
         links.tick(ticks, leaders: Set(replicas.all.compactMap { streams.leader(of: $0.id) }))
         disk.tick()
         streams.tick()
