@@ -124,10 +124,7 @@ package struct LinkRules: Sendable, Equatable {
         guard newest < minVersion else {
             return refusal(.noCommonVersion, "\(node) is too old for \(other): upgrade \(node)")
         }
-        return refusal(
-            .noCommonVersion,
-            "\(other) is older than Roost 1.4: stop all nodes, install the new version on each, and start them again. "
-                + "Without downtime, upgrade one release at a time")
+        return refusal(.noCommonVersion, "\(other) \(HandshakeRefusal.tooOld)")
     }
 
     /// Both ends show this text, so it names the node with the former data if the ids tell which that is.
@@ -146,5 +143,16 @@ package struct LinkRules: Sendable, Equatable {
         var clipped = text
         while clipped.utf8.count > 255 { clipped.removeLast() }
         return HandshakeRefusal(code: code, text: clipped)
+    }
+}
+
+extension HandshakeRefusal {
+    fileprivate static let tooOld =
+        "is older than Roost 1.4: stop all nodes, install the new version on each, and start them again. "
+        + "Without downtime, upgrade one release at a time"
+
+    /// The reason as an operator needs it. If the older node is the one that refuses, it only names its versions.
+    package var explanation: String {
+        code == .noCommonVersion && text.hasPrefix("this node speaks versions") ? "that node \(Self.tooOld)" : text
     }
 }

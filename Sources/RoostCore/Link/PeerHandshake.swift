@@ -126,8 +126,8 @@ package struct PeerHandshake: Sendable {
             [.unknownThere] + end("refused: \(refusal.text)")
         case (_, .refuse(let refusal)):
             // This refusal is the normal answer to a membership query.
-            (refusal.code == .wrongDirection ? [] : [.warn("the other end refused the link: \(refusal.text)")])
-                + end("refused: \(refusal.text)")
+            (refusal.code == .wrongDirection ? [] : [.warn("the other end refused the link: \(refusal.explanation)")])
+                + end("refused: \(refusal.explanation)")
         default: end("handshake messages out of order")
         }
     }

@@ -107,10 +107,10 @@ private final class JoinHandler: ChannelInboundHandler {
             promise.succeed(JoinGrant(record: record, ring: ring))
             context.close(promise: nil)
         case .refuse(let refusal) where isProven || isSecured:
-            end(RingRefusal(refusal.text, retry: refusal.code == .notTakenInNow), context)
+            end(RingRefusal(refusal.explanation, retry: refusal.code == .notTakenInNow), context)
         case .refuse(let refusal):
             // The other end is not authenticated, so quote its reason without trusting it.
-            let reason = "the other end has not proved the cluster secret; it says: \(refusal.text)"
+            let reason = "the other end has not proved the cluster secret; it says: \(refusal.explanation)"
             end(RingRefusal(reason, retry: false), context)
         default: end(RingRefusal("handshake messages out of order", retry: false), context)
         }
