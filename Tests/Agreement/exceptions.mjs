@@ -30,7 +30,7 @@ export function isOverOwnMessages({ path, value, other }, fresh) {
 
 /** Only the leader's memory has the text of an answer that has not ended, and a writer who has stopped cannot repeat it. */
 export function isOfOpenAnswer({ path, other }, fresh) {
-  const [, chat, id] = /^chats\.([^.]+)\.(?:messages|timeline)\.([^.]+)\.(?:content|text)$/.exec(path) ?? []
+  const [, chat, id] = /^chats\.([^.]+)\.(?:messages|timeline)\.([^.]+)(?:\.message)?\.(?:content|text)$/.exec(path) ?? []
   const message = other === '' && fresh.chats[chat]?.messages?.find(each => each.id === id)
   return Boolean(message && (message.streaming || message.stream === 'open'))
 }

@@ -7,15 +7,6 @@ extension RaftGroup {
         if isDraining { electionTimeout += 2 * options.electionTimeout }
     }
 
-    /// Another leader would be no quicker, and each election would delay the sends further. So everybody waits longer.
-    mutating func setClusterLags(_ lags: Bool, _ now: UInt64) {
-        let timeout = lags ? 4 * usualElectionTimeout : usualElectionTimeout
-        guard timeout != options.electionTimeout else { return }
-        options.electionTimeout = timeout
-        drawElectionTimeout()
-        if lags { electionDeadline = electionDeadline.map { max($0, now + electionTimeout) } }
-    }
-
     /// Learners only wait to notice that the leader is gone.
     mutating func armElection(_ now: UInt64) { electionDeadline = now + electionTimeout }
 

@@ -31,9 +31,9 @@ package import NIOCore
 package struct RaftGroup: Sendable {
     package let id: PartitionID
     package let me: RaftPeer
-    package internal(set) var options: RaftOptions
-    /// The configured `options.electionTimeout`, which is longer while the cluster lags.
-    let usualElectionTimeout: UInt64
+    package let options: RaftOptions
+    /// This node and most others run only for moments.
+    var clusterLags = false
 
     package internal(set) var role = Role.follower
     package internal(set) var leader: RaftPeer?
@@ -155,7 +155,6 @@ package struct RaftGroup: Sendable {
         self.id = id
         self.me = me
         self.options = options
-        usualElectionTimeout = options.electionTimeout
         log = RaftLog(restored)
         // A repair may have brought a base from a later term, in which this peer has not voted.
         hardState =
@@ -196,7 +195,7 @@ package struct RaftGroup: Sendable {
         case .fitness(let isFit): setFitness(isFit, now, &actions)
         case .peersUnfit(let nodes): setUnfit(nodes, now, &actions)
         case .history(let history, let peer): compare(history, of: peer, now, &actions)
-        case .clusterLags(let lags): setClusterLags(lags, now)
+        case .clusterLags(let lags): clusterLags = lags
         case .stepDown: if role == .leader { becomeFollower(term: term, leader: nil, now, &actions) }
         }
         finish(now, &actions)
