@@ -27,14 +27,17 @@ async function exportOf(cluster) {
   const text = await cluster.run('export', '--passwords', '--files', 'files', '--rate', '100')
   const messages = {}
   const absences = {}
+  /** The conversations that somebody has left or blocked. */
+  const cutOff = new Set()
   for (const record of text.trim().split('\n').map(line => JSON.parse(line))) {
     if (record.record === 'conversation') messages[record.id] = []
     if (record.record === 'message') messages[record.conversation_id].push(record)
+    if (record.blocked_after || record.memberships?.at(-1)?.through) cutOff.add(record.conversation_id)
     if (record.memberships?.length > 1) {
       absences[record.conversation_id] = (absences[record.conversation_id] ?? 0) + record.memberships.length - 1
     }
   }
-  return { text, messages, absences }
+  return { text, messages, absences, cutOff }
 }
 
 /** An import leaves out deleted messages, except for the roots of threads. */
@@ -92,6 +95,11 @@ function followsFromLostAbsence({ path, value, other }, original, imported) {
   return isLessRead && Object.keys(original.absences).some(isLost)
 }
 
+/** Whether a vote, reaction or pin is missing, because an import dates it after somebody has left or blocked. */
+function isLateMarking({ path }, { cutOff }) {
+  return /\.(poll|reactions|pinned|isPinned|my_votes)\b/.test(path) && [...cutOff].some(id => path.includes(id))
+}
+
 /** Two read marks of a thread say the same if both have passed its last reply. */
 function areBothAtEnd({ path, value, other }, messages) {
   const [, id, root] = /threads\.(\S+) (\d+)\.(?:summary\.)?readSeq$/.exec(path) ?? []
@@ -113,7 +121,7 @@ export async function compareWithImport(cluster, each) {
         .map(([snapshot, { messages }]) => comparable(withoutLeftGroups(snapshot), messages))
       const found = snapshotDifferences(twin.sdk, one, other).filter(each =>
         !followsFromLoss(each, original.messages, before) && !followsFromLostAbsence(each, original, imported) &&
-        !areBothAtEnd(each, original.messages))
+        !isLateMarking(each, original) && !areBothAtEnd(each, original.messages))
       return sentencesOf(found, 'before the export').map(text => `${twin.label}, after an import: ${text}`)
     }
     await each(trial => trial.compareElsewhere(copy.url(0), differences))
