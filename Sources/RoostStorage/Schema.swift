@@ -58,7 +58,7 @@ enum Schema {
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
-        migrator.registerMigration("1.5") { db in try db.execute(sql: owedTouches) }
+        migrator.registerMigration("1.5") { db in try db.execute(sql: owedTouches + teamRemovals) }
         return migrator
     }
 
@@ -259,6 +259,12 @@ enum Schema {
         CREATE TABLE owed_touches (
             partition INTEGER NOT NULL, user BLOB NOT NULL, cause INTEGER NOT NULL, entry INTEGER NOT NULL,
             crc INTEGER NOT NULL, PRIMARY KEY (partition, user, cause)) WITHOUT ROWID;
+        """
+
+    private static let teamRemovals: String = """
+        CREATE TABLE team_removals (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, removal BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, user)) WITHOUT ROWID;
         """
 
     private static let scheduledMessages: String = """

@@ -24,9 +24,11 @@ import Testing
 
     @Test func firstCallsMayRaceWhileTheLeaderChanges() async throws {
         let user = try #require(UsernameRules.userID(of: "shop:42"))
-        try await shop.node.ensureAccount(user, username: "shop:42", name: nil)
+        try await shop.node.ensureAccount(user, username: "shop:42", profile: UserProfile(), isGuest: false)
         shop.node.state.withLockedValue { $0.onPropose = { _ in .rejected(.unavailable) } }
-        #expect(try await shop.node.ensureAccount(user, username: "shop:42", name: nil) == false)
+        #expect(
+            try await shop.node.ensureAccount(user, username: "shop:42", profile: UserProfile(), isGuest: false)
+                == false)
         try await shop.run { server throws in #expect(try await server.me(shop.token(["sub": 43])).status == 503) }
     }
 

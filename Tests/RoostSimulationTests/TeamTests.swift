@@ -38,5 +38,10 @@ import Testing
             TeamWatch.History(uses: ["a code": 1], deletionByGuest: .rejected(.notAllowed), readable: 0).breaches
                 .isEmpty)
         #expect(TeamWatch.History(uses: ["a code": 2], deletionByGuest: .done, readable: 1).breaches.count == 3)
+        #expect(RemovalWatch.Outcome().breaches.isEmpty)
+        let doctored = RemovalWatch.Outcome(
+            leaverHoldsSomething: true, hasColleagueInherited: false, hasAdminInherited: true, notesOfRevokedHook: 2,
+            messagesOfColleague: 1)
+        #expect(doctored.breaches.count == 5)
     }
 }

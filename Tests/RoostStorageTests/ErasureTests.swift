@@ -26,7 +26,7 @@ import Testing
         // The row of a call names two devices, but is deleted half a minute after the call.
         "messages_above_marks", "choice_times", "frozen_totals", "voice_calls",
         "thread_follows", "thread_replies", "thread_sightings", "votes", "replaced_changes",
-        "identity_links", "incoming_hooks", "teams", "group_erasures", "owed_touches",
+        "identity_links", "incoming_hooks", "teams", "group_erasures", "owed_touches", "team_removals",
     ]
 
     private let store: SQLiteStore

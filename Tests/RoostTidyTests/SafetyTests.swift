@@ -9,6 +9,18 @@ import Testing
         #expect(writers.map(\.path) == ["Sources/RoostChat/Delivery/News/NewsJournal.swift"])
     }
 
+    /// `createAccount` must be told whether it makes a guest. An import and a salvage take that from what they read.
+    @Test func accountsAreCreatedInOnePlace() throws {
+        let others = try SourceTree.sources.filter { !$0.path.hasPrefix("Sources/RoostSimulation") }.filter {
+            let text = try SourceTree.text($0.path)
+            return text.contains(#/[^.\w]AccountRecord\(/#) && !text.contains("createAccount(")
+        }
+        #expect(
+            others.map(\.path).sorted() == [
+                "Sources/RoostOperations/Export/ExportLines.swift", "Sources/RoostStorage/Salvage/LostRows.swift",
+            ])
+    }
+
     private func report(_ pattern: String, _ rule: String, in files: [SourceFile], except allowed: [Allowed] = [])
         throws
     {

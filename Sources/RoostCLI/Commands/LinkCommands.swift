@@ -54,10 +54,14 @@ struct ReadmitUser: AsyncParsableCommand {
 
     @Option(help: ArgumentHelp("Who they are at the provider, such as acme:una.", valueName: "issuer:subject"))
     var username: String
+    @Flag(inversion: .prefixedNo, help: "Whether they come back as a guest. By default they are what they were.")
+    var guest: Bool?
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        let answer = try await options.with { try await $0.post("/admin/readmissions", ["username": username]) }
+        var body: [String: JSONValue] = ["username": .string(username)]
+        body["guest"] = guest.map(JSONValue.bool)
+        let answer = try await options.with { try await $0.post("/admin/readmissions", encoding: body) }
         options.show(answer, ["\(username) now signs in to the new account \(answer["username"]?.stringValue ?? "?")"])
     }
 }

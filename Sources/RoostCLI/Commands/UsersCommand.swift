@@ -9,7 +9,8 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, MarkBot.self, ResetPassword.self, MakeResetLink.self, ResetSecondFactor.self,
+            EnableUser.self, RemoveUser.self, MarkBot.self, ResetPassword.self, MakeResetLink.self,
+            ResetSecondFactor.self,
             DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
             ListAgentTokens.self, RevokeAgentToken.self,
         ])
@@ -43,16 +44,29 @@ private struct CreateUser: AsyncParsableCommand {
     var password: String?
     @Option(help: "user or admin.")
     var role = "user"
+    @Flag(help: "Make a guest, who sees only the groups that they are added to.")
+    var guest: Bool = false
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
         guard role == "user" || role == "admin" else { throw Failure("--role: must be user or admin", .usage) }
+        guard !guest || role == "user" else {
+            throw Failure("--guest: nobody can be both an admin and a guest", .usage)
+        }
         let password = try AccountOptions.password(given: password)
         try await options.with { client in
-            let answer = try await client.post(
-                "/admin/users", ["username": username, "password": password, "role": role])
+            let body: [String: JSONValue] = [
+                "username": .string(username), "password": .string(password), "role": .string(role),
+                "guest": .bool(guest),
+            ]
+            let answer = try await client.post("/admin/users", encoding: body)
             let id = answer["user_id"]?.stringValue ?? "?"
-            options.show(answer, ["created \(username), role \(role), user id \(id)"])
+            guard !guest || answer["guest"] == .bool(true) else {
+                throw Failure(
+                    "this node is too old to make guests, and has made \(username) a member: make them a guest in the chat"
+                )
+            }
+            options.show(answer, ["created \(username), role \(guest ? "guest" : role), user id \(id)"])
         }
     }
 }
@@ -63,7 +77,7 @@ private func accountRow(_ user: JSONValue) -> [String] {
     let roles: [String] = [user["role"]?.stringValue ?? "-"] + ["bot", "guest"].filter { user[$0] == .bool(true) }
     return [
         user["username"]?.stringValue ?? "?", roles.joined(separator: ", "),
-        ["deleted", "revoked", "disabled"].first { user[$0] == .bool(true) } ?? "active",
+        ["deleted", "revoked", "removed", "disabled"].first { user[$0] == .bool(true) } ?? "active",
         user["user_id"]?.stringValue ?? "?",
     ]
 }

@@ -29,7 +29,8 @@ extension Feature {
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
 package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, GroupStore,
-    PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, RevisionStore, TallyStore, ThreadStore
+    OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, RevisionStore,
+    TallyStore, ThreadStore
 {}
 
 package enum Features {
@@ -41,7 +42,7 @@ package enum Features {
         ThreadsFeature.self, PollsFeature.self, PreviewsFeature.self, VoiceCallsFeature.self, ChangesFeature.self,
         RevisionsFeature.self, SignOnFeature.self, QuietFeature.self, IncomingHooksFeature.self, ButtonsFeature.self,
         AgentsFeature.self, AboveMarkFeature.self, TeamsFeature.self, SecurityFeature.self, DeletionFeature.self,
-        NotificationsFeature.self, ScheduledFeature.self, NewsFeature.self,
+        NotificationsFeature.self, ScheduledFeature.self, NewsFeature.self, RemovalFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }

@@ -42,10 +42,10 @@ struct IncomingHookRoutes: FeaturePart {
         let username = IncomingHook.username(of: code.id)
         guard let bot = UsernameRules.userID(of: username) else { throw Problem(Rejection.invalid) }
         let hook = IncomingHook(in: conversation, id: code.id, user: bot, creator: user, createdAt: node.wall())
-        try await node.apply(
+        try await node.createAccount(
             AccountRecord(
                 user: bot, username: username, passwordHash: "", role: .user, reachability: .nobody,
-                profile: UserProfile(name: name, isBot: true), createdAt: hook.createdAt))
+                profile: UserProfile(name: name, isBot: true), createdAt: hook.createdAt), isGuest: false)
         try await node.apply(hook)
         return .object {
             $0.fields(of: hook, named: name, by: creator)

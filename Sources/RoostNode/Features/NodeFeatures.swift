@@ -53,6 +53,7 @@ struct NodeFeatures {
             Assignment(FootprintDuty()),
             Assignment(ReconciliationDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(ScheduleDuty(seed: seeds.next())),
+            Assignment(RemovalDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
         ]
     }
 }

@@ -42,6 +42,7 @@ struct UserLine: ExportLine, Equatable {
     var blocked: [String]?
     var agentTokens: [AgentTokenItem]?
     var guest: Bool?
+    var removed: Bool?
     var wasAdmin: Bool?
     var invitesEndedAt: Double?
     var totp: FactorItem?
@@ -52,7 +53,7 @@ struct UserLine: ExportLine, Equatable {
         (name, avatar, deleted) = (account.profile.name, account.profile.avatar, account.isDeleted)
         about = account.profile.about
         if account.profile.isBot { bot = true }
-        if account.isGuest { guest = true }
+        if account.isGuest || account.signOn.wasGuest { guest = true }
     }
 
     init(_ account: AccountRecord, withPassword: Bool) {
@@ -65,6 +66,7 @@ struct UserLine: ExportLine, Equatable {
         replaced = account.signOn.isReplaced ? true : nil
         (status, quietUntil, quietHours) = (account.profile.status, account.quiet.until, account.quiet.hours)
         if account.quiet.level != .all { notify = account.quiet.level.name }
+        if account.isRemoved { removed = true }
         if account.security.wasAdmin { wasAdmin = true }
         invitesEndedAt = account.security.invitesEndedAt.map(Self.seconds)
         if withPassword {
@@ -115,7 +117,18 @@ struct UserLine: ExportLine, Equatable {
         account.agentTokens = try (agentTokens ?? []).map { try $0.token() }
         try require(account.agentTokens.count <= AgentToken.maxOfUser, "agent_tokens is too long")
         try require(guest != true || account.role == .user, "role must be user for a guest")
-        (account.security.isGuest, account.security.wasAdmin) = (guest == true, wasAdmin == true)
+        if account.isDeleted {
+            // A deleted account has no security settings, or the index of accounts to erase would miss it.
+            account.signOn.wasGuest = guest == true
+            return account
+        }
+        account.security.isGuest = guest == true
+        account.security.wasAdmin = wasAdmin == true
+        if removed == true {
+            try require(account.disabled, "disabled must be true for a removed user")
+            account.security.removal = Removal(of: user, by: nil, keepsHooks: true)
+            account.security.removal?.isFinished = true
+        }
         account.security.invitesEndedAt = try invitesEndedAt.map { try pastTime($0, "invites_ended_at") }
         account.security.factor = try totp?.factor()
         return account

@@ -22,7 +22,9 @@ struct AccessRoutes: FeaturePart {
             return .json { $0.value(listing) }
         }
         table.post("/api/conversations/:id/join", .user) {
-            try await node.join(JoinCommand($0.id("id"), as: $0.caller().user))
+            let command = try JoinCommand($0.id("id"), as: $0.caller().user)
+            try await node.join(command)
+            return try await node.answer(command.conversation, for: command.user)
         }
         table.get("/api/conversations/:id/restrictions", .user) { try await restrictions($0, $0.caller().user) }
     }
@@ -64,20 +66,6 @@ struct AccessRoutes: FeaturePart {
             }
             $0.field("next_cursor", page.count == Int(limit) ? page.last?.user : nil)
         }
-    }
-}
-
-extension NodeService {
-    /// Answers with the conversation.
-    func join(_ command: JoinCommand) async throws -> Response {
-        try await apply(
-            command,
-            explaining: [
-                .banned: Problem(.forbidden, "not_allowed", "you are banned from this conversation"),
-                .limitExceeded: .limitExceeded(
-                    "the conversation is full (limits.max_members), or you have joined it 128 times"),
-            ])
-        return try await answer(command.conversation, for: command.user)
     }
 }
 

@@ -20,7 +20,7 @@ struct InviteCodeRoutes: FeaturePart {
         table.post("/api/invites/:code/join", .user) { request in
             let user = try request.caller().user
             return try await services.trying(code: request.code, by: user, from: request.address) {
-                try await join($0, as: user)
+                try await node.answer(InviteFollower($0, for: user, at: node).follow(), for: user)
             }
         }
     }
@@ -38,25 +38,5 @@ struct InviteCodeRoutes: FeaturePart {
             if invite.grant == .guest { $0.field("guest", true) }
             if invite.grant == .admin { $0.field("setup", true) }
         }
-    }
-
-    private func join(_ code: InviteCode, as user: UserID) async throws -> Response {
-        if let conversation = code.conversation {
-            try await node.backedInvite(code.id, to: conversation)
-            return try await node.join(JoinCommand(conversation, as: user, by: code.id))
-        }
-        // A team's link also works for colleagues who have an account already.
-        let invite = try await SignUpInvite(code.id, for: user, at: node)
-        guard invite.grant == nil, let groups = invite.listings?.map(\.id), let first = groups.first else {
-            throw Problem(.notFound, "unknown_invite", "this invite only creates an account, and you have one already")
-        }
-        let own = try await node.byPartition(groups, of: \.uuid) { [node] in
-            try await node.ask(ConversationsRead($0, for: user), of: $1)
-        }
-        if own.count < groups.count {
-            try await node.apply(UseSignUpInviteCommand(invite.id, for: user))
-            for group in groups { try await node.apply(AdmitNewcomerCommand(user, to: group)) }
-        }
-        return try await node.answer(first, for: user)
     }
 }

@@ -63,9 +63,14 @@ struct AccountRoutes: FeaturePart {
                 try await SignUpInvite($0.id, for: user, at: node)
             }
         } else {
-            invite = try await SignUpInvite.intoGroups(in: request, for: user, at: node)
+            invite = try await SignUpInvite.offered(in: request, for: user, isRequired: false, at: node)
         }
         let role = credentials.role ?? .user
+        let isGuest = invite?.grant == .guest
+        if isGuest, role != .user { throw Problem.invalid("role: this link makes a guest, who cannot be an admin") }
+        if !isGuest, (try? request.json().optional("guest")) == true {
+            throw Problem.invalid("guest: only a link for guests makes one")
+        }
         if role != .user {
             guard let token = request.bearerToken else { throw Problem.forbidden("only an admin can create admins") }
             let caller = try await services.tokens.verify(token)
@@ -79,10 +84,15 @@ struct AccountRoutes: FeaturePart {
                 ])
         }
         let account = try await services.accounts.create(
-            username: credentials.username, password: credentials.password, role: role, from: request.address,
-            invite: invite)
+            username: credentials.username, password: credentials.password, role: role, isGuest: isGuest,
+            from: request.address, invite: invite)
         services.audit.record(.registered, of: account, from: request.address, what: invite.map { "invite=\($0.id)" })
+        var refusal: Problem?
+        if let code = request.offeredInvite, code.conversation != nil {
+            refusal = await InviteFollower.refusal(ofFollowing: code, as: account, at: node)
+        }
         return .object {
+            $0.inviteRefusal(refusal)
             $0.field("message", "user \(account.username) is registered")
             $0.field("user_id", account.user.description)
             $0.field("created_at", Timestamps.rfc3339(account.createdAt))
@@ -113,7 +123,7 @@ struct AccountRoutes: FeaturePart {
         guard role == .user || account.role == .admin else {
             throw Problem.forbidden("the account does not have this role")
         }
-        try await services.requireCode(of: account, in: request)
+        try await services.requireCode(of: account, in: request, afterPassword: true)
         let issued = try await services.tokenAfterPassword(of: account, role: role, device: device)
         services.audit.record(.login, of: account, from: request.address)
         return .json { $0.token(issued, of: account.user) }
@@ -128,11 +138,8 @@ struct AccountRoutes: FeaturePart {
 }
 
 extension JSONText {
-    mutating func token(_ issued: TokenAuthority.Issued, of user: UserID, username: String? = nil) {
-        object {
-            $0.fields(of: issued, for: user)
-            $0.field("username", ifPresent: username)
-        }
+    mutating func token(_ issued: TokenAuthority.Issued, of user: UserID) {
+        object { $0.fields(of: issued, for: user) }
     }
 
     mutating func fields(of issued: TokenAuthority.Issued, for user: UserID) {

@@ -83,15 +83,13 @@ struct AdminUserRoutes: FeaturePart {
 
     private func create(_ request: Request) async throws -> Response {
         let credentials = try AccountRoutes.Credentials(request.json())
-        request.audit.set("username=\(credentials.username) role=\(credentials.role ?? .user)")
+        let role = credentials.role ?? .user
         let isBot: Bool = try request.json().optional("bot") ?? false
-        var account = try await services.accounts.create(
-            username: credentials.username, password: credentials.password,
-            role: credentials.role ?? .user, from: request.address, byOperator: true, isBot: isBot)
-        if isBot {
-            try await node.changeAccount(of: account.user, .profile(ProfileChange(isBot: true)))
-            account.profile.isBot = true
-        }
+        let isGuest: Bool = try request.json().optional("guest") ?? false
+        request.audit.set("username=\(credentials.username) role=\(role)" + (isGuest ? " guest=true" : ""))
+        let account = try await services.accounts.create(
+            username: credentials.username, password: credentials.password, role: role, isGuest: isGuest,
+            from: request.address, byOperator: true, isBot: isBot)
         return .object { $0.fields(of: account) }
     }
 
@@ -220,6 +218,7 @@ extension JSONText {
         field("disabled", account.disabled)
         field("deleted", account.isDeleted)
         if account.isGuest { field("guest", true) }
+        if account.isRemoved { field("removed", true) }
         if account.security.factor != nil { field("totp", true) }
         field("linked_to", ifPresent: account.signOn.linkedTo)
         field("created_at", Timestamps.rfc3339(account.createdAt))

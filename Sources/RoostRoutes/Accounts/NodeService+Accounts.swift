@@ -29,5 +29,4 @@ extension NodeService {
 
 extension Problem {
     static let lastAdmin = Problem(.conflict, "last_admin", "the team needs an admin: make somebody else one first")
-    static let guestAsAdmin = Problem.conflict("role: nobody can be both an admin and a guest")
 }

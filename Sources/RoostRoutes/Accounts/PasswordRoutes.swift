@@ -54,12 +54,11 @@ struct PasswordRoutes: FeaturePart {
         let caller = try request.caller()
         let body = try request.json(mayBeEmpty: true)
         let cleanup: AccountCleanup = try request.accountCleanup()
-        if let password: String = try body.optional("password") {
-            _ = try await services.account(confirmedBy: password, as: "password", request)
-        }
+        let password: String? = try body.optional("password")
+        if let password { _ = try await services.account(confirmedBy: password, as: "password", request) }
         let account = try await services.gate.confirm(caller)
         if account.role == .admin, try await node.team() != nil { try await node.requireAdmin(besides: account.user) }
-        try await services.requireCode(of: account, in: request)
+        try await services.requireCode(of: account, in: request, afterPassword: password != nil)
         defer { services.gate.forget(caller.user) }
         try await node.changeAccount(of: caller.user, .deleted(cleanup))
         services.audit.record(.accountDeleted, of: account, from: request.address)

@@ -35,7 +35,9 @@ struct ResetLinkRoutes: FeaturePart {
         guard !account.disabled else { throw Problem.conflict("the account is disabled: enable it first") }
         let code = InviteCode(to: ConversationID(user.uuid))
         let link = ResetLink(code.id, for: account, by: admin, at: node.wall())
-        try await node.apply(ChangeSecurityCommand(user, .addResetLink(link)))
+        let full = Problem.limitExceeded(
+            "this account has had \(ResetLink.maxShown) links in 30 days: an operator can run roost users reset-link")
+        try await node.apply(ChangeSecurityCommand(user, .addResetLink(link)), explaining: [.limitExceeded: full])
         await tell(user, ofLinkBy: admin)
         return .secret {
             $0.field("code", code.text)
@@ -43,9 +45,10 @@ struct ResetLinkRoutes: FeaturePart {
         }
     }
 
-    /// `GET /api/me` tells of the link in any case. This note is for the apps that do not show that.
+    /// `GET /api/me` tells of the link in any case. This note is for the apps that do not show that. It has the
+    /// admin's id but not their name, which erasing their account could not take out of a text.
     private func tell(_ user: UserID, ofLinkBy admin: AccountRecord?) async {
-        let text = "\(admin?.username ?? "An operator") has made a link to reset your password."
+        let text = "\(admin == nil ? "An operator" : "An admin") has made a link to reset your password."
         let meta = JSONText.object { $0.object("reset_link") { $0.field("creator_id", admin?.user) } }
         var note = ClientSend(
             id: nil, conversation: nil, type: "text", content: JSONText { $0.value(text) }.bytes,

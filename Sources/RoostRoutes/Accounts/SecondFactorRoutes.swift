@@ -32,7 +32,7 @@ struct SecondFactorRoutes: FeaturePart {
         try body.refuseFields(except: ["password", "code"])
         let account = try await services.account(confirmedBy: body.required("password"), as: "password", request)
         try await services.gate.confirm(request.caller())
-        try await services.requireCode(of: account, in: request)
+        try await services.requireCode(of: account, in: request, afterPassword: true)
         return account
     }
 
@@ -83,7 +83,8 @@ extension Services {
     private static let enrollingSeconds: Int = 900
 
     /// Uses up the request's `code`, if the account has a second factor.
-    func requireCode(of account: AccountRecord, in request: Request) async throws {
+    /// - Parameter afterPassword: whether the request has the right password. Only then can a wrong code delay a login.
+    func requireCode(of account: AccountRecord, in request: Request, afterPassword: Bool) async throws {
         guard let factor = account.security.factor else { return }
         guard let typed: String = try request.json(mayBeEmpty: true).optional("code"), !typed.isEmpty else {
             throw Problem(
@@ -91,14 +92,16 @@ extension Services {
         }
         let code = OneTimeCode(typed)
         let step = code.step(with: factor.secret, at: node.wall())
-        switch await node.propose(Command(UseCodeCommand(of: account.user, step: step ?? 0, hash: code.hash))) {
+        let use = UseCodeCommand(of: account.user, step: step ?? 0, hash: code.hash)
+        let command = afterPassword ? Command(use) : Command(UseCodeAloneCommand(use))
+        switch await node.propose(command) {
         case .done: if step == nil { audit.record(.recoveryCodeUsed, of: account, from: request.address) }
         case .tooSoon(let milliseconds):
             throw Problem.rateLimited("too many wrong codes: wait, and try again", UInt64(milliseconds) * 1_000_000)
         case .rejected(.unknownKey):
             audit.record(.codeFailed, of: account, from: request.address)
             throw Problem.wrongCode
-        default: throw Problem(Rejection.unavailable)
+        default: throw await node.problem(.unavailable, needing: command.oldestVersion)
         }
     }
 

@@ -40,6 +40,9 @@ struct ServerUserRoutes: FeaturePart {
         var profile = try body.profileChange()
         profile.isBot = try body.optional("bot")
         let disabled: Bool? = try body.optional("disabled")
+        let isGuest: Bool? = try body.optional("guest")
+        if isGuest == true, former?.role == .admin { throw Problem.guestAsAdmin }
+        if let isGuest, isGuest != (former?.isGuest ?? false) { request.audit.set("guest=\(isGuest)") }
         let username = try former?.username ?? newUsername(request)
         var changes: [AccountChange] = []
         let shown = former?.profile ?? UserProfile(name: profile.name ?? nil)
@@ -65,11 +68,16 @@ struct ServerUserRoutes: FeaturePart {
         }
 
         defer { services.gate.forget(user) }
-        if former == nil,
-            try await !node.ensureAccount(user, username: username, name: shown.name, isBot: profile.isBot == true)
-        {
-            // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
-            return try await upsert(request)
+        if let former {
+            if isGuest == true { try await services.makeGuest(former, by: nil) }
+            if isGuest == false { try await services.makeMember(former) }
+        } else {
+            let first = UserProfile(name: shown.name, isBot: profile.isBot == true)
+            guard try await node.ensureAccount(user, username: username, profile: first, isGuest: isGuest == true)
+            else {
+                // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
+                return try await upsert(request)
+            }
         }
         try await node.changing(avatar: profile.avatar, of: .user(user), by: user) {
             for change in changes { try await node.changeAccount(of: user, change) }

@@ -23,7 +23,9 @@ struct LinkRoutes: FeaturePart {
             try await unlink(node.livingAccount(request.user("id")))
             return .object { $0.field("status", "unlinked") }
         }
-        table.post("/admin/readmissions", .admin) { try await readmit(identity("username", in: $0)) }
+        table.post("/admin/readmissions", .admin) {
+            try await readmit(identity("username", in: $0), isGuest: $0.json().optional("guest"))
+        }
     }
 
     private typealias Identity = (name: String, id: UserID)
@@ -42,6 +44,9 @@ struct LinkRoutes: FeaturePart {
 
     private func link(_ user: UserID, to identity: Identity) async throws -> Response {
         let account: AccountRecord = try await node.livingAccount(user)
+        guard !account.isRemoved else {
+            throw Problem.conflict("\(account.username) was removed from the team: enable the account first")
+        }
         let other: AccountRecord? = try await node.account(behind: identity.id).flatMap {
             $0.user == user || $0.isDeleted ? nil : $0
         }
@@ -90,7 +95,8 @@ struct LinkRoutes: FeaturePart {
             throw Problem(.conflict, "conflict", "\(account.username) is not linked")
         }
         // Somebody whom an operator has disabled meanwhile stays out.
-        if !account.disabled, try await node.ask(AccountRead(identity))?.signOn.isReplaced == true {
+        if !account.disabled, let own = try await node.ask(AccountRead(identity)), own.signOn.isReplaced, !own.isRemoved
+        {
             try await node.changeAccount(of: identity, .disabled(false))
         }
         try await node.apply(RevokeTokensCommand(user: account.user, .all))
@@ -99,7 +105,8 @@ struct LinkRoutes: FeaturePart {
     }
 
     /// A deleted account never comes back, so the person gets a new one.
-    private func readmit(_ identity: Identity) async throws -> Response {
+    /// - Parameter isGuest: nil makes them what they were.
+    private func readmit(_ identity: Identity, isGuest: Bool?) async throws -> Response {
         guard let former = try await node.account(behind: identity.id) else { throw Problem(.unknownUser) }
         guard former.isDeleted else {
             throw Problem(.conflict, "conflict", "\(identity.name) has an account; if it is disabled, enable it")
@@ -111,9 +118,9 @@ struct LinkRoutes: FeaturePart {
             var account = AccountRecord(
                 user: user, username: name, passwordHash: "", role: .user, createdAt: node.wall())
             account.signOn.linkedTo = identity.name
-            let signUp = try await SignUp(account, at: node)
-            try await node.apply(signUp.account)
-            await signUp.joinGroups(at: node)
+            guard try await node.createAccount(account, isGuest: isGuest ?? former.signOn.wasGuest) != nil else {
+                throw Problem.conflict("\(identity.name) is being readmitted by another request")
+            }
             return try await link(user, to: identity)
         }
         throw Problem.limitExceeded("no further name can be made for \(identity.name): create an account, and link it")

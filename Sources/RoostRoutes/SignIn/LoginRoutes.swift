@@ -33,9 +33,11 @@ struct LoginRoutes: FeaturePart {
             account = try await node.account(behind: lower)
             if account != nil { identity.username = identity.username.lowercased() }
         }
-        if account == nil {
-            let invite: SignUpInvite? = try await SignUpInvite.intoGroups(in: request, for: user, at: node)
-            try await node.ensureAccount(user, username: identity.username, name: identity.name, invite: invite)
+        let isNewcomer = account == nil
+        if isNewcomer {
+            let isRequired = try await node.team()?.signOnNeedsInvite == true
+            let invite = try await SignUpInvite.offered(in: request, for: user, isRequired: isRequired, at: node)
+            try await node.createAccount(user, for: identity, invite: invite)
             account = try await node.ask(AccountRead(user))
         }
         guard let account, !account.disabled else {
@@ -47,7 +49,15 @@ struct LoginRoutes: FeaturePart {
             to: account, role: .user, device: device, isRenewable: false,
             lifetimeSeconds: outcome.issuer.login?.lifetimeSeconds)
         services.audit.record(.login, of: account, from: request.address, what: "issuer=\(outcome.issuer.name)")
-        return .json { $0.token(issued, of: account.user, username: account.username) }
+        var refusal: Problem?
+        if let code = request.offeredInvite, !isNewcomer || code.conversation != nil {
+            refusal = await InviteFollower.refusal(ofFollowing: code, as: account, at: node)
+        }
+        return .object {
+            $0.fields(of: issued, for: account.user)
+            $0.field("username", account.username)
+            $0.inviteRefusal(refusal)
+        }
     }
 
     private func signInOperator(_ request: Request) async throws -> Response {

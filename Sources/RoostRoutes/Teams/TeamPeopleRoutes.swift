@@ -15,7 +15,8 @@ struct TeamPeopleRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/api/team/people", .user, .plain, services.forTeam { request, _ in try await list(request) })
-        table.put("/api/team/people/:user", .user, .plain, services.forTeam { request, _ in try await change(request) })
+        table.put(
+            "/api/team/people/:user", .user, .plain, services.forTeam { try await change($0, by: $1.account.user) })
         table.get("/api/conversations/:id/guests", .userOrGuest) { try await guests(in: $0.id("id"), $0) }
     }
 
@@ -30,66 +31,39 @@ struct TeamPeopleRoutes: FeaturePart {
     }
 
     /// It can be repeated after a failure.
-    private func change(_ request: Request) async throws -> Response {
+    private func change(_ request: Request, by admin: UserID) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["role", "guest", "disabled"])
+        try body.refuseFields(except: ["role", "guest", "disabled", "leave_default_groups"])
         let role: AccountRole? = try body.optional("role")
-        let (isGuest, isDisabled): (Bool?, Bool?) = try (body.optional("guest"), body.optional("disabled"))
+        let isGuest: Bool? = try body.optional("guest")
+        let isDisabled: Bool? = try body.optional("disabled")
+        let leavesDefaults: Bool = try body.optional("leave_default_groups") ?? false
+        guard !leavesDefaults || isGuest == true else {
+            throw Problem.invalid("leave_default_groups goes only with guest: true")
+        }
         let asked = [
             role.map { "role=\($0.name)" }, isGuest.map { "guest=\($0)" }, isDisabled.map { "disabled=\($0)" },
+            leavesDefaults ? "leave_default_groups=true" : nil,
         ].compactMap(\.self)
         guard !asked.isEmpty else { throw Problem.invalid("give role, guest or disabled") }
         request.audit.set(asked.joined(separator: " "))
         let former = try await node.livingAccount(request.user("user"))
+        let user = former.user
         if role ?? former.role == .admin, isGuest ?? former.isGuest { throw Problem.guestAsAdmin }
-        defer { services.gate.forget(former.user) }
-        if isGuest == false, former.isGuest { try await setGuest(false, former.user) }
-        if former.role == .admin, !former.disabled, role == .user || isDisabled == true {
-            try await depose(former.user, role, isDisabled)
+        defer { services.gate.forget(user) }
+        if isGuest == false { try await services.makeMember(former) }
+        if former.isActiveAdmin, role == .user || isDisabled == true {
+            try await services.depose(user, demoting: role == .user, disabling: isDisabled == true)
         } else {
-            try await set(role, isDisabled, of: former.user)
+            if let role { try await node.apply(SetRoleCommand(user, role), explaining: [.conflict: .guestAsAdmin]) }
+            if isDisabled == true { try await node.changeAccount(of: user, .disabled(true)) }
         }
-        if isGuest == true { try await setGuest(true, former.user) }
-        let changed = try await node.livingAccount(former.user)
-        if former.isGuest, !changed.isGuest {
-            try await SignUp(changed, isBot: changed.profile.isBot, at: node).joinGroups(at: node)
-        }
-        return .object { $0.teamFields(of: changed, at: node.wall()) }
-    }
-
-    /// Two admins may step down at once, in different partitions. So this looks again afterwards, and undoes the change if
-    /// nobody is left.
-    private func depose(_ admin: UserID, _ role: AccountRole?, _ isDisabled: Bool?) async throws {
-        try await node.requireAdmin(besides: admin)
-        try await set(role, isDisabled, of: admin)
-        do {
-            try await node.requireAdmin(besides: admin)
-        } catch let problem as Problem where problem == .lastAdmin {
-            try await set(.admin, false, of: admin)
-            throw problem
-        }
-    }
-
-    private func set(_ role: AccountRole?, _ isDisabled: Bool?, of user: UserID) async throws {
-        if let role { try await node.apply(SetRoleCommand(user, role), explaining: [.conflict: .guestAsAdmin]) }
-        if let isDisabled { try await node.changeAccount(of: user, .disabled(isDisabled)) }
         if isDisabled == true { await node.revokeSessions(of: user) }
-    }
-
-    private func setGuest(_ isGuest: Bool, _ user: UserID) async throws {
-        try await node.apply(ChangeSecurityCommand(user, .guest(isGuest)), explaining: [.conflict: .guestAsAdmin])
-        await node.touchConversations(of: user, cause: .profile)
-        // Until then, another node could still let a new guest create a group.
-        try await services.gate.outwait()
-        guard isGuest else { return }
-        _ = try await concurrently(node.groups(of: user).filter { $0.role != .member }) { [node] group in
-            // Whoever would inherit if they left does so now.
-            var change = ChangeMembersCommand(conversation: group.id, actor: user, users: [user], action: .remove)
-            var unfit = try await node.ask(UnfitHeirsRead(after: change))
-            unfit.guests.append(user)
-            change.action = .demote
-            try await node.apply(change.passingOver(unfit))
-        }
+        if isGuest == true { try await services.makeGuest(former, by: admin, leavingDefaultGroups: leavesDefaults) }
+        // Enabling comes last, because it gives a removed person the default groups unless they are a guest.
+        if isDisabled == false { try await node.changeAccount(of: user, .disabled(false)) }
+        let changed = try await node.livingAccount(user)
+        return .object { $0.teamFields(of: changed, at: node.wall()) }
     }
 
     /// Lets a client that knows only some members of a large group say that it has guests.
@@ -113,6 +87,7 @@ extension JSONText {
         // A person has these two fields only while they are true.
         if !account.isGuest { field("guest", false) }
         if !account.disabled { field("disabled", false) }
+        if account.isRemoved { field("removed", true) }
         field("role", account.role.name)
         field("totp", account.security.factor != nil)
         field("has_password", !account.passwordHash.isEmpty)

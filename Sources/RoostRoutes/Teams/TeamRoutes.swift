@@ -7,7 +7,9 @@ internal import RoostProtocol
 package import RoostServer
 
 extension ServerFeature {
-    package static let teams = ServerFeature(parts: [TeamRoutes.self, TeamPeopleRoutes.self])
+    package static let teams = ServerFeature(parts: [
+        TeamRoutes.self, TeamPeopleRoutes.self, RemovalRoutes.self, OwnerlessRoutes.self,
+    ])
 }
 
 /// An operator sets the team up, and its admins change its settings.
@@ -73,15 +75,23 @@ struct TeamRoutes: FeaturePart {
     }
 
     private func show(_ team: Team) async throws -> Response {
-        let groups = try await node.defaultGroups(of: team)
+        let groups = try await node.defaultGroups(of: team).map(\.id)
+        let lapsed = try await concurrently(team.defaultGroups.filter { !groups.contains($0.id) }) { [node] in
+            try await node.ask(ConversationRead($0.id, for: nil))
+        }
         return .object {
             $0.field("name", team.name)
             $0.field("logo", team.logo)
             $0.field("registration", node.isRegistrationOpen(with: team) ? "open" : "closed")
             if !node.configuration.auth.isRegistrationOpen { $0.field("registration_locked", true) }
             $0.field("members_invite", team.membersInvite)
-            $0.field("default_groups", groups.map(\.id))
+            $0.field("default_groups", groups)
+            $0.objects("lapsed_default_groups", lapsed.compactMap(\.self).filter { $0.memberCount > 0 }) {
+                $0.field("id", $1.id)
+                $0.field("name", $1.name)
+            }
             $0.field("require_totp", team.requiresFactor)
+            $0.field("sign_on_needs_invite", team.signOnNeedsInvite)
         }
     }
 
@@ -89,13 +99,20 @@ struct TeamRoutes: FeaturePart {
         let body = try request.json()
         // A client may send back the settings as it got them.
         try body.refuseFields(except: [
-            "name", "logo", "registration", "registration_locked", "members_invite", "default_groups", "require_totp",
+            "name", "logo", "registration", "registration_locked", "members_invite", "default_groups",
+            "lapsed_default_groups", "require_totp", "sign_on_needs_invite",
         ])
         var change = ChangeTeamCommand.nothing
         (change.name, change.logo, change.isRegistrationOpen) = try (name(in: body), logo(in: body), isOpen(in: body))
         (change.membersInvite, change.requiresFactor) = try (
             body.optional("members_invite"), body.optional("require_totp")
         )
+        // The value that it has already is left out, because a change must wait until all nodes are upgraded.
+        if let needsInvite: Bool = try body.optional("sign_on_needs_invite"),
+            needsInvite != caller.team.signOnNeedsInvite
+        {
+            change.signOnNeedsInvite = needsInvite
+        }
         if let written: [String] = try body.optional("default_groups") {
             let wanted: [ConversationID] = try ids(written, "default_groups", atMost: Invite.maxGroups)
             let working = try await node.defaultGroups(of: caller.team).filter { wanted.contains($0.id) }
@@ -148,6 +165,7 @@ extension ChangeTeamCommand {
         let parts: [String?] = [
             isRegistrationOpen.map { $0 ? "registration=open" : "registration=closed" },
             membersInvite.map { "members_invite=\($0)" }, requiresFactor.map { "require_totp=\($0)" },
+            signOnNeedsInvite.map { "sign_on_needs_invite=\($0)" },
             defaultGroups.map { "default_groups=" + $0.map(\.id.description).joined(separator: ",") },
             logo.map { _ in "logo" }, name.map { "name=\($0)" },
         ]

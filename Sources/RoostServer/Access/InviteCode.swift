@@ -66,6 +66,12 @@ extension Services {
 extension Request {
     package var code: Substring { parameters["code"] ?? "" }
 
+    /// The code in the body of a registration or a sign-on.
+    package var offeredInvite: InviteCode? {
+        let text: String? = try? json().optional("invite")
+        return text.flatMap { InviteCode($0) }
+    }
+
     /// The path for a log, which must not hold an invite's code.
     var loggedPath: String {
         guard !code.isEmpty else { return String(path) }

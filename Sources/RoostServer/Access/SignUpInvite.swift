@@ -31,17 +31,19 @@ package struct SignUpInvite: Sendable {
         (groups, listings) = (open.map(\.id), open)
     }
 
-    /// Where nobody needs one, an invite counts only if it leads into groups or grants something. Any other code is ignored.
-    package static func intoGroups(in request: Request, for user: UserID?, at node: any NodeService) async throws
-        -> SignUpInvite?
+    /// Returns the invite of a request that may also come without one. A wrong or ended code is ignored, unless it was made
+    /// for a guest or an admin.
+    /// - Parameter isRequired: whether the sign-up depends on it. Otherwise it counts only if it leads into groups or grants
+    ///   something.
+    package static func offered(in request: Request, for user: UserID?, isRequired: Bool, at node: any NodeService)
+        async throws -> SignUpInvite?
     {
-        let text: String? = try? request.json().optional("invite")
-        guard let code = text.flatMap({ InviteCode($0) }), code.conversation == nil else { return nil }
+        guard let code = request.offeredInvite, code.conversation == nil else { return nil }
         if code.hasGrant { return try await SignUpInvite(code.id, for: user, at: node) }
         do {
             var invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
-            invite.isRequired = false
-            return invite.groups.isEmpty ? nil : invite
+            invite.isRequired = isRequired
+            return invite.groups.isEmpty && !isRequired ? nil : invite
         } catch let problem as Problem where problem.status == .notFound {
             return nil
         }

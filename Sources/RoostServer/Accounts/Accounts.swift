@@ -22,8 +22,8 @@ package struct Accounts: Sendable {
     ///   - invite: is used up once nothing else stands in the way. The account joins its groups.
     /// - Throws: 400, 409 where the name is taken, 503.
     package func create(
-        username: String, password: String, role: AccountRole, from address: ClientAddress, byOperator: Bool = false,
-        invite: SignUpInvite? = nil, isBot: Bool = false
+        username: String, password: String, role: AccountRole, isGuest: Bool, from address: ClientAddress,
+        byOperator: Bool = false, invite: SignUpInvite? = nil, isBot: Bool = false
     ) async throws -> AccountRecord {
         guard let folded = UsernameRules.fold(username) else {
             throw Problem.invalid(
@@ -40,23 +40,11 @@ package struct Accounts: Sendable {
         let account = AccountRecord(
             user: user, username: UsernameRules.shown(username),
             passwordHash: try await passwords.hash(password, for: .init(address, user)), role: role,
-            createdAt: node.wall())
-        let signUp = try await SignUp(account, invite: invite, isBot: isBot, at: node)
-        let stored: AccountRecord = try await store(signUp.account)
-        await signUp.joinGroups(at: node)
-        return stored
-    }
-
-    private func store(_ proposed: AccountRecord) async throws -> AccountRecord {
-        var account: AccountRecord = proposed
-        switch await node.propose(Command(account)) {
-        case .created(let at):
-            account.createdAt = at
-            return account
-        case .rejected(.conflict): return try await ours(account)
-        case .rejected(let rejection): throw Problem(rejection)
-        default: return account
+            profile: UserProfile(isBot: isBot), createdAt: node.wall())
+        guard let stored = try await node.createAccount(account, isGuest: isGuest, invite: invite) else {
+            throw Self.taken
         }
+        return stored
     }
 
     /// - Throws: 400 that says what a password must have.
@@ -114,13 +102,6 @@ package struct Accounts: Sendable {
         let hash = try await passwords.hash(password, for: .init(request.address, account.user))
         try await node.apply(ChangeAccountCommand(account.user, .passwordHash(hash)))
         return .object { $0.field("status", "updated") }
-    }
-
-    /// A proposal that was sent twice conflicts with itself: the salt tells whose account it is.
-    private func ours(_ account: AccountRecord) async throws -> AccountRecord {
-        let found = try await node.ask(AccountRead(account.user))
-        guard let found, found.passwordHash == account.passwordHash else { throw Self.taken }
-        return found
     }
 
     private static let taken = Problem(.conflict, "username_taken", "the username is taken")

@@ -3,11 +3,6 @@ internal import RoostCore
 package import RoostModel
 internal import RoostNode
 
-extension IncomingHook {
-    /// The username of the bot that is made for a new hook.
-    package static func username(of id: InviteID) -> String { "\(HookBot.usernamePrefix)\(id)" }
-}
-
 extension AccountRecord {
     /// Whether this is the bot that an incoming hook posts as.
     package var isHook: Bool { HookBot.isOne(username: username, isBot: profile.isBot) }

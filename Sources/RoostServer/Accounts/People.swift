@@ -14,8 +14,8 @@ extension NodeService {
     /// Changes an account, and tells the user's conversations if lists show the change.
     package func changeAccount(of user: UserID, _ change: AccountChange) async throws(Problem) {
         // This comes first, so that a call that fails here can be repeated.
-        if change == .disabled(false), try await ask(AccountRead(user))?.signOn.isReplaced == true {
-            try await setDirectChats(of: user, closed: false)
+        if change == .disabled(false), let account = try await ask(AccountRead(user)) {
+            try await prepareEnabling(of: account)
         }
         guard let cause = TouchConversationsCommand.Cause(change) else {
             try await apply(ChangeAccountCommand(user, change))
@@ -29,6 +29,18 @@ extension NodeService {
             throw error
         }
         await touchConversations(of: user, cause: cause)
+    }
+
+    private func prepareEnabling(of account: AccountRecord) async throws(Problem) {
+        if let removal = account.security.removal {
+            guard removal.isFinished else {
+                throw Problem(
+                    .conflict, "removal_pending", "this person is still being removed: try again in half a minute",
+                    retryAfterSeconds: 5)
+            }
+            try await joinDefaultGroups(account)
+        }
+        if account.signOn.isReplaced { try await setDirectChats(of: account.user, closed: false) }
     }
 
     /// Checks that `guest` may add these users to a group.

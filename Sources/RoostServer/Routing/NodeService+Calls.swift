@@ -33,11 +33,15 @@ extension NodeService {
     }
 
     /// During an upgrade, what needs a newer version of the peer protocol is `unavailable` although all is well.
-    private func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
-        guard rejection == .unavailable, version > PeerFrameCodec.oldest,
-            await view().ring.contains(where: { $0.state != .removed && $0.speaks < version })
-        else { return Problem(rejection) }
+    package func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
+        guard rejection == .unavailable, await isAwaitingUpgrade(to: version) else { return Problem(rejection) }
         return .unavailable(Rejection.awaitsUpgrade)
+    }
+
+    /// Whether some node does not speak this version of the peer protocol yet.
+    func isAwaitingUpgrade(to version: UInt16) async -> Bool {
+        guard version > PeerFrameCodec.oldest else { return false }
+        return await view().ring.contains { $0.state != .removed && $0.speaks < version }
     }
 
     /// Asks every partition, and returns the answers in partition order.

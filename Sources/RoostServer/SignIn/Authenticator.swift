@@ -74,33 +74,11 @@ package struct Authenticator: Sendable {
         try await provider.verifySignature(of: token)
         var caller: Caller = identity.caller
         let found = try await accounts.account(behind: caller.user, onlyReading: onlyReading)
-        if found == nil { try await node.ensureAccount(caller.user, username: identity.username, name: identity.name) }
+        if found == nil { try await node.createAccount(caller.user, for: identity, invite: nil) }
         caller.user = found?.user ?? caller.user
         if found?.1.disabled != true {
             try await node.requireOwner(identity, of: caller.user, found?.1.signOn ?? SignOn())
         }
         return caller
-    }
-}
-
-extension NodeService {
-    /// Creates an account without a password. Returns false if another call was faster.
-    /// - Parameter invite: the new account joins its groups.
-    @discardableResult
-    package func ensureAccount(
-        _ user: UserID, username: String, name: String?, invite: SignUpInvite? = nil, isBot: Bool = false
-    ) async throws(Problem) -> Bool {
-        let account = AccountRecord(
-            user: user, username: username, passwordHash: "", role: .user, profile: UserProfile(name: name),
-            createdAt: wall())
-        let signUp = try await SignUp(account, invite: invite, isBot: isBot, at: self)
-        guard case .rejected(let rejection) = await propose(Command(signUp.account)) else {
-            await signUp.joinGroups(at: self)
-            return true
-        }
-        if rejection == .conflict { return false }
-        // If the leader changed during the call, a conflict is reported as an unknown outcome.
-        guard rejection == .unavailable, try await ask(AccountRead(user)) != nil else { throw Problem(rejection) }
-        return false
     }
 }

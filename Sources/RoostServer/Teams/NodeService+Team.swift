@@ -36,12 +36,13 @@ extension NodeService {
         return found
     }
 
-    /// Returns the default groups that newcomers can join. If whoever chose one can no longer add people to it, another admin
-    /// who can takes their place.
+    /// Returns the default groups that newcomers can join. A private one needs an active admin who may add people to it. If
+    /// whoever chose it is none any more, another takes their place.
     package func defaultGroups(of team: Team?) async throws(Problem) -> [SponsoredGroup] {
-        var (working, others): ([SponsoredGroup], [AccountRecord]?) = ([], nil)
+        var working: [SponsoredGroup] = []
+        var others: [AccountRecord]?
         for group in team?.defaultGroups ?? [] {
-            if try await ask(SponsoredGroupRead(group)) != nil {
+            if try await isBacked(group) {
                 working.append(group)
             } else if try await ask(ConversationRead(group.id, for: nil))?.memberCount ?? 0 > 0 {
                 do { if others == nil { others = try await admins() } } catch { throw Problem(Rejection.unavailable) }
@@ -54,6 +55,12 @@ extension NodeService {
         return working
     }
 
+    private func isBacked(_ group: SponsoredGroup) async throws(Problem) -> Bool {
+        guard try await ask(SponsoredGroupRead(group)) != nil else { return false }
+        if try await ask(ListingRead(of: group.id, for: group.sponsor)) != nil { return true }
+        return try await ask(AccountRead(group.sponsor))?.isActiveAdmin == true
+    }
+
     /// Returns the admins who are not disabled. It reads every account.
     package func admins() async throws -> [AccountRecord] {
         try await concurrently(PartitionSet(count: configuration.partitions).all) { partition in
@@ -61,7 +68,7 @@ extension NodeService {
             repeat {
                 page = try await ask(
                     AccountsRead(after: page.last?.user, limit: UInt32(ReadLimits.accounts)), of: partition)
-                admins += page.filter { $0.role == .admin && !$0.disabled }
+                admins += page.filter(\.isActiveAdmin)
             } while page.count == ReadLimits.accounts
             return admins
         }.flatMap(\.self)
@@ -79,13 +86,16 @@ extension NodeService {
     }
 
     /// Returns the groups and channels that the user is in, each with their role.
-    package func groups(of user: UserID) async throws -> [(id: ConversationID, role: MemberRole)] {
-        var (found, after): ([(id: ConversationID, role: MemberRole)], ConversationPlace?) = ([], nil)
+    package func groups(of user: UserID) async throws -> [GroupMembership] {
+        var found: [GroupMembership] = []
+        var after: ConversationPlace?
         repeat {
             let read = ConversationListRead(of: user, after: after, limit: UInt32(ReadLimits.conversations))
             let page = try await list(read, in: footprint(of: user), isLean: true).whole()
             for group in page.conversations where !group.id.isDerived {
-                if let own = group.members.first(where: { $0.user == user }) { found.append((group.id, own.role)) }
+                guard let own = group.members.first(where: { $0.user == user }) else { continue }
+                found.append(
+                    GroupMembership(in: group.id, role: own.role, isOpen: group.access?.rules.visibility == .open))
             }
             after = page.places.count == Int(read.limit) ? page.places.last : nil
         } while after != nil
@@ -99,7 +109,7 @@ extension Caller {
 }
 
 extension Problem {
-    static let closedToGuests = Problem.forbidden("guests cannot do this: ask a member of the team")
+    package static let closedToGuests = Problem.forbidden("guests cannot do this: ask a member of the team")
     package static let factorRequired = Problem(
         .forbidden, "totp_required", "this team requires a second factor: add one with POST /api/me/totp")
 }
@@ -112,11 +122,15 @@ extension JSONText {
             field("totp", true)
             field("recovery_codes_left", factor.recoveryCodes.count)
         }
-        guard let link = account.security.resetLink, link.createdAt > time - 30 * 86_400_000_000 else { return }
-        object("reset_link") {
-            $0.field("created_at", microseconds: link.createdAt)
-            $0.field("creator_id", link.maker)
-            $0.field("used", link.isUsed)
-        }
+        let links = account.security.resetLinks(at: time)
+        guard let newest = links.last else { return }
+        object("reset_link") { $0.fields(of: newest) }
+        objects("reset_links", links) { $0.fields(of: $1) }
+    }
+
+    private mutating func fields(of link: ResetLink) {
+        field("created_at", microseconds: link.createdAt)
+        field("creator_id", link.maker)
+        field("used", link.isUsed)
     }
 }

@@ -7,13 +7,14 @@ extension TableStore {
     /// The most Unicode scalars of a name that decide its place. This keeps cursors short.
     private static var sortKeyLength: Int { 64 }
 
-    /// Reads the name of every group in the partition. Direct conversations are skipped in the index, by the version of
-    /// their UUID.
+    /// This condition skips direct conversations in the index, by the version of their UUID.
+    private static var isGroup: String { "substr(id, 7, 1) NOT BETWEEN x'50' AND x'5f'" }
+
+    /// Reads the name of every group in the partition.
     package func groups(partition: PartitionID, named text: String, after: GroupPlace?, limit: Int)
         throws(StoreError) -> [GroupPlace]
     {
-        let sql: String = CheckedTable.conversationKeys.select(
-            "partition = ? AND substr(id, 7, 1) NOT BETWEEN x'50' AND x'5f'")
+        let sql: String = CheckedTable.conversationKeys.select("partition = ? AND \(Self.isGroup)")
         let search: NameSearch = NameSearch(text)
         return try readState(of: partition) { reader in
             var first: Lowest<GroupPlace> = Lowest(limit)
@@ -33,6 +34,27 @@ extension TableStore {
                 }
             }
             return first.take()
+        }
+    }
+
+    /// Reads the members of every group in the partition, each as far as its owner.
+    package func ownerlessGroups(partition: PartitionID, after: ConversationID?, limit: Int) throws(StoreError)
+        -> [ConversationID]
+    {
+        let sql = CheckedTable.conversationKeys.select(
+            """
+            partition = ? AND id > ? AND \(Self.isGroup) AND NOT EXISTS (
+                SELECT 1 FROM members WHERE conversation = t.key AND role = \(MemberRole.owner.rawValue))
+            ORDER BY id LIMIT \(limit)
+            """)
+        return try readState(of: partition) { reader in
+            var found: [ConversationID] = []
+            let keys = try reader.db.rows(sql, partition, after ?? ConversationID(.zero))
+            while let key = try keys.next() {
+                try key.check(.conversationKeys, of: partition)
+                found.append(ConversationID(try key.uuid(2)))
+            }
+            return found
         }
     }
 

@@ -28,6 +28,7 @@ struct LostRows {
         "listings": "the entry of an open conversation in the directory",
         "push_setup": "the key for Web Push, so browsers must subscribe again",
         "signing_keys": "a signing key, so users may have to log in again",
+        "team_removals": "an unfinished removal from the team, which an admin must repeat",
         "votes": "a member's vote in a poll",
     ]
 

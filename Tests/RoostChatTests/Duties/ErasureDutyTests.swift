@@ -12,6 +12,7 @@ import Testing
     init() { driver.apply(Command(account(1))) }
 
     private mutating func begin() -> ErasureDuty.Effects {
+        driver.apply(Command(ChangeAccountCommand(user(1), .deleted(.keepMessages))))
         #expect(driver.receive(.tick).map(\.kind) == ["read"])
         return driver.answer([.accounts([user(1)])])
     }
@@ -25,6 +26,11 @@ import Testing
         #expect(driver.receive(.tick).isEmpty)
         driver.apply(Command(ChangeAccountCommand(user(1), .cleanedUp)))
         #expect(driver.receive(.tick).map(\.kind) == ["read"])
+    }
+
+    @Test mutating func erasesNoLivingAccountThatTheTablesList() {
+        driver.receive(.tick)
+        #expect(driver.answer([.accounts([user(1), user(2)])]).isEmpty)
     }
 
     @Test mutating func endsWithTheAccountsOwnPartition() {

@@ -28,14 +28,21 @@ package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRec
         }
     }
 
+    /// The row also gets the members who hold its ticks back, and one who does not. Only the asking node knows which
+    /// of them are disabled, so it decides the receipt and then drops them.
     private func withReceipt(_ row: ConversationSnapshot, _ state: PartitionState) -> ConversationSnapshot {
-        guard row.needsReceipt(for: read.viewer), let position = state.position(of: row.id) else { return row }
+        let viewer = read.viewer
+        guard row.needsReceipt(for: viewer), let position = state.position(of: row.id) else { return row }
         let conversation = state.conversations[position]
-        var (whole, lean) = (row, row)
-        whole.members = state.shown(conversation, to: read.viewer).members
+        var whole = row
+        whole.members = state.shown(conversation, to: viewer).members
         let absences = conversation.readingDetails(of: whole).absences
         whole.reading?.details?.absences = absences
-        lean.reading?.details?.receipt = whole.receipt(for: read.viewer)
+        let laggards = whole.laggards(for: viewer)
+        let reader = whole.recipients(for: viewer).first { !laggards.contains($0) }
+        var lean = row
+        lean.reading?.details?.receipt = whole.receipt(for: viewer, disabled: [])
+        if !laggards.isEmpty { lean.members += laggards + (reader.map { [$0] } ?? []) }
         return lean
     }
 }
@@ -55,12 +62,13 @@ extension ConversationSnapshot {
     private var isNamedGroup: Bool { name != nil && (type == .group || type == .channel) }
 
     /// Returns the row without the members that it does not take to draw it.
-    package func lean(for viewer: UserID) -> ConversationSnapshot {
+    /// - Parameter disabled: these members do not hold the ticks back.
+    package func lean(for viewer: UserID, disabled: Set<UserID> = []) -> ConversationSnapshot {
         guard isNamedGroup, members.count > 1 else { return self }
         var row = self
         row.members = members.filter { $0.user == viewer }
         row.reading?.details?.absences = []
-        if needsReceipt(for: viewer) { row.reading?.details?.receipt = receipt(for: viewer) }
+        if needsReceipt(for: viewer) { row.reading?.details?.receipt = receipt(for: viewer, disabled: disabled) }
         return row
     }
 
@@ -68,11 +76,28 @@ extension ConversationSnapshot {
         isNamedGroup && memberCount <= ConversationState.membersShown && reading?.lastMessage?.sender == viewer
     }
 
-    fileprivate func receipt(for viewer: UserID) -> LastReceipt? {
-        guard let seq = reading?.lastMessage?.seq else { return nil }
+    /// Returns the members who have not read the viewer's last message, if a lean row has its ticks. The one who has
+    /// received the least comes first, so the others matter only if that one is disabled.
+    package func laggards(for viewer: UserID) -> [MemberSnapshot] {
+        guard needsReceipt(for: viewer), let seq = reading?.lastMessage?.seq else { return [] }
+        return recipients(for: viewer).filter { $0.read < seq }.sorted { $0.delivered < $1.delivered }
+    }
+
+    /// The other members to whom the last message was sent.
+    fileprivate func recipients(for viewer: UserID) -> [MemberSnapshot] {
+        guard let seq = reading?.lastMessage?.seq else { return [] }
         let absent = reading?.details?.absences.filter { $0.missed.contains { $0.from <= seq && seq <= $0.to } } ?? []
-        let others = members.filter { member in member.user != viewer && !absent.contains { $0.user == member.user } }
-        guard !others.isEmpty, others.allSatisfy({ $0.delivered >= seq }) else { return nil }
-        return others.allSatisfy { $0.read >= seq } ? .read : .delivered
+        return members.filter { member in member.user != viewer && !absent.contains { $0.user == member.user } }
+    }
+
+    /// If all recipients are disabled they count after all, or a message that nobody has got would show as read.
+    fileprivate func receipt(for viewer: UserID, disabled: Set<UserID>) -> LastReceipt? {
+        let all = recipients(for: viewer)
+        let active = all.filter { !disabled.contains($0.user) }
+        let counted = active.isEmpty ? all : active
+        guard let seq = reading?.lastMessage?.seq, !counted.isEmpty, counted.allSatisfy({ $0.delivered >= seq }) else {
+            return nil
+        }
+        return counted.allSatisfy { $0.read >= seq } ? .read : .delivered
     }
 }

@@ -10,6 +10,8 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
         case profile = 1
         /// The user has blocked or unblocked somebody, which changes their own counts of mentions.
         case blocks = 2
+        /// The user was disabled or enabled, which changes whether they count for the others' ticks.
+        case ticks = 3
 
         /// Nil if no list shows the change.
         package init?(_ change: AccountChange) {
@@ -31,12 +33,16 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
     }
 
     package static let tag: CommandTag = CommandTag(181, "touchConversations")
+    package var neededVersion: UInt16 { cause == .ticks ? News.since : Self.since }
     package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition, $0.cause) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let conversations = state.touchConversations(of: user, cause: cause)
         switch cause {
+        case .ticks:
+            for id in conversations { state.journal.noteMarks(in: id) }
+            state.news.note(MemberChange(user: user, part: .receipts), in: conversations, at: state.appliedIndex)
         case .profile:
             state.news.note(MemberChange(user: user, part: .profile), in: conversations, at: state.appliedIndex)
             state.journal.renamedAt = state.lastStamp
@@ -53,7 +59,7 @@ extension PartitionState {
         forEachConversation(of: user) { conversation in
             let isMember = conversation.members.isCurrent(user)
             switch cause {
-            case .profile:
+            case .profile, .ticks:
                 if isMember { journal.noteProfile(in: conversation.id) }
                 // The messages of a former member still show their name.
                 touched.append(conversation.id)

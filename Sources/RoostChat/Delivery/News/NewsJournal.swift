@@ -19,7 +19,7 @@ package enum AccountNews: Sendable, Hashable {
 struct MemberChange: Sendable, Hashable {
     enum Part: Sendable {
         case profile
-        /// The member has stopped hiding their receipts.
+        /// The member has stopped hiding their receipts, or was disabled or enabled.
         case receipts
     }
 
@@ -79,6 +79,7 @@ extension AccountRecord {
         shown.signOn = SignOn()
         shown.agentTokens = []
         shown.security.pendingSecret = nil
+        shown.security.triesWithoutPassword = WrongTries()
         shown.security.factor = security.factor.map {
             SecondFactor(secret: $0.secret, recoveryCodes: $0.recoveryCodes, lastStep: 0)
         }

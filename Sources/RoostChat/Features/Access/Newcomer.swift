@@ -80,14 +80,25 @@ package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRec
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        guard let position = state.position(of: conversation), state.conversations[position].canBeJoined else {
+        state.admit(user, to: conversation, evenAgain: false, stamp: stamp, into: &output)
+    }
+}
+
+extension PartitionState {
+    /// Lets a user join a group by the team's right.
+    /// - Parameter evenAgain: whether a former member joins too.
+    mutating func admit(
+        _ user: UserID, to id: ConversationID, evenAgain: Bool, stamp: Int64, into output: inout ApplyOutput
+    ) -> CommandResult {
+        guard let position = position(of: id), conversations[position].canBeJoined else {
             return .rejected(.unknownConversation)
         }
-        if state.conversations[position].members.isCurrentOrFormer(user) { return .done }
-        if let refusal = state.refusal(ofAdding: [user], by: .admin, to: state.conversations[position]) {
+        if conversations[position].members.isCurrent(user) { return .done }
+        if !evenAgain, conversations[position].members.isCurrentOrFormer(user) { return .done }
+        if let refusal = refusal(ofAdding: [user], by: .admin, to: conversations[position]) {
             return .rejected(refusal)
         }
-        state.carryOut(MembersChange(added: [user]), by: user, at: position, stamp: stamp, into: &output)
+        carryOut(MembersChange(added: [user]), by: user, at: position, stamp: stamp, into: &output)
         return .done
     }
 }

@@ -64,7 +64,8 @@ package struct NewcomerDuty: Duty {
             if let job = jobs[key], now >= job.noticedAt + Self.signUpNanoseconds { forget(key, into: &effects) }
             return
         }
-        guard account.createdAt == key.createdAt, !account.isDeleted, !newcomer.groups.isEmpty else {
+        guard account.createdAt == key.createdAt, !account.isDeleted, !account.isRemoved, !newcomer.groups.isEmpty
+        else {
             return forget(key, into: &effects)
         }
         jobs[key]?.unanswered = newcomer.groups.count

@@ -26,6 +26,9 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
         )
     }
 
+    /// The username of the bot that is made for a new hook.
+    package static func username(of id: InviteID) -> String { "\(HookBot.usernamePrefix)\(id)" }
+
     package static let tag = CommandTag(246, "createIncomingHook")
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }

@@ -3,29 +3,66 @@ package import RoostCore
 internal import RoostModel
 
 enum SecurityFeature: Feature {
-    static let commands: [any StoredCommand.Type] = [ChangeSecurityCommand.self, UseCodeCommand.self]
+    static let commands: [any StoredCommand.Type] = [
+        ChangeSecurityCommand.self, UseCodeCommand.self, UseCodeAloneCommand.self,
+    ]
 }
 
 /// The part of an account that restricts or protects it. Times are microseconds since 1970.
 package struct AccountSecurity: Sendable, Equatable, WireRecord {
     package var isGuest: Bool = false
-    /// When the user last became a guest, which has ended their earlier invites.
+    /// When the user last became a guest or was removed, which has ended their earlier invites.
     package var invitesEndedAt: Int64?
     package var wasAdmin: Bool = false
     package var factor: SecondFactor?
     /// The secret of a factor whose first code has not been entered yet.
     package var pendingSecret: ByteBuffer?
-    /// It stays after it has ended, so that the user is told of it.
+    /// The newest link stays after it has ended, so that the user is told of it.
     package var resetLink: ResetLink?
+    /// The links that it has replaced, oldest first. Those that are no longer shown go when the next link is made.
+    var earlierResetLinks: [ResetLink] = []
+    var triesWithoutPassword = WrongTries()
+    package var removal: Removal?
 
     package static var fields: some WireFields<Self> {
-        FieldList(
-            { ($0.isGuest, $0.invitesEndedAt, $0.wasAdmin, $0.factor, $0.pendingSecret, $0.resetLink) }, Self.init)
+        FieldList({
+            (
+                $0.isGuest, Widened($0.invitesEndedAt, $0.removal),
+                WidenedFlag($0.wasAdmin, $0.triesWithoutPassword, unless: WrongTries()), $0.factor, $0.pendingSecret,
+                Widened($0.resetLink, $0.earlierResetLinks.isEmpty ? nil : $0.earlierResetLinks)
+            )
+        }) {
+            Self(
+                isGuest: $0, invitesEndedAt: $1.first, wasAdmin: $2.first, factor: $3, pendingSecret: $4,
+                resetLink: $5.first, earlierResetLinks: $5.second ?? [],
+                triesWithoutPassword: $2.second ?? WrongTries(),
+                removal: $1.second)
+        }
+    }
+
+    /// Returns the reset links that the user is told of, oldest first.
+    package func resetLinks(at time: Int64) -> [ResetLink] {
+        (earlierResetLinks + (resetLink.map { [$0] } ?? [])).filter { $0.createdAt > time &- ResetLink.shownFor }
+    }
+
+    /// Ends the present link, and keeps it in the list. No link pushes one of an admin's out of that list.
+    mutating func add(_ link: ResetLink, at time: Int64) -> Rejection? {
+        resetLink?.id = nil
+        earlierResetLinks = resetLinks(at: time)
+        guard link.maker == nil || earlierResetLinks.count < ResetLink.maxShown else { return .limitExceeded }
+        if earlierResetLinks.count >= 2 * ResetLink.maxShown,
+            let oldest = earlierResetLinks.firstIndex(where: { $0.maker == nil })
+        {
+            earlierResetLinks.remove(at: oldest)
+        }
+        resetLink = link
+        return nil
     }
 }
 
 extension AccountRecord {
     package var isGuest: Bool { security.isGuest }
+    package var isActiveAdmin: Bool { role == .admin && !disabled }
     package var isPersonWithPassword: Bool { !passwordHash.isEmpty && !profile.isBot }
     /// Whether a team's admin may make a reset link for it. An operator always may.
     package var allowsResetByAdmin: Bool { isPersonWithPassword && role == .user && !security.wasAdmin }
@@ -47,6 +84,12 @@ extension AccountRecord {
 /// Lets somebody set a new password once. A new password, a demotion and disabling all raise the floor of an account's
 /// tokens. So a link remembers the floors of both people, and ends when either rises.
 package struct ResetLink: Sendable, Equatable, WireRecord {
+    /// Admins can make no link for an account whose list has this many. An operator can, up to twice as many and then
+    /// in place of an operator's oldest.
+    package static let maxShown: Int = 20
+    /// A link is listed for 30 days.
+    fileprivate static let shownFor: Int64 = 30 * 86_400_000_000
+
     /// The hash of its code. It is nil once the link has been ended.
     package var id: InviteID?
     package var createdAt: Int64
@@ -65,7 +108,7 @@ package struct ResetLink: Sendable, Equatable, WireRecord {
     }
 
     package func isBacked(by maker: AccountRecord) -> Bool {
-        maker.role == .admin && !maker.disabled && maker.revocations.floor == makersFloor
+        maker.isActiveAdmin && maker.revocations.floor == makersFloor
     }
 }
 

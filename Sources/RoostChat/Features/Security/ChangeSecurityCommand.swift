@@ -11,7 +11,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         /// It ends all other tokens. It is refused as a `conflict` unless the factor has the pending secret.
         case confirmFactor(SecondFactor, sparing: UUID128?)
         case removeFactor
-        /// It replaces an earlier link.
+        /// It ends an earlier link. It is refused as `limitExceeded` if an admin has made it and the list is full.
         case addResetLink(ResetLink)
         case endResetLink
         /// It is refused as an `unknownInvite` if the link has ended.
@@ -20,7 +20,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
 
     package var user: UserID
     package var change: Change
-    /// From revision 6 on, becoming a guest or a member writes an `OwedTouch`.
+    /// From revision 6 on, becoming a guest or a member writes an `OwedTouch`, and earlier reset links are kept.
     package var revision: UInt16 = News.since
 
     package init(_ user: UserID, _ change: Change) { (self.user, self.change) = (user, change) }
@@ -68,8 +68,10 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         case .confirmFactor(let factor, let spared):
             guard record.security.pendingSecret == factor.secret else { return .conflict }
             (record.security.factor, record.security.pendingSecret, record.agentTokens) = (factor, nil, [])
+            record.security.triesWithoutPassword = WrongTries()
             record.revocations.revokeAll(sparing: spared)
         case .removeFactor: (record.security.factor, record.security.pendingSecret) = (nil, nil)
+        case .addResetLink(let link) where revision >= News.since: return record.security.add(link, at: time)
         case .addResetLink(let link): record.security.resetLink = link
         case .endResetLink: record.security.resetLink?.id = nil
         case .resetPassword(let id, let hash):

@@ -4,34 +4,56 @@ internal import RoostModel
 
 /// An account's secret for one-time codes (RFC 6238), and what has been tried with it.
 package struct SecondFactor: Sendable, Equatable, WireRecord {
-    /// After this many wrong codes in a row, each try has to wait twice as long as the last.
-    private static let freeTries: UInt32 = 5
-    private static let maxDelaySeconds: Int64 = 900
-
     package var secret: ByteBuffer
     /// The hashes of the recovery codes that are left.
     package var recoveryCodes: [InviteID]
     /// No code of this time step or an earlier one is accepted again.
     package var lastStep: UInt64
-    var wrongTries: UInt32
-    /// Microseconds since 1970.
-    var lastTriedAt: Int64
-
-    package init(
-        secret: ByteBuffer, recoveryCodes: [InviteID], lastStep: UInt64, wrongTries: UInt32 = 0, lastTriedAt: Int64 = 0
-    ) {
-        (self.secret, self.recoveryCodes, self.lastStep) = (secret, recoveryCodes, lastStep)
-        (self.wrongTries, self.lastTriedAt) = (wrongTries, lastTriedAt)
-    }
+    var tries = WrongTries()
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.secret, $0.recoveryCodes, $0.lastStep, $0.wrongTries, $0.lastTriedAt) }, Self.init)
+        FieldList(
+            { ($0.secret, $0.recoveryCodes, $0.lastStep, $0.tries) }, Self.init(secret:recoveryCodes:lastStep:tries:))
     }
 
-    fileprivate func millisecondsToWait(at time: Int64) -> UInt32 {
-        guard wrongTries >= Self.freeTries else { return 0 }
-        let seconds = min(Self.maxDelaySeconds, 1 << Int64(min(wrongTries - Self.freeTries, 20)))
-        return UInt32(clamping: seconds * 1_000 - max(0, time &- lastTriedAt) / 1_000)
+    /// Uses a code up, and returns whether it was right.
+    fileprivate mutating func use(_ code: UseCodeCommand) -> Bool {
+        let isRight = code.step > lastStep || recoveryCodes.contains(code.hash)
+        lastStep = max(code.step, lastStep)
+        recoveryCodes.removeAll { $0 == code.hash }
+        return isRight
+    }
+}
+
+extension SecondFactor {
+    package init(secret: ByteBuffer, recoveryCodes: [InviteID], lastStep: UInt64) {
+        self.init(secret: secret, recoveryCodes: recoveryCodes, lastStep: lastStep, tries: WrongTries())
+    }
+}
+
+/// Counts wrong codes in a row.
+struct WrongTries: Sendable, Equatable, WireRecord {
+    /// After this many, each try has to wait twice as long as the last.
+    private static let free: UInt32 = 5
+    private static let maxDelaySeconds: Int64 = 900
+
+    var count: UInt32 = 0
+    /// When the last code was tried, in microseconds since 1970.
+    var triedAt: Int64 = 0
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.count, $0.triedAt) }, Self.init(count:triedAt:)) }
+
+    fileprivate mutating func record(isRight: Bool, at time: Int64) {
+        count = isRight ? 0 : min(count, .max - 1) + 1
+        triedAt = time
+    }
+
+    /// Returns the answer to a try that comes too soon.
+    fileprivate func delay(at time: Int64) -> CommandResult? {
+        guard count >= Self.free else { return nil }
+        let seconds = min(Self.maxDelaySeconds, 1 << Int64(min(count - Self.free, 20)))
+        let milliseconds = UInt32(clamping: seconds * 1_000 - max(0, time &- triedAt) / 1_000)
+        return milliseconds > 0 ? .tooSoon(milliseconds: milliseconds) : nil
     }
 }
 
@@ -59,17 +81,42 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
         guard var record = state.account(user), var factor = record.security.factor else {
             return .rejected(.unknownKey)
         }
-        let isRight = step > factor.lastStep || factor.recoveryCodes.contains(hash)
-        factor.lastStep = max(step, factor.lastStep)
-        factor.recoveryCodes.removeAll { $0 == hash }
-        (factor.wrongTries, factor.lastTriedAt) = (isRight ? 0 : min(factor.wrongTries, .max - 1) + 1, stamp)
+        let isRight = factor.use(self)
+        factor.tries.record(isRight: isRight, at: stamp)
         record.security.factor = factor
         state.write(record, into: &output)
         return isRight ? .done : .rejected(.unknownKey)
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        guard let wait = state.account(user)?.security.factor?.millisecondsToWait(at: now), wait > 0 else { return nil }
-        return .tooSoon(milliseconds: wait)
+        state.account(user)?.security.factor?.tries.delay(at: now)
+    }
+}
+
+/// Tries a code that came without the password. Such tries have a count of their own, so that whoever finds a signed-in
+/// device cannot delay its owner's login.
+package struct UseCodeAloneCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    var code: UseCodeCommand
+
+    package init(_ code: UseCodeCommand) { self.code = code }
+
+    package static let tag = CommandTag(128, "useCodeAlone")
+    package static var since: UInt16 { 6 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { code.home }
+    package static var fields: some WireFields<Self> { FieldList({ $0.code }, Self.init(_:)) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        guard var record = state.account(code.user), let isRight = record.security.factor?.use(code) else {
+            return .rejected(.unknownKey)
+        }
+        record.security.triesWithoutPassword.record(isRight: isRight, at: stamp)
+        state.write(record, into: &output)
+        return isRight ? .done : .rejected(.unknownKey)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.account(code.user)?.security.triesWithoutPassword.delay(at: now)
     }
 }

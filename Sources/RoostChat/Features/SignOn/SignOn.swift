@@ -11,13 +11,19 @@ package struct SignOn: Sendable, Equatable, WireRecord {
     package var name: String?
     /// Whether the account was disabled because its user signs in to another one. Nobody can write to it directly.
     package var isReplaced: Bool
+    /// Whether a deleted account was a guest's, so that a readmission makes a guest again.
+    package var wasGuest: Bool = false
 
     package init(linkedTo: String? = nil, subject: String? = nil, name: String? = nil, isReplaced: Bool = false) {
         (self.linkedTo, self.subject, self.name, self.isReplaced) = (linkedTo, subject, name, isReplaced)
     }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.linkedTo, $0.subject, $0.name, $0.isReplaced) }, Self.init)
+        FieldList({ ($0.linkedTo, $0.subject, $0.name, WidenedFlag($0.isReplaced, $0.wasGuest, unless: false)) }) {
+            var signOn = Self(linkedTo: $0, subject: $1, name: $2, isReplaced: $3.first)
+            signOn.wasGuest = $3.second == true
+            return signOn
+        }
     }
 }
 

@@ -16,11 +16,20 @@ package struct Team: Sendable, Equatable, WireRecord, BinaryCodable {
     package var membersInvite: Bool = false
     package var defaultGroups: [SponsoredGroup] = []
     package var requiresFactor: Bool = false
+    /// Whether a provider's user needs a link to get an account.
+    package var signOnNeedsInvite: Bool = false
 
     package static var fields: some WireFields<Self> {
-        FieldList(
-            { ($0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups, $0.requiresFactor) },
-            Self.init)
+        FieldList({
+            (
+                $0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups,
+                WidenedFlag($0.requiresFactor, $0.signOnNeedsInvite, unless: false)
+            )
+        }) {
+            Self(
+                name: $0, logo: $1, isRegistrationOpen: $2, membersInvite: $3, defaultGroups: $4,
+                requiresFactor: $5.first, signOnNeedsInvite: $5.second == true)
+        }
     }
 
     package func letsInvite(_ account: AccountRecord) -> Bool {
@@ -37,7 +46,7 @@ extension Team: SortedRow {
     package func precedes(_ other: Self) -> Bool { false }
 
     /// Stands in for settings that are damaged beyond repair. It allows as little as a team can.
-    package static let strictest = Team(name: "Roost", requiresFactor: true)
+    package static let strictest = Team(name: "Roost", requiresFactor: true, signOnNeedsInvite: true)
 }
 
 extension PartitionState {

@@ -35,16 +35,25 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
     package var membersInvite: Bool?
     package var defaultGroups: [SponsoredGroup]?
     package var requiresFactor: Bool?
+    package var signOnNeedsInvite: Bool?
 
     package static let nothing = ChangeTeamCommand()
 
     package static let tag = CommandTag(111, "changeTeam")
     package static var needsIdentity: Bool { true }
+    package var neededVersion: UInt16 { signOnNeedsInvite == nil ? Self.since : 6 }
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> {
-        FieldList(
-            { ($0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups, $0.requiresFactor) },
-            Self.init)
+        FieldList({
+            (
+                $0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups,
+                Widened($0.requiresFactor, $0.signOnNeedsInvite)
+            )
+        }) {
+            Self(
+                name: $0, logo: $1, isRegistrationOpen: $2, membersInvite: $3, defaultGroups: $4,
+                requiresFactor: $5.first, signOnNeedsInvite: $5.second)
+        }
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
@@ -53,7 +62,8 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
             name: name ?? team.name, logo: logo ?? team.logo,
             isRegistrationOpen: isRegistrationOpen ?? team.isRegistrationOpen,
             membersInvite: membersInvite ?? team.membersInvite, defaultGroups: defaultGroups ?? team.defaultGroups,
-            requiresFactor: requiresFactor ?? team.requiresFactor)
+            requiresFactor: requiresFactor ?? team.requiresFactor,
+            signOnNeedsInvite: signOnNeedsInvite ?? team.signOnNeedsInvite)
         state.resident[Team.self].write(changed, into: &output)
         state.news.note(.team, at: state.appliedIndex)
         return .done

@@ -19,7 +19,8 @@ package enum AccountCleanup: UInt8, Sendable, CaseIterable, WireTag {
 
 /// What may be changed of an account. Decided when applied, like every command.
 package enum AccountChange: Sendable, Equatable {
-    /// Disabling closes the account's sessions and revokes its tokens permanently.
+    /// Disabling closes the account's sessions and revokes its tokens permanently. Enabling is refused as a `conflict` until
+    /// a `Removal` has finished.
     case disabled(Bool)
     case hidesLastSeen(Bool)
     case hidesReceipts(Bool)
@@ -52,7 +53,8 @@ package enum AccountChange: Sendable, Equatable {
 package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var user: UserID
     package var change: AccountChange
-    /// From revision 4 on, a change that others see raises the profile's revision. From 6 on, it writes an `OwedTouch`.
+    /// From revision 4 on, a change that others see raises the profile's revision. From 6 on, it writes an `OwedTouch`,
+    /// and a deleted account remembers that it was a guest's.
     package var revision: UInt16 = News.since
     package init(_ user: UserID, _ change: AccountChange) { (self.user, self.change) = (user, change) }
 
@@ -74,6 +76,10 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         let former = record
         switch change {
         case .disabled(let disabled):
+            if !disabled, let removal = record.security.removal {
+                guard removal.isFinished else { return .rejected(.conflict) }
+                record.security.removal = nil
+            }
             // Otherwise the tokens would work again when the account is enabled.
             if disabled, !record.disabled {
                 record.dateRevocations(state.lastStamp)
@@ -132,6 +138,9 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.blocked = []
             record.security = AccountSecurity()
             (record.signOn, record.quiet, record.agentTokens) = (SignOn(), QuietRule(), [])
+            if revision >= Removal.since {
+                record.signOn.wasGuest = former.signOn.wasGuest || former.isGuest && former.identity != nil
+            }
             record.reachability = .nobody
             output.revoked.append(user)
         }
@@ -153,6 +162,9 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         }
         guard revision >= News.since else { return .done }
         if looksDifferent { state.oweTouch(of: user, cause: .profile, into: &output) }
+        if record.disabled != former.disabled, !record.isDeleted {
+            state.oweTouch(of: user, cause: .ticks, into: &output)
+        }
         if record.blocked != former.blocked { state.oweTouch(of: user, cause: .blocks, into: &output) }
         return .done
     }

@@ -80,7 +80,8 @@ package struct Welcome: Sendable, Equatable, WireValue {
     }
     package init(_ account: AccountRecord, of guest: UserID) {
         self.init(
-            user: account.user, reachability: account.signOn.isReplaced ? .nobody : account.reachability,
+            user: account.user,
+            reachability: account.signOn.isReplaced || account.isRemoved ? .nobody : account.reachability,
             isBlocked: account.blocked.contains(guest))
         isGuestAccount = account.isGuest
     }

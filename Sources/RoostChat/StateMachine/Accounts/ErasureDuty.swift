@@ -85,6 +85,8 @@ package struct ErasureDuty: Duty {
     }
 
     private mutating func search(for user: UserID, _ state: PartitionState, into effects: inout Effects) {
+        // The other partitions cannot check this, and would erase a living user's data on the word of an index.
+        if state.account(user)?.isDeleted != true { jobs[user] = nil }
         guard let job = jobs[user] else { return }
         jobs[user]?.isPaused = false
         effects.append(

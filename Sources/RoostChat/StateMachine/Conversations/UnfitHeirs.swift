@@ -5,7 +5,7 @@ internal import RoostModel
 package struct UnfitHeirs: Sendable, Equatable, WireRecord {
     /// These inherit only if nobody else can.
     package var lastResort: [UserID]
-    /// These never inherit, so a group of only guests has no owner.
+    /// These never inherit, so a group of only guests has no owner. `Succession` adds the admins who must not.
     package var guests: [UserID]
 
     package init(lastResort: [UserID] = [], guests: [UserID] = []) {

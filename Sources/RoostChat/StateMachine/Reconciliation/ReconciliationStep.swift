@@ -9,7 +9,8 @@ package indirect enum ReconciliationStep: Sendable {
     case read(@Sendable (PartitionState) -> ReadStep<[ReconciliationStep]>)
     /// See `ask`.
     case call(ReadRequest, to: PartitionID, then: @Sendable (ReadAnswer) -> [ReconciliationStep]?)
-    /// Proposes commands at once. If one is refused, `otherwise` is taken instead of `then`, or else all are repeated.
+    /// Proposes commands at once. If one is refused for good, `otherwise` is taken instead of `then`. Without that step, or if
+    /// an outcome is only unknown, all are repeated.
     case propose(
         @Sendable (inout SeededGenerator) -> [Command], then: [ReconciliationStep], otherwise: ReconciliationStep?)
     /// Waits until the other steps are done and all calls that are under way now have ended. A correction may have

@@ -55,21 +55,46 @@ extension NodeService {
         let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions(
             list.conversations.filter(isShown), for: read.user)
         list.conversations = counted.value
+        var areTicksCurrent = true
         if list.isLean {
-            list.conversations = list.conversations.map { $0.lean(for: read.user) }
+            let rows = await lean(list.conversations, for: read.user) { [list] in await self.people($0, in: list) }
+            list.conversations = rows.value
+            areTicksCurrent = rows.failure == nil
             list.people += list.conversations.compactMap { $0.reading?.lastMessage?.sender }
         }
-        let (people, areNamesCurrent): (Gathered<[UserID: Person]>, Bool) = await members(of: list)
-        if counted.failure != nil || !areNamesCurrent {
+        var users = Set(list.people)
+        for conversation in list.conversations { for member in conversation.members { users.insert(member.user) } }
+        let (people, areNamesCurrent): (Gathered<[UserID: Person]>, Bool) = await self.people(users, in: list)
+        if counted.failure != nil || !areNamesCurrent || !areTicksCurrent {
             list.state = list.isWhole ? .unusable : given ?? .unusable
         }
         return Gathered(value: ShownList(list: list, people: people.value), failure: found.failure ?? people.failure)
     }
 
+    private typealias FoundPeople = (people: Gathered<[UserID: Person]>, isCurrent: Bool)
+
+    /// Makes rows lean, with ticks for which disabled members do not count. Most rows need one account at most.
+    /// The result has a failure if an account may have been out of date.
+    private func lean(
+        _ rows: [ConversationSnapshot], for user: UserID, lookUp: (Set<UserID>) async -> FoundPeople
+    ) async -> Gathered<[ConversationSnapshot]> {
+        var disabled: Set<UserID> = []
+        var failure: Rejection?
+        func findDisabled(among users: [UserID]) async {
+            guard !users.isEmpty else { return }
+            let found = await lookUp(Set(users))
+            disabled.formUnion(found.people.value.values.filter(\.isDisabled).map(\.user))
+            if !found.isCurrent { failure = .unavailable }
+        }
+        let laggards = rows.map { $0.laggards(for: user).map(\.user) }
+        await findDisabled(among: laggards.compactMap(\.first))
+        await findDisabled(
+            among: laggards.filter { $0.first.map(disabled.contains) == true }.flatMap { $0.dropFirst() })
+        return Gathered(value: rows.map { $0.lean(for: user, disabled: disabled) }, failure: failure)
+    }
+
     /// Takes the names from this node's own replicas and its last lists, as far as they have them and none is new.
-    private func members(of list: ConversationList) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
-        var users = Set(list.people)
-        for conversation in list.conversations { for member in conversation.members { users.insert(member.user) } }
+    private func people(_ users: Set<UserID>, in list: ConversationList) async -> FoundPeople {
         var people: [UserID: Person] = [:]
         if !users.isEmpty { people = await localPeople(users.sorted(), for: list) }
         guard people.count < users.count else { return (Gathered(value: people), true) }
@@ -178,10 +203,11 @@ extension NodeService {
         case .success(let first?):
             let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions([first], for: user)
             guard counted.failure == nil, var found = counted.value.first else { return nil }
-            if isLean { found = found.lean(for: user) }
+            let rows = isLean ? await lean([found], for: user) { await lookUpPeople($0) } : Gathered(value: [found])
+            found = rows.value.first ?? found
             let (people, areCurrent) = await lookUpPeople(found.members.map(\.user))
             var frame = ConversationFrame(found, people.value)
-            frame.hasOldProfiles = !areCurrent
+            frame.hasOldProfiles = !areCurrent || rows.failure != nil
             return frame
         case .success(nil), .failure(.notMember):
             // If they are a member again by now, news of that follows.

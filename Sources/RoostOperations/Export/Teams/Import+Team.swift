@@ -15,6 +15,7 @@ extension Import {
         (change.logo, change.defaultGroups) = (.some(team.logo), team.defaultGroups)
         (change.isRegistrationOpen, change.membersInvite) = (team.isRegistrationOpen, team.membersInvite)
         change.requiresFactor = team.requiresFactor
+        if team.signOnNeedsInvite { change.signOnNeedsInvite = true }
         try await apply([Command(SetUpTeamCommand(name: team.name, link: nil)), Command(change)], "the team")
     }
 }

@@ -22,10 +22,12 @@ struct TeamLine: ExportLine, Equatable {
     var membersInvite: Bool?
     var defaultGroups: [DefaultGroup]?
     var requireTotp: Bool?
+    var signOnNeedsInvite: Bool?
 
     init(_ team: Team) {
         (name, logo, registration) = (team.name, team.logo, team.isRegistrationOpen ? "open" : "closed")
         (membersInvite, requireTotp) = (team.membersInvite, team.requiresFactor)
+        if team.signOnNeedsInvite { signOnNeedsInvite = true }
         defaultGroups = team.defaultGroups.map {
             DefaultGroup(conversationId: $0.id.description, addedBy: $0.sponsor.description)
         }
@@ -36,6 +38,7 @@ struct TeamLine: ExportLine, Equatable {
         team.name = try valid(Team.cleaned(name: name), Team.nameRule)
         try require(logo.map(Team.isLogo) ?? true, Team.logoRule)
         (team.logo, team.membersInvite, team.requiresFactor) = (logo, membersInvite == true, requireTotp == true)
+        team.signOnNeedsInvite = signOnNeedsInvite == true
         team.isRegistrationOpen = try choice(registration ?? "closed", "registration") == Registration.open
         team.defaultGroups = try (defaultGroups ?? []).map {
             try SponsoredGroup(

@@ -1,0 +1,43 @@
+internal import ArgumentParser
+internal import RoostClient
+
+struct RemoveUser: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove", abstract: "Remove somebody from the team. Their messages and direct chats stay.",
+        discussion: """
+            The account is demoted and disabled, leaves all groups, and passes on those that it owns. Its invites, hooks, \
+            scheduled messages and agents' tokens end. Enabling it brings back only the default groups.
+            """)
+    @OptionGroup var account: NamedAccount
+    @Flag(help: "Let the incoming webhooks that they have made go on. They may still know the URLs.")
+    var keepHooks: Bool = false
+    @Flag(help: "Only print what they would lose.")
+    var dryRun: Bool = false
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        guard !dryRun else {
+            let id = try account.id()
+            let counts = try await options.with { try await $0.get("/admin/users/\(id)/removal") }
+            return options.show(counts, describe(counts))
+        }
+        try await account.change("removed", options) { client, path in
+            let counts = try await client.get(path + "/removal")
+            if !options.json { for line in describe(counts) { Console.out(line) } }
+            let answer = try await client.post(path + "/removal", encoding: ["keep_hooks": keepHooks])
+            if answer["status"]?.stringValue == "removing" {
+                Console.note("the account is disabled, and the cluster finishes the rest by itself")
+            }
+            return answer
+        }
+    }
+
+    private func describe(_ counts: JSONValue) -> [String] {
+        let labels = [
+            ("groups", "groups to leave"), ("owned", "of these, to pass on"),
+            ("hooks", keepHooks ? "hooks to keep" : "hooks to revoke"), ("invites", "invites to end"),
+            ("scheduled", "scheduled messages to delete"),
+        ]
+        return labels.map { "\($1): \(counts[$0]?.intValue ?? 0)" }
+    }
+}

@@ -1,0 +1,28 @@
+package import RoostCore
+internal import RoostModel
+
+/// Makes a user a member by the team's right, even if they have been one before. Unlike an `AdmitNewcomerCommand` it
+/// would undo a later leaving, so only a request proposes it, and never a duty.
+package struct ReadmitCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var conversation: ConversationID
+
+    package init(_ user: UserID, to conversation: ConversationID) {
+        self.user = user
+        self.conversation = conversation
+    }
+
+    package static let tag = CommandTag(127, "readmit")
+    package static var since: UInt16 { Removal.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
+    package var extendedConversation: ConversationID? { conversation }
+    package var entrants: (conversation: ConversationID, users: [UserID])? { (conversation, [user]) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation) }, Self.init(_:to:)) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        state.admit(user, to: conversation, evenAgain: true, stamp: stamp, into: &output)
+    }
+}

@@ -1,0 +1,61 @@
+import NIOCore
+import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// These are the steps of one pass of a removal. They propose what the person or an operator could have proposed.
+extension Removal {
+    func pass(isLast: Bool) -> ReconciliationStep {
+        .plan { state in
+            state.limits.allPartitions.map { takeAway(in: $0, after: nil) }
+                + (isLast ? [.apply([Command(RemoveCommand(self, step: .finish))])] : [])
+        }
+    }
+
+    /// A page is read again until nothing is left on it. That decides whether a refused command is still needed.
+    private func takeAway(in partition: PartitionID, after last: ConversationID?) -> ReconciliationStep {
+        .ask(HoldingsRead(of: user, after: last), of: partition) { held in
+            let hooks = keepsHooks ? [] : held.hooks.map(revoke)
+            let ends = held.invites.map(\.revocation) + held.scheduled.map { Command(UnscheduleCommand($0)) }
+            let steps = hooks + ends.map(Self.attempt) + held.groups.map { leave($0, in: partition) }
+            guard steps.isEmpty else { return steps + [takeAway(in: partition, after: last)] }
+            return held.next.map { [takeAway(in: partition, after: $0)] } ?? []
+        }
+    }
+
+    private func leave(_ group: GroupMembership, in partition: PartitionID) -> ReconciliationStep {
+        let succession = Succession(of: user, in: group, askedBy: admins)
+        return .ask(succession.unfitHeirs, of: partition) { [Self.attempt(succession.leaving(passingOver: $0))] }
+    }
+
+    /// Disabling the bot ends the hook's URL at once. The hook itself ends last, because only a hook can post the note.
+    private func revoke(_ hook: IncomingHook) -> ReconciliationStep {
+        let end = EndHookCommand(hook.id, in: hook.conversation, by: ChangeMembersCommand.theOperator)
+        // An imported hook can post as another account, which stays as it is.
+        let hasOwnBot = hook.user == UserID(foldedUsername: IncomingHook.username(of: hook.id))
+        let disable = hasOwnBot ? [Self.attempt(Command(ChangeAccountCommand(hook.user, .disabled(true))))] : []
+        let note = ReconciliationStep.propose(
+            { [hook.lastMessage(using: &$0)] }, then: [], otherwise: .plan { _ in [] })
+        return .plan { _ in disable + [note, Self.attempt(Command(end))] }
+    }
+
+    /// Proposes a command until it is accepted or refused.
+    private static func attempt(_ command: Command) -> ReconciliationStep {
+        .propose({ _ in [command] }, then: [], otherwise: .plan { _ in [] })
+    }
+}
+
+extension IncomingHook {
+    /// The message's id follows from the hook's, so the group gets it once however often it is proposed.
+    fileprivate func lastMessage(using generator: inout SeededGenerator) -> Command {
+        let text = "This hook was revoked, because its creator was removed from the team."
+        let meta = JSONText.object { $0.object("hook_revoked") { $0.field("creator_id", creator) } }
+        return .send(
+            SendCommand(
+                conversation: conversation, peer: nil, sender: user, device: .server,
+                id: MessageID(.version5(namespace: conversation.uuid, name: "revoked hook \(id)".utf8)), type: "text",
+                content: JSONText { $0.value(text) }.bytes,
+                order: SendOrder(session: SessionID(generator.next()), run: 0, counter: 1, base: 1),
+                details: MessageDetails(isSilent: true, meta: meta.bytes)))
+    }
+}

@@ -1,0 +1,70 @@
+package import RoostCore
+internal import RoostModel
+
+/// Takes somebody out of the team. See docs/internals/decisions/0074-removing-a-person.md.
+enum RemovalFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [RemoveCommand.self, NameOwnerCommand.self, ReadmitCommand.self]
+    static let reads: [any DeclaredRead.Type] = [HoldingsRead.self, OwnerlessRead.self, OwnerCandidatesRead.self]
+    static let rows: [any TableRow.Type] = [Removal.self]
+    static var reconciliation: ReconciliationStep? { resumeRemovals(after: nil) }
+
+    /// Another partition may be older than the account's own, and still have what a finished removal took away.
+    private static func resumeRemovals(after user: UserID?) -> ReconciliationStep {
+        .plan { state in
+            guard state.accountCount > 0 else { return [] }
+            let read = AccountsRead(after: user, limit: UInt32(ReadLimits.accounts))
+            return [
+                .ask(read, of: state.partition) { page in
+                    let commands = page.compactMap(\.security.removal).map { Command(RemoveCommand($0, step: .resume)) }
+                    let isLastPage = page.count < ReadLimits.accounts
+                    return [.apply(commands)] + (isLastPage ? [] : [resumeRemovals(after: page.last?.user)])
+                }
+            ]
+        }
+    }
+}
+
+/// The terms on which somebody was removed from the team. Their account keeps them until it is enabled or deleted. While
+/// the removal is unfinished they are also a row in the account's partition, which `RemovalDuty` works on.
+package struct Removal: Sendable, Hashable, WireRecord, BinaryCodable {
+    /// The version of the peer protocol that has removals.
+    package static let since: UInt16 = 6
+
+    package var user: UserID
+    package var keepsHooks: Bool
+    /// The admins who asked for it. None of them inherits a private group.
+    package var admins: [UserID]
+    /// When it began, in microseconds since 1970.
+    package var startedAt: Int64 = 0
+    package var isFinished: Bool = false
+
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.user, $0.keepsHooks, $0.admins, $0.startedAt, $0.isFinished) },
+            Self.init(user:keepsHooks:admins:startedAt:isFinished:))
+    }
+}
+
+extension Removal {
+    /// - Parameter admin: nil for an operator.
+    package init(of user: UserID, by admin: UserID?, keepsHooks: Bool) {
+        self.init(user: user, keepsHooks: keepsHooks, admins: admin.map { [$0] } ?? [])
+    }
+}
+
+extension Removal: SortedRow {
+    package static let table = CheckedTable(80, "team_removals", key: ["partition", "user"], values: ["removal"])
+
+    package var keyCells: [Cell] { [.id(user)] }
+    package var valueCells: [Cell] { [.blob(encoded)] }
+    package init(columns row: some StoredColumns) throws { self = try row.decoded(2) }
+    package func precedes(_ other: Self) -> Bool { user < other.user }
+}
+
+extension PartitionState {
+    package var unfinishedRemovals: [Removal] { resident[Removal.self].rows }
+}
+
+extension AccountRecord {
+    package var isRemoved: Bool { security.removal != nil }
+}

@@ -1,0 +1,67 @@
+package import RoostCore
+package import RoostModel
+
+/// Carries out the removals of the leader's own accounts. A removal takes two passes through all partitions. The second
+/// begins once every request has ended that the person made before they were disabled. Every step can be repeated, so a
+/// new leader simply starts over.
+package struct RemovalDuty: Duty {
+    package typealias Answer = (removal: Removal, step: StepRunner.Answer)
+
+    private struct Job {
+        /// When this leader first saw the removal, in nanoseconds on the node's clock.
+        let noticedAt: UInt64
+        /// The pass that is under way, or the last one.
+        var pass: StepRunner?
+
+        var isRunning: Bool { pass?.isDone == false }
+    }
+
+    private static let concurrentPasses: Int = 8
+
+    private let settlingMilliseconds: Int
+    private var jobs: [Removal: Job] = [:]
+    private var generator: SeededGenerator
+
+    package init(proposalTimeoutMilliseconds: Int, seed: UInt64) {
+        settlingMilliseconds = 2 * proposalTimeoutMilliseconds
+        generator = SeededGenerator(seed: seed)
+    }
+
+    /// A removal begins by disabling the account.
+    package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { !output.revoked.isEmpty }
+
+    package mutating func takeOver(from former: Self) { jobs = former.jobs }
+
+    package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
+        switch event {
+        case .elected:
+            // The passes of an earlier term get no answer, so they take their current step again.
+            for removal in state.unfinishedRemovals { effects += pass(.woken, to: removal, state) }
+        case .applied, .tick: beginPasses(state, now: now, into: &effects)
+        case .answered((let removal, let answer)): effects += pass(answer, to: removal, state)
+        }
+    }
+
+    private mutating func beginPasses(_ state: PartitionState, now: DutyTime, into effects: inout Effects) {
+        let removals = state.unfinishedRemovals
+        guard !removals.isEmpty || !jobs.isEmpty else { return }
+        jobs = jobs.filter { state.resident[Removal.self].row($0.key.user, by: \.user) == $0.key }
+        var room = Self.concurrentPasses - jobs.values.count(where: \.isRunning)
+        for removal in removals where room > 0 {
+            var job = jobs[removal] ?? Job(noticedAt: now.monotonic)
+            // The node's own clock bounds the wait if the removal was stamped by a wrong one.
+            let isLastPass =
+                now.cluster &- removal.startedAt >= Int64(settlingMilliseconds) * 1_000
+                || now.monotonic - job.noticedAt >= UInt64(settlingMilliseconds) * 1_000_000
+            guard !job.isRunning, job.pass == nil || isLastPass else { continue }
+            job.pass = StepRunner(removal.pass(isLast: isLastPass), settlingMilliseconds: settlingMilliseconds)
+            jobs[removal] = job
+            effects += pass(.woken, to: removal, state)
+            room -= 1
+        }
+    }
+
+    private mutating func pass(_ answer: StepRunner.Answer, to removal: Removal, _ state: PartitionState) -> Effects {
+        jobs[removal]?.pass?.receive(answer, state, using: &generator) { (removal, $0) } ?? []
+    }
+}

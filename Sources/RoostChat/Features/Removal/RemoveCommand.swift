@@ -1,0 +1,85 @@
+package import RoostCore
+internal import RoostModel
+
+/// Records a step of a removal in the account's partition.
+package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package enum Step: UInt8, Sendable, WireTag {
+        /// Demotes and disables the account, and ends its invites and its agents' tokens.
+        case begin = 1
+        /// Goes through all partitions again, unless the account has been enabled since.
+        case resume = 2
+        /// Lets the account be enabled, unless the removal has begun anew since.
+        case finish = 3
+    }
+
+    /// The most removals that users can have unfinished in one partition.
+    private static let maxUnfinished: Int = 10_000
+    /// The most admins whom one removal remembers.
+    private static let maxAdmins: Int = 100
+
+    package var removal: Removal
+    package var step: Step
+
+    package init(_ removal: Removal, step: Step) {
+        self.removal = removal
+        self.step = step
+    }
+
+    package static let tag = CommandTag(125, "remove")
+    package static var since: UInt16 { Removal.since }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(removal.user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.removal, $0.step) }, Self.init(_:step:)) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        switch step {
+        case .begin: return begin(in: &state, stamp: stamp, into: &output)
+        case .resume:
+            guard var resumed = state.account(removal.user)?.security.removal, resumed.isFinished else { return .done }
+            resumed.isFinished = false
+            store(resumed, in: &state, into: &output)
+        case .finish:
+            guard state.resident[Removal.self].row(removal.user, by: \.user) == removal else { return .done }
+            var finished = removal
+            finished.isFinished = true
+            store(finished, in: &state, into: &output)
+        }
+        return .done
+    }
+
+    private func begin(in state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        let user = removal.user
+        guard state.account(user)?.isDeleted == false else { return .rejected(.unknownUser) }
+        let unfinished = state.resident[Removal.self].row(user, by: \.user)
+        var begun = Removal(
+            user: user, keepsHooks: removal.keepsHooks && unfinished?.keepsHooks != false,
+            admins: (removal.admins + (unfinished?.admins ?? [])).sortedOnce)
+        begun.startedAt = stamp
+        guard state.unfinishedRemovals.count < Self.maxUnfinished, begun.admins.count <= Self.maxAdmins else {
+            return .rejected(.limitExceeded)
+        }
+        // The revisions are fixed, so that a replay of this entry always has the same result.
+        _ = SetRoleCommand(user, .user).revised(for: Removal.since).apply(to: &state, stamp: stamp, into: &output)
+        _ = ChangeAccountCommand(user, .disabled(true)).revised(for: Removal.since)
+            .apply(to: &state, stamp: stamp, into: &output)
+        guard var account = state.account(user) else { return .rejected(.unknownUser) }
+        account.security.invitesEndedAt = stamp
+        account.security.resetLink?.id = nil
+        account.agentTokens = []
+        state.write(account, into: &output)
+        store(begun, in: &state, into: &output)
+        return .done
+    }
+
+    /// A deleted account keeps nothing, but its removal goes on by the row.
+    private func store(_ removal: Removal, in state: inout PartitionState, into output: inout ApplyOutput) {
+        if removal.isFinished {
+            state.resident[Removal.self].delete(removal, into: &output)
+        } else {
+            state.resident[Removal.self].write(removal, into: &output)
+        }
+        guard var account = state.account(removal.user), !account.isDeleted else { return }
+        account.security.removal = removal
+        state.write(account, into: &output)
+    }
+}

@@ -1,0 +1,122 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import RoostServer
+
+/// Follows a valid link for somebody who has an account. A refusal says why, and uses nothing up.
+struct InviteFollower {
+    private enum Link {
+        case group(ConversationID, InviteID)
+        case team(SignUpInvite)
+    }
+
+    private let link: Link
+    private let user: UserID
+    private let node: any NodeService
+
+    /// - Throws: 404 if the code is wrong or has ended.
+    init(_ code: InviteCode, for user: UserID, at node: any NodeService) async throws {
+        self.user = user
+        self.node = node
+        guard let conversation = code.conversation else {
+            link = .team(try await SignUpInvite(code.id, for: user, at: node))
+            return
+        }
+        try await node.backedInvite(code.id, to: conversation)
+        link = .group(conversation, code.id)
+    }
+
+    /// Follows the link that came with a registration or a sign-on, which has succeeded whatever becomes of the link.
+    /// - Returns: why it was not followed. That is nil for a wrong or ended code.
+    static func refusal(ofFollowing code: InviteCode, as account: AccountRecord, at node: any NodeService) async
+        -> Problem?
+    {
+        var isValid = false
+        do {
+            _ = try await node.ask(InviteRead(code.id, to: code.conversation, for: account.user))
+            let follower = try await InviteFollower(code, for: account.user, at: node)
+            isValid = true
+            // A guest may open the link again with which they came.
+            if account.isGuest { return try await follower.isInAllGroups() ? nil : .closedToGuests }
+            _ = try await follower.follow()
+            return nil
+        } catch {
+            let problem = error as? Problem ?? Problem(Rejection.unavailable)
+            return isValid || problem.status != .notFound ? problem : nil
+        }
+    }
+
+    /// Returns the first of the link's conversations that the user is in afterwards.
+    func follow() async throws -> ConversationID {
+        switch link {
+        case .group(let conversation, let invite):
+            try await node.join(JoinCommand(conversation, as: user, by: invite))
+            return conversation
+        case .team(let invite):
+            guard invite.grant == nil, let groups = invite.listings, let first = groups.first else {
+                throw Problem(
+                    .notFound, "unknown_invite", "this invite only creates an account, and you have one already")
+            }
+            let own = try await memberships(among: groups.map(\.id))
+            var admitting: [ConversationID] = []
+            for group in groups where !own.contains(group.id) {
+                if try await refusal(by: group) == nil { admitting.append(group.id) }
+            }
+            if !admitting.isEmpty { try await node.apply(UseSignUpInviteCommand(invite.id, for: user)) }
+            for group in admitting { try await node.readmit(user, to: group) }
+            if let joined = groups.first(where: { own.contains($0.id) || admitting.contains($0.id) }) {
+                return joined.id
+            }
+            throw try await refusal(by: first) ?? Problem(Rejection.unavailable)
+        }
+    }
+
+    private func isInAllGroups() async throws -> Bool {
+        let groups: [ConversationID] =
+            switch link {
+            case .group(let conversation, _): [conversation]
+            case .team(let invite): invite.listings?.map(\.id) ?? []
+            }
+        let own = try await memberships(among: groups)
+        return !own.isEmpty && own.count == groups.count
+    }
+
+    private func memberships(among groups: [ConversationID]) async throws -> [ConversationID] {
+        try await node.byPartition(groups, of: \.uuid) { [node, user] in
+            try await node.ask(ConversationsRead($0, for: user), of: $1).map(\.id)
+        }
+    }
+
+    /// A use is counted in another partition than the group's, so the group is asked first.
+    private func refusal(by group: Listing) async throws -> Problem? {
+        let restrictions = try await node.ask(ArchivedAccessRead(of: group.id)).restrictions
+        if restrictions.contains(where: { $0.user == user && $0.isBanned }) { return .bannedFromJoining }
+        return group.memberCount < node.configuration.limits.maxMembers ? nil : .fullGroup
+    }
+}
+
+extension NodeService {
+    func join(_ command: JoinCommand) async throws {
+        try await apply(command, explaining: [.banned: .bannedFromJoining, .limitExceeded: .fullGroup])
+    }
+}
+
+extension Problem {
+    fileprivate static let bannedFromJoining = Problem(
+        .forbidden, "not_allowed", "you are banned from this conversation")
+    fileprivate static let fullGroup = Problem.limitExceeded(
+        "the conversation is full (limits.max_members), or you have joined it 128 times")
+}
+
+extension JSONText {
+    mutating func inviteRefusal(_ problem: Problem?) {
+        guard let problem else { return }
+        object("invite_refused") {
+            $0.field("code", problem.code)
+            $0.field("detail", problem.detail)
+        }
+    }
+}

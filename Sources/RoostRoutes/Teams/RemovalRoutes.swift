@@ -1,0 +1,86 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import RoostServer
+
+/// An admin or an operator sees what a person would lose, and removes them from the team.
+struct RemovalRoutes: FeaturePart {
+    /// How long the response waits for the removal's first pass, and how often it looks.
+    private static let patienceMilliseconds: Int = 3_000
+    private static let pollMilliseconds: Int = 100
+
+    let services: Services
+
+    func add(to table: RouteTable) {
+        let path = "/api/team/people/:user/removal"
+        table.get(path, .user, .plain, services.forTeam { request, _ in try await preview(request.user("user")) })
+        table.post(path, .user, .plain, services.forTeam { try await remove($0.user("user"), by: $1.account.user, $0) })
+        table.get("/admin/users/:id/removal", .admin) { try await preview($0.user("id")) }
+        table.post("/admin/users/:id/removal", .admin) { try await remove($0.user("id"), by: nil, $0) }
+    }
+
+    /// It has no names, because an admin may not know which private groups there are.
+    private func preview(_ user: UserID) async throws -> Response {
+        let pages = try await holdings(of: removable(user).user)
+        let groups = pages.flatMap(\.groups)
+        return .object {
+            $0.field("groups", groups.count)
+            $0.field("owned", groups.count { $0.role == .owner })
+            $0.field("hooks", pages.flatMap(\.hooks).count)
+            $0.field("invites", pages.flatMap(\.invites).count)
+            $0.field("scheduled", pages.flatMap(\.scheduled).count)
+        }
+    }
+
+    /// One log entry begins the removal. The account's leader does the rest, whatever happens to this node.
+    private func remove(_ user: UserID, by admin: UserID?, _ request: Request) async throws -> Response {
+        let body = try request.json(mayBeEmpty: true)
+        try body.refuseFields(except: ["keep_hooks"])
+        let keepsHooks: Bool = try body.optional("keep_hooks") ?? false
+        request.audit.set("keep_hooks=\(keepsHooks)")
+        let account = try await removable(user)
+        defer { services.gate.forget(user) }
+        if account.isActiveAdmin, try await node.team() != nil {
+            // This read is refused during an upgrade, before the admin has lost anything.
+            _ = try await node.ask(HoldingsRead(of: user, after: nil), of: 0)
+            try await services.depose(user, demoting: true, disabling: true)
+        }
+        try await node.apply(RemoveCommand(Removal(of: user, by: admin, keepsHooks: keepsHooks), step: .begin))
+        await node.revokeSessions(of: user)
+        let isDone = await node.within(milliseconds: Self.patienceMilliseconds) {
+            await node.touchConversations(of: user, cause: .profile)
+            return (try? await holdsNothingSoon(user, keepingHooks: keepsHooks)) ?? false
+        }
+        var response: Response = .object { $0.field("status", isDone ? "removed" : "removing") }
+        if !isDone { response.status = .accepted }
+        return response
+    }
+
+    private func removable(_ user: UserID) async throws -> AccountRecord {
+        let account = try await node.livingAccount(user)
+        guard !account.isHook else { throw Problem.conflict("this is an incoming hook: end it in its group") }
+        return account
+    }
+
+    private func holdsNothingSoon(_ user: UserID, keepingHooks: Bool) async throws -> Bool {
+        let deadline = ContinuousClock.now + .milliseconds(Self.patienceMilliseconds)
+        while ContinuousClock.now < deadline {
+            if try await holdings(of: user).allSatisfy({ $0.isEmpty(keepingHooks: keepingHooks) }) { return true }
+            try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
+        }
+        return false
+    }
+
+    private func holdings(of user: UserID) async throws -> [Holdings] {
+        try await concurrently(PartitionSet(count: node.configuration.partitions).all) { [node] partition in
+            var pages: [Holdings] = []
+            repeat {
+                pages.append(try await node.ask(HoldingsRead(of: user, after: pages.last?.next), of: partition))
+            } while pages.last?.next != nil
+            return pages
+        }.flatMap(\.self)
+    }
+}

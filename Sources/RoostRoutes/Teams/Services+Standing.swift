@@ -1,0 +1,55 @@
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostServer
+
+/// These change somebody's standing in the team. Each can be repeated after a failure.
+extension Services {
+    /// - Parameter admin: who asks for it. It is nil for a back end.
+    func makeGuest(_ account: AccountRecord, by admin: UserID?, leavingDefaultGroups: Bool = false) async throws {
+        let user = account.user
+        if !account.isGuest { try await setGuest(true, of: user) }
+        // A group that has lapsed as a default is among them, because the person may have joined it before.
+        let defaults = leavingDefaultGroups ? try await node.team()?.defaultGroups.map(\.id) ?? [] : []
+        let groups = try await node.groups(of: user).filter { $0.role != .member || defaults.contains($0.id) }
+        _ = try await concurrently(groups) { [node] group in
+            let succession = Succession(of: user, in: group, askedBy: admin.map { [$0] } ?? [])
+            let unfit = try await node.ask(succession.unfitHeirs)
+            let isLeaving = defaults.contains(group.id)
+            try await node.apply(
+                isLeaving ? succession.leaving(passingOver: unfit) : succession.steppingDown(passingOver: unfit))
+        }
+    }
+
+    /// The groups come first, because a repetition does nothing for somebody who is a member.
+    func makeMember(_ account: AccountRecord) async throws {
+        guard account.isGuest else { return }
+        var member = account
+        member.security.isGuest = false
+        if !account.isRemoved { try await node.joinDefaultGroups(member) }
+        try await setGuest(false, of: account.user)
+    }
+
+    private func setGuest(_ isGuest: Bool, of user: UserID) async throws {
+        try await node.apply(ChangeSecurityCommand(user, .guest(isGuest)), explaining: [.conflict: .guestAsAdmin])
+        await node.touchConversations(of: user, cause: .profile)
+        // Until then, another node could still let a new guest create a group.
+        try await gate.outwait()
+    }
+
+    /// Demotes an active admin or disables them, or both. Two admins may step down at once, in different partitions. So
+    /// this looks again afterwards, and undoes the change if nobody is left.
+    func depose(_ admin: UserID, demoting: Bool, disabling: Bool) async throws {
+        try await node.requireAdmin(besides: admin)
+        if demoting { try await node.apply(SetRoleCommand(admin, .user)) }
+        if disabling { try await node.changeAccount(of: admin, .disabled(true)) }
+        do {
+            try await node.requireAdmin(besides: admin)
+        } catch let problem as Problem where problem == .lastAdmin {
+            try await node.apply(SetRoleCommand(admin, .admin), explaining: [.conflict: .guestAsAdmin])
+            try await node.changeAccount(of: admin, .disabled(false))
+            throw problem
+        }
+    }
+}
