@@ -94,7 +94,8 @@ struct SearchTool: Sendable {
         guard let given else { return [] }
         if given == "me" { return [Person(agent.account)] }
         let (name, isGuest) = (String(given.trimmingPrefix("@")), agent.account.isGuest)
-        let accounts = try await node.people([UsernameRules.userID(named: name)].compactMap { $0 })
+        let named: UserID? = try await node.userID(named: name)
+        let accounts = try await node.people([named].compactMap { $0 })
         let exact = try await node.visible(Array(accounts.values), toGuest: isGuest ? agent.user : nil).first
         func similar() async throws -> [Person] { try await agent.people(named: name, as: "from") }
         // The search by name refuses a very short username, which is still a valid filter.

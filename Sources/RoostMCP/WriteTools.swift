@@ -25,7 +25,8 @@ struct WriteTools {
         let given: String? = try arguments.optional("to_user")
         let named = try await person(called: given)
         let recipient = named?.user.description ?? given
-        let peer = recipient.flatMap(UsernameRules.userID(named:))
+        var peer: UserID?
+        if let recipient { peer = try await node.userID(named: recipient) }
         guard let target = peer.map({ ConversationID(direct: agent.user, $0) }) ?? conversation else {
             throw Problem.invalid(
                 "give conversation, or a user's id, username or full name as to_user: see find_people")
@@ -75,10 +76,11 @@ struct WriteTools {
     private func person(called given: String?) async throws -> Person? {
         guard let given, UserID(given) == nil else { return nil }
         let name = String(given.trimmingPrefix("@"))
-        let accounts = try await node.people([given, name].compactMap(UsernameRules.userID(of:)))
+        let names = try await node.resolve([given, name])
+        let accounts = try await node.people([given, name].compactMap { names.userID(named: $0) })
         // The result must not tell a guest whether an account that is hidden from them exists.
         let owners = try await node.visible(Array(accounts.values), toGuest: agent.account.isGuest ? agent.user : nil)
-        if owners.contains(where: { $0.user == UsernameRules.userID(of: given) }) { return nil }
+        if owners.contains(where: { $0.user == names.userID(named: given) }) { return nil }
         if let owner = owners.first { return owner }
         let namesakes = try await agent.people(named: name, as: "to_user", limit: 100).filter { $0.isCalled(name) }
         guard namesakes.count <= 1 else {

@@ -20,8 +20,8 @@ def account_of(team, name):
 
 def test_a_replaced_account_takes_no_new_chat_until_the_link_is_taken_back(team):
     ann, bob = team.user("Ann"), team.user("Bob")
-    succeed("PUT", team.urls[0] + "/api/server/users/acme:una", {}, team.key)
-    link, direct = f"{team.admin}/users/{ann.id}/link", {"type": "direct", "user_ids": ["acme:una"]}
+    una = succeed("PUT", team.urls[0] + "/api/server/users/acme:una", {}, team.key)["user_id"]
+    link, direct = f"{team.admin}/users/{ann.id}/link", {"type": "direct", "user_ids": [una]}
     succeed("PUT", link, {"to": "acme:una"})
     assert account_of(team, "acme:una") == ann.username
     assert bob.attempt("POST", "/conversations", direct)[0] == 403
@@ -34,12 +34,12 @@ def test_a_replaced_account_takes_no_new_chat_until_the_link_is_taken_back(team)
 
 def test_an_old_chat_with_a_replaced_account_is_closed_until_the_link_is_taken_back(team):
     ann, bob = team.user("Ann"), team.user("Bob")
-    succeed("PUT", team.urls[0] + "/api/server/users/acme:ida", {}, team.key)
+    ida = succeed("PUT", team.urls[0] + "/api/server/users/acme:ida", {}, team.key)["user_id"]
     chat = bob.call("POST", "/conversations", {"type": "direct", "user_ids": ["acme:ida"]})["id"]
     bob.send(chat, "до")
     link = f"{team.admin}/users/{ann.id}/link"
     succeed("PUT", link, {"to": "acme:ida"})
-    for target in {"conversation_id": chat}, {"to_user": "acme:ida"}:
+    for target in {"conversation_id": chat}, {"to_user": ida}:
         message = {"as": bob.id, "content": "unseen", **target}
         assert request("POST", team.urls[0] + "/api/server/messages", message, team.key)[0] == 404
     succeed("DELETE", link)
@@ -49,7 +49,7 @@ def test_an_old_chat_with_a_replaced_account_is_closed_until_the_link_is_taken_b
 
 def test_commands_say_which_of_two_linked_accounts_they_have_changed(team):
     ann = team.user("Ann").username
-    succeed("PUT", team.urls[0] + "/api/server/users/acme:oda", {}, team.key)
+    oda = succeed("PUT", team.urls[0] + "/api/server/users/acme:oda", {}, team.key)["user_id"]
 
     def run(*words):
         return subprocess.check_output([ROOST, *words], cwd=team.directory, stderr=subprocess.STDOUT, text=True)
@@ -57,7 +57,7 @@ def test_commands_say_which_of_two_linked_accounts_they_have_changed(team):
     assert "groups moved to the linked account: 0" in run("users", "link", "--username", ann, "--to", "acme:oda")
     assert run("users", "disable", "--username", "acme:oda").startswith(f"disabled {ann}, ")
     assert f"repeat it with --user {ann}" in run("export", "--user", "acme:oda")
-    assert run("users", "delete", "--username", "acme:oda").startswith(f"deleted acme:oda, but not {ann}, ")
+    assert run("users", "delete", "--user-id", oda).startswith(f"deleted {oda}, but not {ann}, ")
 
 
 def signed_on(team, name):

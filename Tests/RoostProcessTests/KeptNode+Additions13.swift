@@ -16,9 +16,11 @@ extension KeptNode {
         try await sam.submit(#""op":"press","seq":\#(#require(kept["question"].int)),"button":"yes""#, in: group)
 
         #expect(try await call("GET", "/api/me", as: "acme:una").json["username"].string == "ria")
-        await #expect(throws: HarnessError.self) { try await greetUna() }
+        let accounts = try await call("GET", "/admin/users").json.array
+        let replaced = try #require(accounts.first { $0["username"].string == "acme:una" }?["user_id"].string)
+        await #expect(throws: HarnessError.self) { try await greet(replaced) }
         try await call("DELETE", "/admin/users/ria/link")
-        try await greetUna()
+        try await greet(replaced)
         try await checkQuietHours()
     }
 
@@ -48,7 +50,7 @@ extension KeptNode {
         let hours = #"{"zone":"Asia/Tokyo","ranges":[{"days":["mon"],"from":"18:00","to":"08:00"}]}"#
         try await call("PUT", "/api/me", #"{"status":{"emoji":"🌴","text":"休暇"},"quiet_hours":\#(hours)}"#, as: "sam")
         try await call("PUT", "/api/server/users/acme:una", "{}")
-        try await greetUna()
+        try await greet("acme:una")
         try await call("PUT", "/admin/users/ria/link", #"{"to":"acme:una"}"#)
         try await fillInheritance()
         for device in [ria, sam] { device.session.drop() }
@@ -63,8 +65,8 @@ extension KeptNode {
         )
     }
 
-    private func greetUna() async throws {
-        try await call("POST", "/api/server/messages", #"{"to_user":"acme:una","content":"hello"}"#, as: "sam")
+    private func greet(_ user: String) async throws {
+        try await call("POST", "/api/server/messages", #"{"to_user":"\#(user)","content":"hello"}"#, as: "sam")
     }
 
     /// Makes a revoked hook, and one that has posted. Returns the address of the latter.

@@ -236,24 +236,48 @@ struct NamedAccount: ParsableArguments {
     @Option(help: "The account's id, instead of its name.")
     var userID: String?
 
-    /// - Parameter followsLink: whether the call changes the account that a provider's user is linked to.
+    /// - Parameter followsLink: false for a call that cannot be undone. It refuses a linked `issuer:subject`.
     /// - Parameter call: gets the account's path.
     func change(
         _ done: String, _ options: AdminOptions, followsLink: Bool = true,
         by call: (AdminClient, String) async throws -> JSONValue
     ) async throws {
         try await options.with { client in
-            let id = try id()
-            let answer = try await call(client, "/admin/users/\(id)")
-            let name: String = username ?? id.description
-            let changed: String? = answer["linked_username"]?.stringValue.map {
+            let own = try ownID()
+            let name: String = username ?? own.description
+            let linked = try await linkedAccount(client)
+            if let linked, !followsLink {
+                throw Failure(
+                    "\(name) is linked to \(linked.username), so nothing was changed: give --username \(linked.username) "
+                        + "for that account, or --user-id \(own) for the one that \(name) had before the link")
+            }
+            let answer = try await call(client, "/admin/users/\(linked?.id ?? own)")
+            let linkedName: String? = linked?.username ?? answer["linked_username"]?.stringValue
+            let changed: String? = linkedName.map {
                 (followsLink ? $0 : "\(name), but not \($0)") + ", to which \(name) is linked"
             }
             options.show(answer, ["\(done) \(changed ?? name)"])
         }
     }
 
-    func id() throws -> UserID {
+    /// The account that is meant. A linked `issuer:subject` means the account that it is linked to.
+    func id(asking client: AdminClient) async throws -> UserID {
+        let own = try ownID()
+        return try await linkedAccount(client)?.id ?? own
+    }
+
+    /// A search returns the account that a name means before all others.
+    private func linkedAccount(_ client: AdminClient) async throws -> (id: UserID, username: String)? {
+        guard let username, username.contains(":") else { return nil }
+        let query = username.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+        guard let first = try await client.get("/admin/users?limit=1&q=\(query)").arrayValue?.first,
+            first["linked_to"]?.stringValue == username, first["deleted"] != .bool(true),
+            let text = first["user_id"]?.stringValue, let id = UserID(text)
+        else { return nil }
+        return (id, first["username"]?.stringValue ?? text)
+    }
+
+    private func ownID() throws -> UserID {
         switch (username, userID) {
         case (nil, let text?):
             guard let id = UserID(text) else { throw Failure("--user-id is not an id", .usage) }

@@ -11,8 +11,10 @@ struct ListAgentTokens: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        let id = try account.id()
-        let response = try await options.with { try await $0.get("/admin/users/\(id)/tokens") }
+        let response = try await options.with { (client: AdminClient) async throws -> JSONValue in
+            let id = try await account.id(asking: client)
+            return try await client.get("/admin/users/\(id)/tokens")
+        }
         let rows = (response["tokens"]?.arrayValue ?? []).map(Self.row)
         options.show(response, Console.table(["ID", "SCOPE", "CONVERSATIONS", "CREATED", "EXPIRES", "NAME"], rows))
     }

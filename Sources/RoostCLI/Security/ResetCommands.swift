@@ -11,8 +11,8 @@ struct MakeResetLink: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        let id = try account.id()
         try await options.with { client in
+            let id = try await account.id(asking: client)
             let links = try await ChatLinks(client)
             let answer = try await client.post("/admin/users/\(id)/reset-link", [:])
             options.show(answer, links.lines("reset", answer))

@@ -59,7 +59,7 @@ struct AdminUserRoutes: FeaturePart {
         let read = FindAccountsRead(named: text, limit: min(limit, FindAccountsRead.maxFound))
         var found = try await node.askAll { _ in read }.joined()
             .sorted { ($0.username.lowercased(), $0.user) < ($1.username.lowercased(), $1.user) }
-        if let user = UsernameRules.userID(named: text), let exact = try await node.ask(AccountRead(user)) {
+        if let user = try await node.userID(named: text), let exact = try await node.ask(AccountRead(user)) {
             found = [exact] + found.filter { $0.user != user }
         }
         if found.count < read.limit {

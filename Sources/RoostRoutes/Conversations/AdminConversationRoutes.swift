@@ -24,7 +24,7 @@ struct AdminConversationRoutes: FeaturePart {
     /// An operator may do what the owner may, and also demote the owner. Users' settings for who may add them do not
     /// apply.
     private func changeMembers(_ request: Request, _ id: ConversationID) async throws -> Response {
-        let change = try MembersRequest(request.json(), atMost: node.configuration.limits.maxMembers)
+        let change = try await MembersRequest(request.json(), at: node)
         let users = change.users.map(\.description).joined(separator: ",")
         request.audit.set("action=\(change.action.name) users=\(users)")
         try change.requireUsers(among: await node.people(change.users))

@@ -32,7 +32,7 @@ struct ScheduledRoutes: FeaturePart {
     private func schedule(_ request: Request, _ key: ScheduledMessage.Key) async throws -> Response {
         let body = try request.json()
         let (at, now): (Double, Int64) = (try body.required("at"), node.wall() / 1_000_000)
-        let send = try send(in: body, key)
+        let send = try await send(in: body, key)
         guard Self.delays.contains(at - Double(now)), let time = Timestamps.microseconds(at) else {
             // A late retry must not be told that its message was refused.
             if (try? await node.refusal(ofID: key)) == .idReused { throw problem(.idReused) }
@@ -46,12 +46,13 @@ struct ScheduledRoutes: FeaturePart {
         }
     }
 
-    private func send(in body: JSONBody, _ key: ScheduledMessage.Key) throws -> SendCommand {
+    private func send(in body: JSONBody, _ key: ScheduledMessage.Key) async throws -> SendCommand {
         _ = try body.required("message") as JSONBody
-        let given = try ClientSend(
-            parsing: body.required("message"), contentLimit: node.configuration.limits.maxContent,
-            userID: UsernameRules.userID(of:))
-        let direct = given.toUser.flatMap(UsernameRules.userID(named:)).map { ConversationID(direct: key.sender, $0) }
+        let given = try await node.parseSend(body.required("message"))
+        var direct: ConversationID?
+        if let name = given.toUser, let peer = try await node.userID(named: name) {
+            direct = ConversationID(direct: key.sender, peer)
+        }
         guard given.id ?? key.id == key.id, given.conversation ?? key.conversation == key.conversation,
             given.toUser == nil || direct == key.conversation
         else { throw Problem.invalid("message: id, conversation_id and to_user must match the URL, or be left out") }

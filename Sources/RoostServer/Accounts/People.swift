@@ -32,12 +32,11 @@ extension NodeService {
     }
 
     /// Checks that `guest` may add these users to a group.
-    /// - Parameter written: the users as the request named them.
+    /// - Parameter listed: the request's list, by which errors name the users.
     /// - Throws: 404 naming unknown users, 403 naming those who refuse, or 503.
-    func requireWelcome(_ guest: UserID, by users: [UserID], as written: [String]) async throws {
+    func requireWelcome(_ guest: UserID, by users: [UserID], as listed: UserList) async throws {
         func list(_ users: Set<UserID>) -> String {
-            let named = written.filter { UsernameRules.userID(named: $0).map(users.contains) ?? false }
-            return named.sorted().joined(separator: ", ")
+            listed.spellings(where: { users.contains($0) }).sorted().joined(separator: ", ")
         }
         let welcomes = try await byPartition(users, of: \.uuid) {
             try await ask(WelcomesRead(by: $0, of: guest), of: $1)

@@ -31,13 +31,14 @@ struct UserRoutes: FeaturePart {
             return .json { $0.value(found) }
         }
         if request.query("ids") != nil {
-            let users = try request.users("ids", atMost: Self.maxListed)
+            let users = try await request.users("ids", atMost: Self.maxListed, at: node)
             let people = try await node.people(users)
             let shown = try await node.visible(users.compactMap { people[$0] }, toGuest: guest)
             return .json { $0.value(shown) }
         }
         guard let name = request.query("username") else { throw Problem.missing("username") }
-        guard let user = UsernameRules.userID(of: name), let person = try await person(user, for: request.caller())
+        guard UserID(name) == nil, let user = try await node.userID(named: name),
+            let person = try await person(user, for: request.caller())
         else {
             throw Problem(.unknownUser)
         }

@@ -42,8 +42,8 @@ struct ConversationRoutes: FeaturePart {
         }
         let written: [String] = try body.optional("user_ids") ?? []
         let caller = try request.caller(calls: Self.calls(changing: written.count))
-        let listed = try users(written, "user_ids", atMost: node.configuration.limits.maxMembers)
-        let others = listed.filter { $0 != caller.user }
+        let listed = try await UserList(written, in: "user_ids", atMost: node.configuration.limits.maxMembers, at: node)
+        let others = listed.users.filter { $0 != caller.user }
         let id = try await conversationID(body.optional("id"), type, caller.user, others)
         if type == .direct {
             if let known = try await node.ask(ConversationRead(id, for: caller.user)) {
@@ -51,7 +51,7 @@ struct ConversationRoutes: FeaturePart {
             }
             try await node.requireWelcome(caller.user, by: others[0], as: written[0])
         } else {
-            try await node.requireWelcome(caller.user, by: others, as: written)
+            try await node.requireWelcome(caller.user, by: others, as: listed)
         }
         let command = CreateConversationCommand(
             id: id, type: type, name: name, creator: caller.user, members: others, setup: setup.isDefault ? nil : setup)
@@ -100,14 +100,14 @@ struct ConversationRoutes: FeaturePart {
     }
 
     private func change(_ request: Request, _ id: ConversationID) async throws -> Response {
-        let change = try MembersRequest(request.json(), atMost: node.configuration.limits.maxMembers)
-        let caller = try request.caller(calls: Self.calls(changing: change.written.count)).user
+        let change = try await MembersRequest(request.json(), at: node)
+        let caller = try request.caller(calls: Self.calls(changing: change.listed.written.count)).user
         if try request.caller().isGuest, change.action != .change(.remove) || change.users != [caller] {
             throw Problem.closedToGuests
         }
         switch change.action {
         case .change(.add):
-            try await node.requireWelcome(caller, by: change.users.filter { $0 != caller }, as: change.written)
+            try await node.requireWelcome(caller, by: change.users.filter { $0 != caller }, as: change.listed)
         case .change: break
         case .restrict: try change.requireUsers(among: await node.people(change.users))
         }

@@ -18,22 +18,23 @@ package struct MembersRequest {
         }
     }
 
-    /// `user_ids` as they were written.
-    let written: [String]
-    package let users: [UserID]
+    /// The field `user_ids`.
+    let listed: UserList
     package let action: Action
     private let until: Int64
 
-    package init(_ body: JSONBody, atMost limit: Int) throws {
-        written = try body.required("user_ids")
+    package var users: [UserID] { listed.users }
+
+    package init(_ body: JSONBody, at node: any NodeService) async throws {
+        let written: [String] = try body.required("user_ids")
         let actions = MembershipAction.allCases.map(Action.change) + Restriction.allCases.map(Action.restrict)
         guard body.has("action") else { throw Problem.missing("action") }
         guard let action = actions.first(where: { $0.name == body["action"] }) else {
             throw Problem.invalid("action must be one of \(actions.map(\.name).joined(separator: ", "))")
         }
         self.action = action
-        users = try RoostServer.users(written, "user_ids", atMost: limit)
-        guard !users.isEmpty else { throw Problem.invalid("user_ids must name at least one user") }
+        listed = try await UserList(written, in: "user_ids", atMost: node.configuration.limits.maxMembers, at: node)
+        guard !written.isEmpty else { throw Problem.invalid("user_ids must name at least one user") }
         until = try Self.end(of: action, in: body)
     }
 
@@ -88,8 +89,8 @@ package struct MembersRequest {
 
     /// - Throws: 404 naming those who have no account, or only a deleted one and are to be added.
     package func requireUsers(among people: [UserID: Person]) throws(Problem) {
-        let unknown = written.filter { name in
-            let person = UsernameRules.userID(named: name).flatMap { people[$0] }
+        let unknown = listed.spellings { user in
+            let person: Person? = people[user]
             return person == nil || action == .change(.add) && person?.isDeleted == true
         }
         guard unknown.isEmpty else {

@@ -15,6 +15,8 @@ struct MentionScanner: Sendable {
     private var candidates: [(text: Text, ordinal: Int)] = []
     /// The beginning of each name that may be a full one: three ideographs, or two words that do not begin in lower case.
     private(set) var fullNames: [String] = []
+    /// The names of the form `issuer:subject`, as they are written.
+    private(set) var identities: [String] = []
 
     init(_ markdown: String) {
         guard markdown.unicodeScalars.contains(where: \.isAtSign) else { return }
@@ -24,6 +26,9 @@ struct MentionScanner: Sendable {
             let rest = prose[(index + 1)...].prefix(Self.maxNameLength).prefix { $0 != "\n" }
             candidates.append((Self.folded(String(String.UnicodeScalarView(rest))), ordinal))
             if let name = Self.fullName(at: rest), !fullNames.contains(name) { fullNames.append(name) }
+            let word = String(String.UnicodeScalarView(rest.prefix { !$0.properties.isWhitespace }))
+            let identity: String = word.trimmingCharacters(in: .punctuationCharacters)
+            if AccountRecord.isExternal(identity), !identities.contains(identity) { identities.append(identity) }
         }
     }
 

@@ -34,8 +34,9 @@ extension NodeService {
             known += try await visible(Array(people(named).values), toGuest: sender)
         }
         let others = await outsiders(named: scanner.fullNames, besides: known, for: sender)
+        let links = await linkedAccounts(in: scanner)
         return await offLoop { [known] in
-            scanner.mentions(among: known, outsiders: others, isGroup: !conversation.isDerived)
+            scanner.mentions(among: known, outsiders: others, links: links, isGroup: !conversation.isDerived)
         }
     }
 
@@ -47,7 +48,18 @@ extension NodeService {
         guard !scanner.isEmpty else { return ([], false) }
         let known = Array(try await people([sender, peer]).values)
         let others = await outsiders(named: scanner.fullNames, besides: known, for: sender)
-        return scanner.mentions(among: known, outsiders: others, isGroup: false)
+        let links = await linkedAccounts(in: scanner)
+        return scanner.mentions(among: known, outsiders: others, links: links, isGroup: false)
+    }
+
+    /// Finds the accounts that the text's `issuer:subject` names are linked to. Errors are ignored, as in `outsiders`.
+    private func linkedAccounts(in scanner: MentionScanner) async -> [String: UserID] {
+        let identities: [String] = Array(scanner.identities.prefix(ClientSend.maxMentions))
+        guard !identities.isEmpty else { return [:] }
+        let names: UserNames? = try? await within(milliseconds: outsiderMilliseconds) {
+            try await self.resolve(identities)
+        }
+        return names?.links ?? [:]
     }
 
     /// Finds the names of people outside the conversation, so that `@Ann Lee` does not reach the member `ann` instead.
@@ -83,13 +95,16 @@ extension Person {
 }
 
 extension MentionScanner {
-    fileprivate func mentions(among known: [Person], outsiders: [String], isGroup: Bool) -> (
+    fileprivate func mentions(among known: [Person], outsiders: [String], links: [String: UserID], isGroup: Bool) -> (
         people: [Person], everybody: Bool
     ) {
         let people = known.filter { !$0.isDeleted }.sorted { $0.user < $1.user }
         let everybody: [(String, UserID)] = isGroup ? namesOfEverybody.map { ($0, .everybody) } : []
         // A member's username goes before each name of everybody except "all".
         var usernames = everybody + people.map { ($0.username, $0.user) }
+        for (name, user) in links.sorted(by: { $0.key < $1.key }) where people.contains(where: { $0.user == user }) {
+            usernames.append((name, user))
+        }
         usernames += everybody.suffix(1)
         let ids = mentioned(
             usernames: usernames, displayNames: people.map { ($0.name ?? "", $0.user) }, outsiders: outsiders

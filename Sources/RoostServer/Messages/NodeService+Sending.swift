@@ -42,7 +42,7 @@ extension NodeService {
             guard let conversation = message.conversation else { throw Problem.missing("conversation_id or to_user") }
             return (conversation, nil)
         }
-        guard let peer = UsernameRules.userID(named: name) else { throw Problem(.unknownUser) }
+        guard let peer = try await userID(named: name) else { throw Problem(.unknownUser) }
         let conversation = ConversationID(direct: sender, peer)
         guard message.conversation ?? conversation == conversation else {
             throw Problem.invalid("conversation_id is not the conversation with to_user")

@@ -24,9 +24,7 @@ struct ServerMessageRoutes: FeaturePart {
         let users: [String]? = try body.optional("to_users")
         let conversations: [String]? = try body.optional("conversation_ids")
         guard let name = try body.optional("as") ?? request.head.actingAs else { throw Problem.missing("as") }
-        let message = try ClientSend(
-            parsing: request.body, contentLimit: node.configuration.limits.maxContent, userID: UsernameRules.userID(of:)
-        )
+        let message = try await node.parseSend(request.body)
         let sender = try await services.authenticator.caller(key, as: name, needing: .write).user
         request.audit.set("sender=\(sender)")
         var generator = SystemRandomNumberGenerator()

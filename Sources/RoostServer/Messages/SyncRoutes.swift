@@ -21,7 +21,7 @@ struct SyncRoutes: FeaturePart {
 
     private func sync(_ request: Request, _ caller: Caller) async throws -> Response {
         if let text = request.query("user_id") {
-            guard let user = UsernameRules.userID(named: text) else {
+            guard let user = try await node.userID(named: text) else {
                 throw Problem.invalid("user_id must be a user's id or username")
             }
             guard user == caller.user else { throw Problem.forbidden("you can sync only your own messages") }

@@ -64,7 +64,7 @@ struct PresenceRoutes: FeaturePart {
 
     private func byNode(_ request: Request, _ caller: Caller) async throws -> Response {
         guard caller.role == .admin else { throw Problem.forbidden("only admins may do this") }
-        let users = try request.users("user_ids", atMost: Self.maxUsers)
+        let users = try await request.users("user_ids", atMost: Self.maxUsers, at: node)
         let online = await node.presence(of: users).filter(\.online)
             .sorted { ($0.node, $0.user, $0.device) < ($1.node, $1.user, $1.device) }
         return .object { json in

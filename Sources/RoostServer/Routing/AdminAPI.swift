@@ -18,7 +18,8 @@ package struct AdminAPI: HTTPService {
             pages: pages, audit: AuditLog(node: node))
         let memory = MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)
         let middleware: [Route.Access: [any Middleware]] = [
-            .probe: [], .visitor: [pages, MemoryMiddleware(node: node, maxBytes: 8_192)], .admin: [admission, memory],
+            .probe: [], .visitor: [pages, MemoryMiddleware(node: node, maxBytes: 8_192)],
+            .admin: [admission, memory, UserNameMiddleware(node: node)],
         ]
         router = Router(routes, behind: middleware, logger: services.logger)
         dashboard = .dashboard(web)

@@ -23,12 +23,15 @@ package struct ClientAPI: HTTPService {
             tracing,
             MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
             TurnMiddleware(accounts: services.gate, limits: limits),
+            UserNameMiddleware(node: node),
         ]
         let middleware: [Route.Access: [any Middleware]] = [
             // Anybody can call these, so the body is limited to what a long name and password need.
             .anybody: [MemoryMiddleware(node: node, maxBytes: min(8_192, maxBody))],
             .user: forUsers, .userOrGuest: forUsers, .enrolling: forUsers,
-            .apiKey: [apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody)],
+            .apiKey: [
+                apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody), UserNameMiddleware(node: node),
+            ],
         ]
         self.node = node
         router = Router(routes, behind: middleware, logger: services.logger)

@@ -22,6 +22,8 @@ package struct Request: Sendable {
     var access: Route.Access = .user
     /// Path parameters, such as `:id`.
     package var parameters: PathParameters = PathParameters()
+    /// Set by `UserNameMiddleware`.
+    var names: UserNames = UserNames()
     /// Set by `AuthMiddleware`.
     var authenticated: Caller?
     /// Set by `AuthMiddleware`.

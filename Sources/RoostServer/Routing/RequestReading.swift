@@ -2,6 +2,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 package import RoostModel
+internal import RoostNode
 package import RoostProtocol
 
 extension Request {
@@ -53,9 +54,10 @@ extension Request {
     }
 
     /// Ids or usernames, likewise.
-    func users(_ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
+    func users(_ name: String, atMost limit: Int, at node: any NodeService) async throws -> [UserID] {
         guard let text = query(name), !text.isEmpty else { return [] }
-        return try RoostServer.users(text.split(separator: ",").map(String.init), name, atMost: limit)
+        let written: [String] = text.split(separator: ",").map(String.init)
+        return try await UserList(written, in: name, atMost: limit, at: node).users
     }
 
     /// An id in the path.
@@ -74,9 +76,11 @@ extension Request {
         return seq
     }
 
-    /// A user in the path, by id or username.
+    func pathText(_ name: String) -> String? { parameters[name]?.removingPercentEncoding }
+
+    /// A user in the path, by id or username. A linked `issuer:subject` means the account that it is linked to.
     package func user(_ name: String) throws(Problem) -> UserID {
-        guard let text = parameters[name]?.removingPercentEncoding, let user = UsernameRules.userID(named: text)
+        guard let text = pathText(name), let user = names.userID(named: text)
         else { throw .invalid("\(name) must be a user's id or username") }
         return user
     }
@@ -86,18 +90,6 @@ extension JSONBody {
     package func refuseFields(except known: [String]) throws(Problem) {
         if let unknown = names.first(where: { !known.contains($0) }) { throw .invalid("there is no field \(unknown)") }
     }
-}
-
-/// Users as written in a list, by id or username; each once, sorted.
-func users(_ texts: [String], _ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
-    guard texts.count <= limit else {
-        throw .invalid("\(name) may hold at most \(limit) users" + (name == "user_ids" ? " (limits.max_members)" : ""))
-    }
-    let users = texts.compactMap(UsernameRules.userID(named:))
-    guard users.count == texts.count else {
-        throw .invalid("\(name) holds something that is neither a user's id nor a username")
-    }
-    return Set(users).sorted()
 }
 
 /// Ids as written in a list, each once, sorted.

@@ -31,7 +31,7 @@ package struct SearchRoutes: FeaturePart {
     }
 
     private func search(_ request: Request, _ caller: Caller) async throws -> Response {
-        let filter: SearchFilter? = try filter(of: request, for: caller.user)
+        let filter: SearchFilter? = try await filter(of: request, for: caller.user)
         guard let text = request.query("q") ?? filter.map({ _ in "" }) else { throw Problem.missing("q") }
         let pattern: SearchPattern = try Self.pattern(text, named: "q", mayBeEmpty: filter != nil, at: node)
         let limit = try request.query("limit", in: 1...Self.maxFound) ?? 20
@@ -73,13 +73,16 @@ package struct SearchRoutes: FeaturePart {
     }
 
     /// Nil if the query has none of the filters.
-    private func filter(of request: Request, for user: UserID) throws(Problem) -> SearchFilter? {
+    private func filter(of request: Request, for user: UserID) async throws -> SearchFilter? {
         let (from, has): (String, String) = (request.query("from") ?? "", request.query("has") ?? "")
+        let sender: UserID? = try await node.userID(named: String(from.trimmingPrefix("@")))
         let filter = try SearchFilter(
-            sender: UsernameRules.userID(named: String(from.trimmingPrefix("@"))), part: SearchFilter.Part(name: has),
+            sender: sender, part: SearchFilter.Part(name: has),
             mentioned: request.flag("mentions") ? user : nil, after: time("after", in: request) ?? 0)
-        guard from.isEmpty || filter.sender != nil else { throw .invalid("from must be a user's id or username") }
-        guard has.isEmpty || filter.part != nil else { throw .invalid("has must be file, link or poll") }
+        guard from.isEmpty || filter.sender != nil else {
+            throw Problem.invalid("from must be a user's id or username")
+        }
+        guard has.isEmpty || filter.part != nil else { throw Problem.invalid("has must be file, link or poll") }
         return filter != SearchFilter() || ["before", "after"].contains { request.query($0)?.isEmpty == false }
             ? filter : nil
     }
