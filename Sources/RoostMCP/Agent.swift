@@ -67,13 +67,20 @@ struct Agent: Sendable {
         try await node.people(named: name, as: argument, for: user, isGuest: account.isGuest, limit: UInt32(limit))
     }
 
+    /// - Throws: 400 for a guest other than the user, because a guest could take a colleague's display name.
+    func refuseGuest(_ person: Person, namedBy argument: String) throws {
+        guard person.isGuest, person.user != user else { return }
+        throw Problem.invalid(
+            "\(argument) matches only a guest, who can choose any name: give a user_id from find_people")
+    }
+
     func names(of conversations: [ConversationSnapshot]) async throws -> [ConversationID: String] {
         let people: [UserID: Person] = try await node.people(in: conversations.filter { $0.name == nil })
         return conversations.reduce(into: [:]) { names, conversation in
             let others = conversation.members.filter { $0.user != user || conversation.memberCount == 1 }.prefix(
                 Self.namedMembers)
             names[conversation.id] =
-                conversation.name ?? others.compactMap { people[$0.user]?.shownName }.joined(separator: ", ")
+                conversation.name ?? others.compactMap { people[$0.user]?.markedName }.joined(separator: ", ")
         }
     }
 }
@@ -85,6 +92,11 @@ extension ConversationSnapshot {
 extension Person {
     var shownName: String { TokenBudget.shortened(name ?? username, to: TokenBudget.name) }
 
+    /// The name for a text that has no field `guest` beside it. It leaves room for the mark.
+    var markedName: String {
+        isGuest ? TokenBudget.shortened(name ?? username, to: TokenBudget.name / 2) + " (guest)" : shownName
+    }
+
     func isCalled(_ fullName: String) -> Bool { name?.lowercased() == fullName.lowercased() }
 
     var identity: JSONText {
@@ -92,6 +104,12 @@ extension Person {
             $0.field("user_id", user)
             $0.field("username", TokenBudget.shortened(username, to: TokenBudget.name))
             $0.field("name", shownName)
+            $0.markGuest(self)
         }
     }
+}
+
+extension JSONText {
+    /// Call this wherever an agent is shown a person's name.
+    mutating func markGuest(_ person: Person?) { if person?.isGuest == true { field("guest", true) } }
 }

@@ -58,6 +58,7 @@ struct ListTools {
                 return JSONText.object { json in
                     json.field("user_id", user)
                     json.field("name", people[user]?.shownName)
+                    json.markGuest(people[user])
                     json.field(
                         "votes", ifPresent: chosen?.map { TokenBudget.shortened(options[$0], to: Poll.maxOption) })
                     json.field("reactions", ifPresent: reactions.first { $0.user == user }?.emoji)

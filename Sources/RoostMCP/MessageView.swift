@@ -49,6 +49,7 @@ struct MessageView: Sendable {
         if message.state?.editedAt != nil { json.field("edited", true) }
         if message.state?.isPinned == true { json.field("pinned", true) }
         if people[message.sender]?.isBot == true { json.field("bot", true) }
+        json.markGuest(people[message.sender])
         guard let details = message.details else { return }
         json.field("thread", ifPresent: details.thread?.root)
         json.field("replies", ifPresent: details.replies?.count)
@@ -76,7 +77,7 @@ struct MessageView: Sendable {
         json.field("poll_options", ifPresent: details.poll?.options)
         details.poll?.writeFields(in: .message, of: details, to: &json)
         details.buttons?.writeFields(in: .message, of: details, to: &json)
-        json.field("pressed_by", ifPresent: details.buttons?.pressed.flatMap { people[$0.user]?.shownName })
+        json.field("pressed_by", ifPresent: details.buttons?.pressed.flatMap { people[$0.user]?.markedName })
         if details.buttons?.isOnce == false { json.field("presses", "unknown: the chat does not show them here") }
         details.call?.writeFields(in: .message, of: details, to: &json)
         details.preview?.writeFields(in: .message, of: details, to: &json)
@@ -89,6 +90,7 @@ struct MessageView: Sendable {
         let text = JSONBody.text(of: quoted.content)
         let shown = text.map { TokenBudget.shortened($0, to: Self.quoteBudget) }
         json.field("sender", people[quoted.sender]?.shownName)
+        json.markGuest(people[quoted.sender])
         json.field("text", shown)
         if quoted.details?.isForwarded == true { json.field("forwarded", true) }
         json.leftOut(shown == text ? nil : "For the whole text, call read_message with seq=\(seq)")

@@ -102,7 +102,10 @@ struct SearchTool: Sendable {
         if let exact { return [exact] + ((try? await similar()) ?? []).filter { $0.user != exact.user } }
         let candidates = try await similar()
         let namesakes = candidates.filter { $0.isCalled(name) }
-        if let only = [namesakes, candidates].first(where: { $0.count == 1 }) { return only }
+        if let only = [namesakes, candidates].first(where: { $0.count == 1 }) {
+            try agent.refuseGuest(only[0], namedBy: "from")
+            return only
+        }
         throw Problem.invalid(
             "from matches \(candidates.isEmpty ? "nobody" : "several people"): give a user_id from find_people")
     }

@@ -63,9 +63,12 @@ struct WriteTools {
             $0.objects("mentioned", mentioned.people) {
                 $0.field("user_id", $1.user)
                 $0.field("name", TokenBudget.shortened($1.shownName, to: Self.nameBudget))
+                $0.markGuest($1)
             }
             if details.mentions.isEmpty, text.contains("@") {
-                $0.field("note", "Nobody was mentioned. Only members of this conversation can be.")
+                $0.field(
+                    "note",
+                    "Nobody was mentioned. Only members of this conversation can be, and guests only by username.")
             }
             if mentioned.everybody { $0.field("mentioned_everybody", true) }
         }
@@ -86,6 +89,7 @@ struct WriteTools {
         guard namesakes.count <= 1 else {
             throw Problem.invalid("to_user matches several people: give a user_id from find_people")
         }
+        if let only = namesakes.first { try agent.refuseGuest(only, namedBy: "to_user") }
         return namesakes.first
     }
 

@@ -74,6 +74,7 @@ struct PushPayloads: Sendable {
             $0.field("id", message.sender.description)
             $0.field("username", name(sender?.username))
             $0.field("name", name(sender?.name ?? sender?.username))
+            if content != .ids, sender?.isGuest == true { $0.field("guest", true) }
         }
         if content == .text, let words = reminderText(of: message) ?? message.markdownWords {
             // The last resort of `fitting` has room for no more than another name.
@@ -87,6 +88,11 @@ struct PushPayloads: Sendable {
         }
         json.field("message", message)
     }
+}
+
+extension Person {
+    /// The name for a text that a device shows as it is. A guest's mark is added after the cut, so that it stays.
+    func markedName(cutTo length: Int?) -> String { (name ?? username).cut(to: length) + (isGuest ? " (guest)" : "") }
 }
 
 extension Message {

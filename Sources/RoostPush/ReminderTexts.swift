@@ -42,7 +42,7 @@ extension NodeService {
         guard let saved = try await ask(read).first, saved.expiresAt == nil, saved.state?.isDeleted != true,
             let words = saved.shownText, let author = try await people([saved.sender])[saved.sender]
         else { return nil }
-        let quote = "\(author.name ?? author.username): \(words)"
+        let quote = "\(author.markedName(cutTo: nil)): \(words)"
         return (reminder.comment.isEmpty ? quote : reminder.comment + "\n" + quote).cut(to: PushPayloads.maxWords)
     }
 }

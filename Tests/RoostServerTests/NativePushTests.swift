@@ -178,6 +178,24 @@ import Testing
         #expect(try alert(in: payloads.apns(push))["loc-key"] == "New message")
     }
 
+    @Test(arguments: ["Ann", String(repeating: "\u{1}", count: 5_000)])
+    func aGuestIsMarkedHoweverLongTheName(name: String) throws {
+        var guest = Person(user: user(0), username: name)
+        guest.isGuest = true
+        let payloads = PushPayloads(senders: [user(0): guest], badges: [user(1): .max])
+        let sent: Push = push(name)
+        let subtitle: String = try alert(in: payloads.apns(sent)).required("subtitle")
+        #expect(subtitle.hasSuffix(" (guest)"))
+        let inner: String = try JSONBody(payloads.fcm(sent)).required("roost")
+        for payload in [payloads.apns(sent), payloads.webPush(sent), ByteBuffer(string: inner)] {
+            let sender: JSONBody = try JSONBody(payload).required("sender")
+            let isGuest: Bool? = try sender.optional("guest")
+            #expect(isGuest == true)
+        }
+        #expect(payloads.fcm(sent).readableBytes <= 4_096 && payloads.apns(sent).readableBytes <= 4_096)
+        #expect(payloads.webPush(sent).readableBytes <= WebPushKeys.maxPlaintext)
+    }
+
     @Test func allowedHostsOpenNothingElse() throws {
         let node = #"{"id":"a","host":"h","client_port":1,"peer_port":2,"admin_port":3,"data_dir":"d"}"#
         func parse(_ hosts: String) throws -> PushConfig {

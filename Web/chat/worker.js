@@ -156,13 +156,17 @@ const tagOf = (conversationId, thread) => thread ? `${conversationId}/${thread}`
 /** The latest is last. */
 const shownOf = async tag => (await registration.getNotifications({ tag })).sort((a, b) => a.data.seq - b.data.seq)
 
+/** As in `text/summary.js`. */
+const nameOf = ({ name, guest }, t) =>
+  guest ? t('{name} (guest)').replace('{name}', () => name) : name ?? t('Somebody')
+
 async function notify({ conversation, sender, message, thread, text: words }) {
   if (message.call) await endRing(message.id)
   const tag = tagOf(conversation.id, thread)
   const shownSeq = (await shownOf(tag)).at(-1)?.data.seq ?? 0
   if (message.seq < shownSeq) return
   const t = await translation()
-  const name = sender.name ?? t('Somebody')
+  const name = nameOf(sender, t)
   const values = { '{name}': name, '{chat}': conversation.name }
   const isReminder = conversation.type === 'self'
   const title = isReminder ? t('Reminder')
@@ -194,7 +198,7 @@ async function ring({ type, call, sender }) {
   if (type === 'push.read') return endRing(call.id)
   if (call.id === endedCall) return
   const t = await translation()
-  await registration.showNotification(sender.name ?? t('Somebody'), {
+  await registration.showNotification(nameOf(sender, t), {
     body: call.video ? t('Incoming video call') : t('Incoming voice call'),
     tag: `call/${call.id}`, icon: 'icons/192.png', requireInteraction: true, data: { seq: 0, isRing: true },
   })

@@ -109,9 +109,11 @@ extension PushPayloads {
     }
 
     private func write(alert message: Message, of push: Push, cutTo length: Int?, into json: inout JSONText) {
-        let sender = senders[message.sender].map { $0.name ?? $0.username }
-        let names = content == .ids ? [] : [push.conversation.name, sender].compactMap { $0 }
-        for (key, name) in zip(["title", "subtitle"], names) { json.field(key, name.cut(to: length.map { $0 / 6 })) }
+        let nameLength: Int? = length.map { $0 / 6 }
+        let sender: String? = senders[message.sender]?.markedName(cutTo: nameLength)
+        let group: String? = push.conversation.name?.cut(to: nameLength)
+        let names: [String] = content == .ids ? [] : [group, sender].compactMap { $0 }
+        for (key, name) in zip(["title", "subtitle"], names) { json.field(key, name) }
         // The system may not wake the app to take the notification back when its message expires.
         let isShown = content == .text && message.expiresAt == nil
         let text = isShown ? reminderText(of: message) ?? message.shownText ?? "" : ""

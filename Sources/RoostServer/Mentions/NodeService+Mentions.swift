@@ -106,8 +106,13 @@ extension MentionScanner {
             usernames.append((name, user))
         }
         usernames += everybody.suffix(1)
+        // A guest could take a colleague's display name, so a guest's full name counts as an outsider's.
+        let displayNames: [(String, UserID)] = people.filter { !$0.isGuest }.map { ($0.name ?? "", $0.user) }
+        let guestNames: [String] = people.filter(\.isGuest).compactMap(\.name).filter { name in
+            fullNames.contains { name.lowercased().hasPrefix($0.lowercased()) }
+        }
         let ids = mentioned(
-            usernames: usernames, displayNames: people.map { ($0.name ?? "", $0.user) }, outsiders: outsiders
+            usernames: usernames, displayNames: displayNames, outsiders: outsiders + guestNames
         )
         .prefix(ClientSend.maxMentions)
         return (ids.compactMap { id in people.first { $0.user == id } }, ids.contains(.everybody))

@@ -17,7 +17,8 @@ export function notifyOfRing() {
       if (shown.data.isRing && (shown.tag !== tag || call.state !== 'ringing')) shown.close()
     }
     if (call.state !== 'ringing' || (document.hasFocus() && !document.hidden)) return
-    await worker?.showNotification(call.peer.name || t('Somebody'), {
+    const name = call.peer.name || t('Somebody')
+    await worker?.showNotification(call.peer.guest ? t('{name} (guest)', { name }) : name, {
       body: call.video ? t('Incoming video call') : t('Incoming voice call'),
       tag, icon: 'icons/192.png', requireInteraction: true, data: { seq: 0, isRing: true },
     })
