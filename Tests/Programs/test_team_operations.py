@@ -139,7 +139,7 @@ def test_deleting_a_group_takes_its_name(team, group):
     run(team.directory, "groups", "delete", group, "--yes", status=1)
 
 
-def test_a_restore_ends_setup_and_reset_links_but_not_invites(team, ann, bob, group):
+def test_a_restore_ends_reset_links_and_all_that_create_an_account(team, ann, bob, group):
     set_up(team, ann)
     setup = link(team, "invite", "team", "setup")
     resets = [link(team, "reset", "users", "reset-link", "--username", ann.username)]
@@ -151,14 +151,14 @@ def test_a_restore_ends_setup_and_reset_links_but_not_invites(team, ann, bob, gr
     assert post(team, "register", username="boss", invite=setup) == 200
     assert [post(team, "password-reset", code=code) for code in reversed(resets)] == [200, 200]
     said = restore(team)
-    assert "links that have ended: 3" in said and "recovery codes" not in said
+    assert "links that have ended: 5" in said and "recovery codes" not in said
+    assert "these API keys work" in said and '"tests"' in said and "invite links of groups" in said
     with Team(team.directory, PORT, 1) as restored:
         assert post(restored, "register", username="boss", invite=setup) == 404
         assert [post(restored, "password-reset", code=code) for code in resets] == [404, 404]
-        for name, invite in zip(("gus", "max"), invites, strict=True):
-            assert post(restored, "register", username=name, invite=invite["code"]) == 200
-            assert User(restored, name).call("GET", "/me").get("guest", False) == invite["guest"]
-        enrol(User(restored, "max"))
+        for invite in invites:
+            assert post(restored, "register", username="gus", invite=invite["code"]) == 404
+        enrol(User(restored, bob.username))
         restored.run("backup", "--to", "later")
         assert "recovery codes that were used after the backup work again" in restore(restored, "later")
 

@@ -12,7 +12,8 @@ extension KeptNode {
     // MARK: Carrying on
 
     /// Checks what no recorded answer shows, and that the old thread, poll, call and invite can still be used.
-    func carryOnWithThreadsAndCalls(_ kept: JSON) async throws {
+    /// - Parameter isRestored: a restore has ended the invite.
+    func carryOnWithThreadsAndCalls(_ kept: JSON, isRestored: Bool) async throws {
         let group: String = try #require(kept["group"].string)
         let lee: KeptDevice = try await device(of: logIn("lee"))
         try await continueThread(#require(kept["root"].int), in: group, lee)
@@ -28,9 +29,13 @@ extension KeptNode {
         #expect(try await call("GET", address).body == Array(Self.picture.utf8))
 
         let code: String = try #require(kept["code"].string)
-        _ = try await cluster.account("zoe", invite: code)
-        try await eventually("the newcomer is in the invite's groups") {
-            try await call("GET", "/api/conversations", as: "zoe").json["conversations"].array.count == 2
+        if isRestored {
+            await #expect(throws: HarnessError.self) { _ = try await call("GET", "/api/invites/\(code)") }
+        } else {
+            _ = try await cluster.account("zoe", invite: code)
+            try await eventually("the newcomer is in the invite's groups") {
+                try await call("GET", "/api/conversations", as: "zoe").json["conversations"].array.count == 2
+            }
         }
         try await endCallAndCallAgain(kept["call"])
     }

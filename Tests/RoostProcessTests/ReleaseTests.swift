@@ -39,10 +39,12 @@ extension ProcessSuite {
             }
             for (source, node) in zip(sources, nodes) {
                 print("Checking the node on the data of \(release): \(source)")
-                try await compareAnswers(of: node, with: kept)
+                try await compareAnswers(of: node, with: kept, isRestored: source == .backup)
                 try await node.carryOn(group: #require(kept["group"].string), file: #require(kept["file"].string))
                 if release.isAtLeast("1.1") { try await node.joinByInvite(kept["more"]) }
-                if release.isAtLeast("1.2") { try await node.carryOnWithThreadsAndCalls(kept["threads_and_calls"]) }
+                if release.isAtLeast("1.2") {
+                    try await node.carryOnWithThreadsAndCalls(kept["threads_and_calls"], isRestored: source == .backup)
+                }
                 if release.isAtLeast("1.3") { try await node.carryOnWithPrograms(kept["programs"]) }
                 if release.isAtLeast("1.4") { try await node.carryOnWithTeam(kept["team"]) }
                 let isMigrated = source != .backup && !release.isAtLeast("1.5")
@@ -69,13 +71,17 @@ extension ProcessSuite {
             try await cluster.startAll()
         }
 
-        private func compareAnswers(of node: KeptNode, with kept: JSON) async throws {
+        private func compareAnswers(of node: KeptNode, with kept: JSON, isRestored: Bool) async throws {
             try await eventually("the deleted account is erased") {
                 try await !String(decoding: node.call("GET", "/admin/users").body, as: UTF8.self).contains(#""dan""#)
             }
             for old in kept["answers"].array {
                 let path = try #require(old["path"].string)
                 let now = try await node.call("GET", path, as: old["as"].string).json
+                if isRestored, path == "/admin/invites" {
+                    #expect(now["invites"].array.isEmpty)
+                    continue
+                }
                 let corrected = try await correctedFields(of: old, at: path, node)
                 #expect(
                     old["answer"].losses(in: now, at: path).filter { !corrected.contains(where: $0.hasPrefix) } == [])
@@ -99,7 +105,8 @@ extension ProcessSuite {
         private func backUpAndRestore(_ node: KeptNode, _ kept: JSON) async throws {
             func answers() async throws -> [JSON] {
                 var all: [JSON] = []
-                for old in kept["answers"].array {
+                // A restore ends the invites to sign up.
+                for old in kept["answers"].array where old["path"].string != "/admin/invites" {
                     all.append(try await node.call("GET", #require(old["path"].string), as: old["as"].string).json)
                 }
                 return all

@@ -2,22 +2,36 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostStorage
 
-/// A restore cannot know what was revoked after the backup. It ends agents' tokens, setup links and reset links, as it
-/// ends logins. It names the incoming webhooks, because alerts would be lost if those ended.
+/// A restore cannot know what was revoked after the backup. It ends agents' tokens, reset links and all links that create
+/// an account, as it ends logins. It names what else works again, such as API keys and incoming webhooks, because
+/// programs would fail if those ended.
 struct RestoredCredentials {
+    private static let undone: [String] = [
+        "all else is as it was at the backup. Repeat what was done since:",
+        "  disabling, removing, deleting or demoting accounts, and making them guests",
+        "  changing passwords, unlinking accounts, and revoking an identity provider's tokens",
+        "  revoking the invite links of groups, and removing or banning their members",
+        "  closing registration, and other changes of the team's settings",
+    ]
+
     private var endedTokens: Int = 0
     private var endedLinks: Int = 0
     private var factors: Int = 0
     private var hooks: [String] = []
+    private var keys: [String] = []
 
     mutating func review(_ replay: inout LogReplay) throws {
         let time = replay.state.lastStamp
         try replay.changeAccounts { review($0, at: time) }
-        for link in replay.state.invites(to: nil) where link.grant == .admin {
-            try replay.apply([
-                Command(ChangeInvitesCommand(of: nil, by: ChangeMembersCommand.theOperator, .revoke(link.id)))
-            ])
+        var revocations: [Command] = []
+        for link in replay.state.invites(to: nil) {
+            revocations.append(
+                Command(ChangeInvitesCommand(of: nil, by: ChangeMembersCommand.theOperator, .revoke(link.id))))
             if !link.isUsedUp, time < link.expiresAt ?? .max { endedLinks += 1 }
+        }
+        try replay.apply(revocations)
+        for key in replay.state.apiKeys where time < key.expiresAt ?? .max {
+            keys.append("  key \(key.id) \(ImportReport.quoted(key.name))")
         }
         hooks += replay.state.incomingHooks.map { hook in
             let name: String = replay.state.conversation(hook.conversation)?.name.map(ImportReport.quoted) ?? "a group"
@@ -41,12 +55,17 @@ struct RestoredCredentials {
         let live: String =
             "these incoming webhooks are live, even if they were ended after the backup. End such ones again:"
         var notes: [String] = endedTokens > 0 ? [tokens] : []
-        if endedLinks > 0 { notes.append("setup links and reset links that have ended: \(endedLinks)") }
+        if endedLinks > 0 { notes.append("sign-up, guest, setup and reset links that have ended: \(endedLinks)") }
         if factors > 0 {
             notes.append(
                 "recovery codes that were used after the backup work again, until their second factor is replaced. "
                     + "Accounts with a factor: \(factors)")
         }
-        return notes + (hooks.isEmpty ? [] : [live] + hooks)
+        if !keys.isEmpty {
+            notes.append("these API keys work, even if they were revoked after the backup. Revoke such ones again:")
+            notes += keys
+        }
+        if !hooks.isEmpty { notes += [live] + hooks }
+        return notes + Self.undone
     }
 }
