@@ -48,10 +48,15 @@ extension History {
     /// The placeholder accounts. They have no password, and their `created_at` is 0, unlike that of anybody who signs up.
     package func users(without present: Set<String> = []) -> [UInt8] {
         var known: Set<String> = present
-        return people.filter { $0.account?.contains(":") != false && known.insert(username(of: $0)).inserted }.flatMap {
-            (#"{"record":"user","username":\#(JSON.quoted(username(of: $0))),"name":\#(JSON.quoted($0.name))}"# + "\n")
-                .utf8
+        let guests: Set<String> = Set(people.filter(\.isGuest).map { username(of: $0) })
+        var part = Part()
+        for person in people where person.account?.contains(":") != false {
+            let account: String = username(of: person)
+            guard known.insert(account).inserted else { continue }
+            let names = #""username":\#(JSON.quoted(account)),"name":\#(JSON.quoted(person.name))"#
+            part.write(#"{"record":"user",\#(names),"guest":\#(guests.contains(account))}"#)
         }
+        return part.records
     }
 
     /// The members of a chat, each once and the owner first.

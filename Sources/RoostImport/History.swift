@@ -28,6 +28,8 @@ package final class History {
         package var account: String?
         package var messages = 0
         var hasID: Bool
+        /// Whether an account that the import creates for them is a guest's.
+        package var isGuest: Bool
         /// Those that `--user` may call them by. Empty while only a mention has named them.
         var names: [String] = []
         /// The id of the bot, if this is one of the names that a bot posts under.
@@ -64,6 +66,10 @@ package final class History {
             try read()
         }
         noteAbsent(absent)
+        for person in people where person.isGuest {
+            note(
+                "guests and people of other organisations, whose new accounts are guests", at: JSON.quoted(person.name))
+        }
         let end = lastMessageTime
         for chat in chats {
             for entry in chat.entries where entry.edited > end {
@@ -77,7 +83,7 @@ package final class History {
                 throw InputFlaw("--member needs an export with exactly one group or channel")
             }
             chats[0].members.append(people.count)
-            people.append(Person(key: name, name: name, account: name, hasID: false))
+            people.append(Person(key: name, name: name, account: name, hasID: false, isGuest: false))
         }
     }
 
@@ -123,16 +129,18 @@ package final class History {
 
     /// Their index in `people`.
     /// - Parameter label: what a mention calls them, which its writer may have chosen.
-    func person(id: String?, name: String?, aliases: [String] = [], label: String? = nil) -> Int {
+    func person(id: String?, name: String?, isGuest: Bool, aliases: [String] = [], label: String? = nil) -> Int {
         let key = id ?? name?.visible ?? "unknown"
         let names = { (name.map { [$0] + aliases } ?? []).map(\.visible) }
         if let index = indexes[key] {
             if let name, people[index].names.isEmpty {
                 (people[index].name, people[index].names) = (name.visible, names())
             }
+            if isGuest { people[index].isGuest = true }
             return index
         }
-        var person = Person(key: key, name: (name ?? label)?.visible ?? key, hasID: id != nil, names: names())
+        var person = Person(
+            key: key, name: (name ?? label)?.visible ?? key, hasID: id != nil, isGuest: isGuest, names: names())
         person.account = match(for: person).flatMap { accounts[$0] }
         indexes[key] = people.count
         people.append(person)
@@ -140,9 +148,17 @@ package final class History {
     }
 
     func persona(named name: String, of bot: String) -> Int {
-        let index = person(id: "\(bot) \(name.visible)", name: name)
+        let index = person(id: "\(bot) \(name.visible)", name: name, isGuest: false)
         people[index].bot = bot
         return index
+    }
+
+    /// Reports a guest of the export whose account exists as a member's. An import changes no account.
+    package func keepAsMember(_ index: Int) {
+        people[index].isGuest = false
+        note(
+            "guests whose accounts exist, and stay members until an admin makes them guests",
+            at: username(of: people[index]))
     }
 
     /// Gives one of a bot's names the placeholder of the bot itself.
@@ -153,7 +169,7 @@ package final class History {
     package func formerUsernames(of person: Person) -> [String] {
         guard let bot = person.bot else { return [] }
         let others = people.filter { $0.bot == bot && $0.key != person.key || $0.key == bot }
-        return [username(of: Person(key: bot, name: bot, hasID: true))] + others.compactMap(\.account)
+        return [username(of: Person(key: bot, name: bot, hasID: true, isGuest: false))] + others.compactMap(\.account)
     }
 
     func isChosen(_ name: String, id: String?) -> Bool { accounts[name.visible] ?? accounts[id ?? ""] != nil }

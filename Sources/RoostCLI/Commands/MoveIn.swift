@@ -138,6 +138,9 @@ struct MoveIn: ParsableArguments {
         let accounts = try await Import.checkAccounts(
             chosen: history.people.compactMap(\.account),
             placeholders: history.people.filter { $0.account == nil }.map(history.username), in: client)
+        for (index, person) in history.people.enumerated() where person.isGuest {
+            if try await Import.isMember(history.username(of: person), in: client) { history.keepAsMember(index) }
+        }
         if let id = try continued(), try await StoredConversation(id, in: client) == nil {
             throw InputFlaw("--into: there is no conversation \(id): copy the id from the end of the chat's address")
         }
@@ -209,8 +212,10 @@ struct MoveIn: ParsableArguments {
                     style.time(includingFractionalSeconds: false))
             } ?? "-"
         }
-        let people = history.people.map {
-            [$0.name, history.username(of: $0) + ($0.account == nil ? " (placeholder)" : ""), "\($0.messages)"]
+        let people: [[String]] = history.people.map { person in
+            let placeholder: String = person.isGuest ? " (placeholder, guest)" : " (placeholder)"
+            let account: String = history.username(of: person) + (person.account == nil ? placeholder : "")
+            return [person.name, account, "\(person.messages)"]
         }
         let chats = history.chats.map {
             [$0.name, "\($0.count)", shown($0.times?.lowerBound), shown($0.times?.upperBound)]

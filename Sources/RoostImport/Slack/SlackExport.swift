@@ -7,8 +7,14 @@ final class SlackExport {
         "channel_", "group_", "pinned_", "unpinned_", "bot_add", "bot_remove", "bot_enable", "bot_disable",
     ]
 
+    /// Slack's marks for guests of several channels and of one, and for people of other organisations (Slack Connect).
+    private static let guestFlags = ["is_restricted", "is_ultra_restricted", "is_stranger", "is_external"]
+
     let history: History
     private var users: [String: (name: String?, aliases: [String])] = [:]
+    /// The ids in the export's lists of users.
+    private var listed: Set<String> = []
+    private var guests: Set<String> = []
     private(set) var channelNames: [String: String] = [:]
     /// The files of days, by their folder.
     private var days: [String: [String]] = [:]
@@ -29,7 +35,10 @@ final class SlackExport {
                 days[path.folderPart, default: []].append(path)
             }
             guard ["users.json", "org_users.json"].contains(path.lastPart) else { continue }
-            try each(in: path) { user, _ in learn(user["id"].text, from: user["profile"], user) }
+            try each(in: path) { user, _ in
+                learn(user["id"].text, from: user["profile"], user)
+                if let id = user["id"].text { listed.insert(id) }
+            }
         }
         var found: [(folder: String, kind: Chat.Kind, head: JSON)] = []
         for root in roots {
@@ -89,10 +98,22 @@ final class SlackExport {
         let names = [profile["real_name"], user["real_name"], profile["display_name"], user["name"], profile["name"]]
             .compactMap(\.text)
         if let id, users[id] == nil, !names.isEmpty { users[id] = (names.first, names) }
+        // A message's copy of a profile may be older than the list.
+        guard let id, user != .null || !listed.contains(id) else { return }
+        if Self.guestFlags.contains(where: { user[$0].isTrue || profile[$0].isTrue }) { guests.insert(id) }
+    }
+
+    /// The lists have everybody of the workspace but Slackbot, so any other user is from another organisation.
+    private func isGuest(_ id: String) -> Bool {
+        if guests.contains(id) { return true }
+        let isUser: Bool = (id.hasPrefix("U") || id.hasPrefix("W")) && id != "USLACKBOT"
+        return isUser && !listed.isEmpty && !listed.contains(id)
     }
 
     func person(_ id: String, name: String? = nil, label: String? = nil) -> Int {
-        history.person(id: id, name: users[id]?.name ?? name, aliases: users[id]?.aliases ?? [], label: label)
+        history.person(
+            id: id, name: users[id]?.name ?? name, isGuest: isGuest(id), aliases: users[id]?.aliases ?? [], label: label
+        )
     }
 
     private func readChat(_ head: JSON, _ kind: Chat.Kind, days: [String]) throws {

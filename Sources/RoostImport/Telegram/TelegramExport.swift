@@ -115,9 +115,10 @@ struct TelegramExport {
         if history.people[person].account != nil, !chat.members.contains(person) { chat.members.append(person) }
     }
 
-    /// Old exports have a bare number where new ones have `user123`.
+    /// Old exports have a bare number where new ones have `user123`. Telegram has no guests.
     private func person(_ id: JSON, _ name: String?, label: String? = nil) -> Int {
-        history.person(id: id.text.map { id.integer == nil ? $0 : "user\($0)" }, name: name, label: label)
+        history.person(
+            id: id.text.map { id.integer == nil ? $0 : "user\($0)" }, name: name, isGuest: false, label: label)
     }
 
     // MARK: One entry

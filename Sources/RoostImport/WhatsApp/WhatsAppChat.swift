@@ -129,7 +129,7 @@ struct WhatsAppChat {
         chat.members = history.options.accounts.keys.sorted().filter { name in
             (noticed.contains(name) || (path + history.archive.name).contains(name))
                 && !senders.keys.contains { $0.contains(name.visible) }
-        }.map { history.person(id: nil, name: $0) }
+        }.map { history.person(id: nil, name: $0, isGuest: false) }
         history.add(exchange(&chat, with: Chat()))
     }
 
@@ -290,7 +290,7 @@ struct WhatsAppChat {
             let start = JSON.quoted(String((words ?? entry.text).visible.prefix(40)))
             return history.note("notices, left out", at: "line \(entry.line) \(start)")
         }
-        let sender = senders[name] ?? history.person(id: nil, name: name)
+        let sender = senders[name] ?? history.person(id: nil, name: name, isGuest: false)
         senders[name] = sender
         let slot = entry.local << 24 + Int64(sender)
         counts[slot, default: 0] += 1

@@ -60,6 +60,12 @@ extension Import {
         return try await client.ask(AccountRead(user))?.profile.name
     }
 
+    /// Whether the account exists, and is not a guest's.
+    package static func isMember(_ username: String, in client: DataClient) async throws -> Bool {
+        guard let user = UsernameRules.userID(named: username) else { return false }
+        return try await client.ask(AccountRead(user))?.isGuest == false
+    }
+
     /// Nil if the account is deleted.
     package static func username(of user: UserID, in client: DataClient) async throws -> String? {
         try await client.ask(AccountRead(user)).flatMap { $0.isDeleted ? nil : $0.username }

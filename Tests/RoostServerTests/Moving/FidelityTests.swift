@@ -110,6 +110,31 @@ struct FidelityTests {
         #expect(found.records[0]["visibility"] == .null && found.records[1]["user_id"].text == "slack-u2")
     }
 
+    @Test func guestsAndPeopleOfOtherOrganisationsBecomeGuests() throws {
+        let users = """
+            [{"id":"U1","is_restricted":false},{"id":"U2","is_restricted":true},{"id":"U3","is_ultra_restricted":true},
+            {"id":"U4","is_stranger":true}]
+            """
+        let found = try slack(
+            #""user":"U1","user_profile":{"is_restricted":true},"text":"a""#, #""user":"USLACKBOT","text":"b""#,
+            #""bot_id":"B1","text":"c""#,
+            files: [
+                "users.json": users, "channels.json": #"[{"id":"C1","name":"a","members":["U1","U2","U3","U4","U5"]}]"#,
+            ])
+        let guests: [String] = found.history.people.filter(\.isGuest).map(\.key)
+        #expect(guests == ["U2", "U3", "U4", "U5"] && found.notes("guests and people"))
+        let lines = String(decoding: found.history.users(), as: UTF8.self).split(separator: "\n")
+        let marked = lines.filter { $0.hasSuffix(#""guest":true}"#) }
+        #expect(marked.count == 4)
+    }
+
+    @Test func withoutAListOfUsersAMessageSaysWhoIsAGuest() throws {
+        let found = try slack(
+            #""user":"U2","text":"a""#, #""user":"U2","user_profile":{"is_restricted":true},"text":"b""#)
+        let guests: [String] = found.history.people.filter(\.isGuest).map(\.key)
+        #expect(guests == ["U2"])
+    }
+
     @Test func eachNameOfAWebhookIsAPerson() throws {
         let (carol, dave) = (
             #""bot_id":"B1","username":"Carol","text":"a""#, #""bot_id":"B1","username":"Dave","text":"b""#
