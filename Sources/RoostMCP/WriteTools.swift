@@ -25,7 +25,8 @@ struct WriteTools {
         let given: String? = try arguments.optional("to_user")
         let named = try await person(called: given)
         let recipient = named?.user.description ?? given
-        let peer = recipient.flatMap(UsernameRules.userID(named:))
+        var peer: UserID?
+        if let recipient { peer = try await node.userID(named: recipient) }
         guard let target = peer.map({ ConversationID(direct: agent.user, $0) }) ?? conversation else {
             throw Problem.invalid(
                 "give conversation, or a user's id, username or full name as to_user: see find_people")
@@ -62,9 +63,12 @@ struct WriteTools {
             $0.objects("mentioned", mentioned.people) {
                 $0.field("user_id", $1.user)
                 $0.field("name", TokenBudget.shortened($1.shownName, to: Self.nameBudget))
+                $0.markGuest($1)
             }
             if details.mentions.isEmpty, text.contains("@") {
-                $0.field("note", "Nobody was mentioned. Only members of this conversation can be.")
+                $0.field(
+                    "note",
+                    "Nobody was mentioned. Only members of this conversation can be, and guests only by username.")
             }
             if mentioned.everybody { $0.field("mentioned_everybody", true) }
         }
@@ -75,15 +79,17 @@ struct WriteTools {
     private func person(called given: String?) async throws -> Person? {
         guard let given, UserID(given) == nil else { return nil }
         let name = String(given.trimmingPrefix("@"))
-        let accounts = try await node.people([given, name].compactMap(UsernameRules.userID(of:)))
+        let names = try await node.resolve([given, name])
+        let accounts = try await node.people([given, name].compactMap { names.userID(named: $0) })
         // The result must not tell a guest whether an account that is hidden from them exists.
         let owners = try await node.visible(Array(accounts.values), toGuest: agent.account.isGuest ? agent.user : nil)
-        if owners.contains(where: { $0.user == UsernameRules.userID(of: given) }) { return nil }
+        if owners.contains(where: { $0.user == names.userID(named: given) }) { return nil }
         if let owner = owners.first { return owner }
         let namesakes = try await agent.people(named: name, as: "to_user", limit: 100).filter { $0.isCalled(name) }
         guard namesakes.count <= 1 else {
             throw Problem.invalid("to_user matches several people: give a user_id from find_people")
         }
+        if let only = namesakes.first { try agent.refuseGuest(only, namedBy: "to_user") }
         return namesakes.first
     }
 
