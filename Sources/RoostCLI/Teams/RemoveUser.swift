@@ -17,8 +17,10 @@ struct RemoveUser: AsyncParsableCommand {
 
     func run() async throws {
         guard !dryRun else {
-            let id = try account.id()
-            let counts = try await options.with { try await $0.get("/admin/users/\(id)/removal") }
+            let counts = try await options.with { client in
+                let id = try await account.id(asking: client)
+                return try await client.get("/admin/users/\(id)/removal")
+            }
             return options.show(counts, describe(counts))
         }
         try await account.change("removed", options) { client, path in
