@@ -81,7 +81,7 @@ import Testing
             SendCommand(
                 conversation: conversation(1), peer: nil, sender: user(1), device: .server, id: message(1),
                 type: "text", content: ByteBuffer(string: "1"), order: .none), dueAt: 5, in: .zero),
-        OwedTouch(user: user(1), cause: .blocks, index: 7), Removal(of: user(1), by: user(2), keepsHooks: true),
+        OwedTouch(user: user(1), cause: .blocks, index: 7), TeamRemoval(of: user(1), by: user(2), keepsHooks: true),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {

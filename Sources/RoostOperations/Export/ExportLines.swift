@@ -126,7 +126,7 @@ struct UserLine: ExportLine, Equatable {
         account.security.wasAdmin = wasAdmin == true
         if removed == true {
             try require(account.disabled, "disabled must be true for a removed user")
-            account.security.removal = Removal(of: user, by: nil, keepsHooks: true)
+            account.security.removal = TeamRemoval(of: user, by: nil, keepsHooks: true)
             account.security.removal?.isFinished = true
         }
         account.security.invitesEndedAt = try invitesEndedAt.map { try pastTime($0, "invites_ended_at") }

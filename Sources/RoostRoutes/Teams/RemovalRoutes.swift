@@ -48,7 +48,8 @@ struct RemovalRoutes: FeaturePart {
             _ = try await node.ask(HoldingsRead(of: user, after: nil), of: 0)
             try await services.depose(user, demoting: true, disabling: true)
         }
-        try await node.apply(RemoveCommand(Removal(of: user, by: admin, keepsHooks: keepsHooks), step: .begin))
+        try await node.apply(
+            RemovePersonCommand(TeamRemoval(of: user, by: admin, keepsHooks: keepsHooks), step: .begin))
         await node.revokeSessions(of: user)
         let isDone = await node.within(milliseconds: Self.patienceMilliseconds) {
             await node.touchConversations(of: user, cause: .profile)

@@ -3,6 +3,7 @@ internal import NIOCore
 package import RoostChat
 package import RoostCore
 package import RoostModel
+internal import RoostProtocol
 
 /// The secret in an invite link: the conversation's id, which says whom to ask, and 128 random bits. A code to sign up
 /// has only the random bits, and one more byte if it grants something.

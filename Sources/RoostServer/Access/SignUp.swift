@@ -1,7 +1,7 @@
 internal import NIOHTTP1
 package import RoostChat
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 package import RoostNode
 
 /// These make accounts, and give them what comes with a new one.

@@ -1,6 +1,6 @@
 internal import Logging
 internal import RoostChat
-package import RoostModel
+internal import RoostModel
 internal import RoostNode
 
 /// Finds out whom a bearer token speaks for: one of the cluster's own, one of an identity provider, or an API key.

@@ -57,11 +57,12 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
     func act() {
         guard !exchange(&hasBegun, with: true) else { return }
         let cast = Cast(groups: (0..<3).map { _ in ConversationID(.version4(using: &generator)) })
-        let removal = Removal(of: cast.leaver, by: cast.admin, keepsHooks: false)
+        let removal = TeamRemoval(of: cast.leaver, by: cast.admin, keepsHooks: false)
         ask {
             await $0.clusterID()
         } then: { watch, clusterID in
-            watch.apply(watch.scene(cast, in: clusterID) + [Command(RemoveCommand(removal, step: .begin))]) { watch in
+            watch.apply(watch.scene(cast, in: clusterID) + [Command(RemovePersonCommand(removal, step: .begin))]) {
+                watch in
                 watch.ask {
                     try? await Self.outcome(cast, at: $0)
                 } then: {

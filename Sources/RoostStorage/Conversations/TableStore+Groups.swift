@@ -1,7 +1,7 @@
 import GRDB
 package import RoostChat
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 
 extension TableStore {
     /// The most Unicode scalars of a name that decide its place. This keeps cursors short.

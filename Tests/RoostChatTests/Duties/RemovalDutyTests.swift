@@ -14,7 +14,8 @@ import Testing
     init() { for number: UInt64 in 1...4 { driver.apply(Command(account(number))) } }
 
     private mutating func remove(keepingHooks: Bool = false) -> RemovalDuty.Effects {
-        driver.apply(Command(RemoveCommand(Removal(of: user(2), by: user(1), keepsHooks: keepingHooks), step: .begin)))
+        driver.apply(
+            Command(RemovePersonCommand(TeamRemoval(of: user(2), by: user(1), keepsHooks: keepingHooks), step: .begin)))
     }
 
     private mutating func enable() -> CommandResult? {
@@ -120,7 +121,7 @@ import Testing
         run(remove())
         driver.advance(seconds: 10)
         run(driver.receive(.tick))
-        let resume = try Command(RemoveCommand(#require(state.account(user(2))?.security.removal), step: .resume))
+        let resume = try Command(RemovePersonCommand(#require(state.account(user(2))?.security.removal), step: .resume))
         driver.machine.create(group(1), by: user(3), with: [user(2)])
         driver.apply(resume)
         run(driver.receive(.tick))

@@ -1,5 +1,5 @@
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 
 /// Returns a page of what a user holds in one partition, and would lose by a removal.
 package struct HoldingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
@@ -16,7 +16,7 @@ package struct HoldingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 70 }
-    static var since: UInt16 { Removal.since }
+    static var since: UInt16 { TeamRemoval.since }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after) }, Self.init(of:after:)) }
 

@@ -1,5 +1,5 @@
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 
 package protocol OwnerlessStore {
     /// Returns the groups and channels in which nobody is the owner, by id. Those that everybody has left are among them.
@@ -32,7 +32,7 @@ package struct OwnerlessRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(after: ConversationID?) { self.after = after }
 
     static var tag: UInt8 { 71 }
-    static var since: UInt16 { Removal.since }
+    static var since: UInt16 { TeamRemoval.since }
     package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init(after:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Page> {
@@ -59,7 +59,7 @@ package struct OwnerCandidatesRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 
     static var tag: UInt8 { 75 }
-    static var since: UInt16 { Removal.since }
+    static var since: UInt16 { TeamRemoval.since }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: admin) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.admin) }, Self.init(of:for:)) }
@@ -88,7 +88,7 @@ package struct NameOwnerCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package static let tag = CommandTag(126, "nameOwner")
-    package static var since: UInt16 { Removal.since }
+    package static var since: UInt16 { TeamRemoval.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, admin) }

@@ -1,5 +1,5 @@
 package import RoostCore
-internal import RoostModel
+package import RoostModel
 
 /// Makes a user a member by the team's right, even if they have been one before. Unlike an `AdmitNewcomerCommand` it
 /// would undo a later leaving, so only a request proposes it, and never a duty.
@@ -13,7 +13,7 @@ package struct ReadmitCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(127, "readmit")
-    package static var since: UInt16 { Removal.since }
+    package static var since: UInt16 { TeamRemoval.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var isLimited: Bool { true }

@@ -1,11 +1,11 @@
-package import RoostCore
-package import RoostModel
+internal import RoostCore
+internal import RoostModel
 
 /// Carries out the removals of the leader's own accounts. A removal takes two passes through all partitions. The second
 /// begins once every request has ended that the person made before they were disabled. Every step can be repeated, so a
 /// new leader simply starts over.
 package struct RemovalDuty: Duty {
-    package typealias Answer = (removal: Removal, step: StepRunner.Answer)
+    package typealias Answer = (removal: TeamRemoval, step: StepRunner.Answer)
 
     private struct Job {
         /// When this leader first saw the removal, in nanoseconds on the node's clock.
@@ -19,7 +19,7 @@ package struct RemovalDuty: Duty {
     private static let concurrentPasses: Int = 8
 
     private let settlingMilliseconds: Int
-    private var jobs: [Removal: Job] = [:]
+    private var jobs: [TeamRemoval: Job] = [:]
     private var generator: SeededGenerator
 
     package init(proposalTimeoutMilliseconds: Int, seed: UInt64) {
@@ -45,7 +45,7 @@ package struct RemovalDuty: Duty {
     private mutating func beginPasses(_ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         let removals = state.unfinishedRemovals
         guard !removals.isEmpty || !jobs.isEmpty else { return }
-        jobs = jobs.filter { state.resident[Removal.self].row($0.key.user, by: \.user) == $0.key }
+        jobs = jobs.filter { state.resident[TeamRemoval.self].row($0.key.user, by: \.user) == $0.key }
         var room = Self.concurrentPasses - jobs.values.count(where: \.isRunning)
         for removal in removals where room > 0 {
             var job = jobs[removal] ?? Job(noticedAt: now.monotonic)
@@ -61,7 +61,8 @@ package struct RemovalDuty: Duty {
         }
     }
 
-    private mutating func pass(_ answer: StepRunner.Answer, to removal: Removal, _ state: PartitionState) -> Effects {
+    private mutating func pass(_ answer: StepRunner.Answer, to removal: TeamRemoval, _ state: PartitionState) -> Effects
+    {
         jobs[removal]?.pass?.receive(answer, state, using: &generator) { (removal, $0) } ?? []
     }
 }

@@ -22,7 +22,7 @@ package struct AccountSecurity: Sendable, Equatable, WireRecord {
     /// The links that it has replaced, oldest first. Those that are no longer shown go when the next link is made.
     var earlierResetLinks: [ResetLink] = []
     var triesWithoutPassword = WrongTries()
-    package var removal: Removal?
+    package var removal: TeamRemoval?
 
     package static var fields: some WireFields<Self> {
         FieldList({

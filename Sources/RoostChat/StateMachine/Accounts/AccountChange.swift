@@ -20,7 +20,7 @@ package enum AccountCleanup: UInt8, Sendable, CaseIterable, WireTag {
 /// What may be changed of an account. Decided when applied, like every command.
 package enum AccountChange: Sendable, Equatable {
     /// Disabling closes the account's sessions and revokes its tokens permanently. Enabling is refused as a `conflict` until
-    /// a `Removal` has finished.
+    /// a `TeamRemoval` has finished.
     case disabled(Bool)
     case hidesLastSeen(Bool)
     case hidesReceipts(Bool)
@@ -138,7 +138,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.blocked = []
             record.security = AccountSecurity()
             (record.signOn, record.quiet, record.agentTokens) = (SignOn(), QuietRule(), [])
-            if revision >= Removal.since {
+            if revision >= TeamRemoval.since {
                 record.signOn.wasGuest = former.signOn.wasGuest || former.isGuest && former.identity != nil
             }
             record.reachability = .nobody

@@ -1,4 +1,4 @@
-package import RoostCore
+internal import RoostCore
 
 /// Takes a duty's `ReconciliationStep`s one at a time, and repeats those that fail.
 package struct StepRunner: Sendable {

@@ -4,11 +4,11 @@ import RoostModel
 import RoostProtocol
 
 /// These are the steps of one pass of a removal. They propose what the person or an operator could have proposed.
-extension Removal {
+extension TeamRemoval {
     func pass(isLast: Bool) -> ReconciliationStep {
         .plan { state in
             state.limits.allPartitions.map { takeAway(in: $0, after: nil) }
-                + (isLast ? [.apply([Command(RemoveCommand(self, step: .finish))])] : [])
+                + (isLast ? [.apply([Command(RemovePersonCommand(self, step: .finish))])] : [])
         }
     }
 

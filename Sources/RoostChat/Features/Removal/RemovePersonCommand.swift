@@ -2,7 +2,7 @@ package import RoostCore
 internal import RoostModel
 
 /// Records a step of a removal in the account's partition.
-package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package enum Step: UInt8, Sendable, WireTag {
         /// Demotes and disables the account, and ends its invites and its agents' tokens.
         case begin = 1
@@ -17,16 +17,16 @@ package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
     /// The most admins whom one removal remembers.
     private static let maxAdmins: Int = 100
 
-    package var removal: Removal
+    package var removal: TeamRemoval
     package var step: Step
 
-    package init(_ removal: Removal, step: Step) {
+    package init(_ removal: TeamRemoval, step: Step) {
         self.removal = removal
         self.step = step
     }
 
-    package static let tag = CommandTag(125, "remove")
-    package static var since: UInt16 { Removal.since }
+    package static let tag = CommandTag(125, "removePerson")
+    package static var since: UInt16 { TeamRemoval.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(removal.user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.removal, $0.step) }, Self.init(_:step:)) }
@@ -39,7 +39,7 @@ package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
             resumed.isFinished = false
             store(resumed, in: &state, into: &output)
         case .finish:
-            guard state.resident[Removal.self].row(removal.user, by: \.user) == removal else { return .done }
+            guard state.resident[TeamRemoval.self].row(removal.user, by: \.user) == removal else { return .done }
             var finished = removal
             finished.isFinished = true
             store(finished, in: &state, into: &output)
@@ -50,8 +50,8 @@ package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
     private func begin(in state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let user = removal.user
         guard state.account(user)?.isDeleted == false else { return .rejected(.unknownUser) }
-        let unfinished = state.resident[Removal.self].row(user, by: \.user)
-        var begun = Removal(
+        let unfinished = state.resident[TeamRemoval.self].row(user, by: \.user)
+        var begun = TeamRemoval(
             user: user, keepsHooks: removal.keepsHooks && unfinished?.keepsHooks != false,
             admins: (removal.admins + (unfinished?.admins ?? [])).sortedOnce)
         begun.startedAt = stamp
@@ -59,8 +59,8 @@ package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
             return .rejected(.limitExceeded)
         }
         // The revisions are fixed, so that a replay of this entry always has the same result.
-        _ = SetRoleCommand(user, .user).revised(for: Removal.since).apply(to: &state, stamp: stamp, into: &output)
-        _ = ChangeAccountCommand(user, .disabled(true)).revised(for: Removal.since)
+        _ = SetRoleCommand(user, .user).revised(for: TeamRemoval.since).apply(to: &state, stamp: stamp, into: &output)
+        _ = ChangeAccountCommand(user, .disabled(true)).revised(for: TeamRemoval.since)
             .apply(to: &state, stamp: stamp, into: &output)
         guard var account = state.account(user) else { return .rejected(.unknownUser) }
         account.security.invitesEndedAt = stamp
@@ -72,11 +72,11 @@ package struct RemoveCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     /// A deleted account keeps nothing, but its removal goes on by the row.
-    private func store(_ removal: Removal, in state: inout PartitionState, into output: inout ApplyOutput) {
+    private func store(_ removal: TeamRemoval, in state: inout PartitionState, into output: inout ApplyOutput) {
         if removal.isFinished {
-            state.resident[Removal.self].delete(removal, into: &output)
+            state.resident[TeamRemoval.self].delete(removal, into: &output)
         } else {
-            state.resident[Removal.self].write(removal, into: &output)
+            state.resident[TeamRemoval.self].write(removal, into: &output)
         }
         guard var account = state.account(removal.user), !account.isDeleted else { return }
         account.security.removal = removal

@@ -3,9 +3,11 @@ internal import RoostModel
 
 /// Takes somebody out of the team. See docs/internals/decisions/0074-removing-a-person.md.
 enum RemovalFeature: Feature {
-    static let commands: [any StoredCommand.Type] = [RemoveCommand.self, NameOwnerCommand.self, ReadmitCommand.self]
+    static let commands: [any StoredCommand.Type] = [
+        RemovePersonCommand.self, NameOwnerCommand.self, ReadmitCommand.self,
+    ]
     static let reads: [any DeclaredRead.Type] = [HoldingsRead.self, OwnerlessRead.self, OwnerCandidatesRead.self]
-    static let rows: [any TableRow.Type] = [Removal.self]
+    static let rows: [any TableRow.Type] = [TeamRemoval.self]
     static var reconciliation: ReconciliationStep? { resumeRemovals(after: nil) }
 
     /// Another partition may be older than the account's own, and still have what a finished removal took away.
@@ -15,7 +17,9 @@ enum RemovalFeature: Feature {
             let read = AccountsRead(after: user, limit: UInt32(ReadLimits.accounts))
             return [
                 .ask(read, of: state.partition) { page in
-                    let commands = page.compactMap(\.security.removal).map { Command(RemoveCommand($0, step: .resume)) }
+                    let commands = page.compactMap(\.security.removal).map {
+                        Command(RemovePersonCommand($0, step: .resume))
+                    }
                     let isLastPage = page.count < ReadLimits.accounts
                     return [.apply(commands)] + (isLastPage ? [] : [resumeRemovals(after: page.last?.user)])
                 }
@@ -26,7 +30,7 @@ enum RemovalFeature: Feature {
 
 /// The terms on which somebody was removed from the team. Their account keeps them until it is enabled or deleted. While
 /// the removal is unfinished they are also a row in the account's partition, which `RemovalDuty` works on.
-package struct Removal: Sendable, Hashable, WireRecord, BinaryCodable {
+package struct TeamRemoval: Sendable, Hashable, WireRecord, BinaryCodable {
     /// The version of the peer protocol that has removals.
     package static let since: UInt16 = 6
 
@@ -45,14 +49,14 @@ package struct Removal: Sendable, Hashable, WireRecord, BinaryCodable {
     }
 }
 
-extension Removal {
+extension TeamRemoval {
     /// - Parameter admin: nil for an operator.
     package init(of user: UserID, by admin: UserID?, keepsHooks: Bool) {
         self.init(user: user, keepsHooks: keepsHooks, admins: admin.map { [$0] } ?? [])
     }
 }
 
-extension Removal: SortedRow {
+extension TeamRemoval: SortedRow {
     package static let table = CheckedTable(80, "team_removals", key: ["partition", "user"], values: ["removal"])
 
     package var keyCells: [Cell] { [.id(user)] }
@@ -62,7 +66,7 @@ extension Removal: SortedRow {
 }
 
 extension PartitionState {
-    package var unfinishedRemovals: [Removal] { resident[Removal.self].rows }
+    package var unfinishedRemovals: [TeamRemoval] { resident[TeamRemoval.self].rows }
 }
 
 extension AccountRecord {
