@@ -43,3 +43,12 @@ def test_a_guest_stays_a_guest_and_owns_nothing_and_an_existing_account_stays_as
         said = import_slack(team, ["U1", "U2", "U3", "U4"], "--user", "U4=ida", day=2)
         assert "stay members until an admin makes them guests: 1 (ida)" in said
         assert (guests(team), owners(team)) == ({"slack-u1"}, ["slack-u2"])
+
+
+def test_no_guest_inherits_a_group_whose_owner_a_newer_export_removes(tmp_path):
+    with Team(tmp_path, 19_446, 1) as team:
+        import_slack(team, ["U1", "U2", "U3", "U4"])
+        import_slack(team, ["U1", "U3", "U4"], day=2)
+        assert owners(team) == ["slack-u3"]
+        import_slack(team, ["U1", "U4"], day=3)
+        assert owners(team) == []

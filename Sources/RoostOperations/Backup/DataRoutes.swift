@@ -171,7 +171,8 @@ extension Command {
     fileprivate var isImport: Bool {
         switch self {
         case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation),
-            .other(is ArchivedAccess), .other(is RestrictImportCommand), .other(is ChangeTeamCommand):
+            .other(is ArchivedAccess), .other(is RestrictImportCommand), .other(is HandOverImportCommand),
+            .other(is ChangeTeamCommand):
             true
         case .other(let setup as SetUpTeamCommand): setup.link == nil
         case .other(let change as ChangeInvitesCommand):

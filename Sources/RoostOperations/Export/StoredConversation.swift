@@ -10,6 +10,7 @@ package struct StoredConversation: Sendable {
     package let name: String?
     /// The current and former members.
     package private(set) var members: [UserID: (isCurrent: Bool, readSeq: UInt64)] = [:]
+    private var owner: UserID?
     private let client: DataClient
 
     /// Nil if there is no such conversation.
@@ -19,6 +20,7 @@ package struct StoredConversation: Sendable {
         var page = head.members
         while true {
             for member in page { members[member.user] = (member.isCurrent, member.readSeq) }
+            if let found = page.first(where: { $0.isCurrent && $0.role == .owner }) { owner = found.user }
             guard page.count == ArchivedConversationRead.limit else { break }
             page = try await client.ask(ArchivedConversationRead(id, after: page.last?.user))?.members ?? []
         }
@@ -45,14 +47,29 @@ package struct StoredConversation: Sendable {
         return current.filter { $0.value.readSeq >= lowest }.keys.sorted()
     }
 
-    /// Makes the group private, and removes these members.
+    /// Makes the group private, and removes these members. No guest inherits it.
     package func restrict(removing users: [UserID]) async throws {
-        let commands = (users.isEmpty ? [[]] : users.chunks(of: 500)).map {
-            Command(RestrictImportCommand(id, removing: $0))
+        var guests: [UserID] = []
+        if let owner, users.contains(owner) { guests = try await currentGuests() }
+        var commands: [Command] = []
+        for removed in users.isEmpty ? [[]] : users.chunks(of: 500) {
+            let restriction = RestrictImportCommand(id, removing: removed)
+            commands.append(
+                guests.isEmpty ? Command(restriction) : Command(HandOverImportCommand(restriction, passingOver: guests))
+            )
         }
         for case .rejected(let rejection) in try await client.apply(commands) {
             throw NodeRunError(.cannotCreate, "a change of \(id) was refused: \(Problem(rejection).detail)")
         }
+    }
+
+    private func currentGuests() async throws -> [UserID] {
+        let current: [UserID] = members.filter(\.value.isCurrent).keys.sorted()
+        let guests: [UserID?] = try await concurrently(current) { [client] user -> UserID? in
+            let account: AccountRecord? = try await client.ask(AccountRead(user))
+            return account?.isGuest == true ? user : nil
+        }
+        return guests.compactMap { $0 }
     }
 
     /// Passes on the imported messages from a time on, for as long as `take` returns true.

@@ -1,5 +1,7 @@
 enum ArchiveFeature: Feature {
-    static let commands: [any StoredCommand.Type] = [ArchivedConversation.self, RestrictImportCommand.self]
+    static let commands: [any StoredCommand.Type] = [
+        ArchivedConversation.self, RestrictImportCommand.self, HandOverImportCommand.self,
+    ]
     static let reads: [any DeclaredRead.Type] = [
         LogRead.self, ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self,
         AppliedIndexRead.self, OpenSnapshotRead.self, SnapshotPieceRead.self, CloseSnapshotRead.self,

@@ -18,12 +18,18 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.removed) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        apply(to: &state, passingOver: [], into: &output)
+    }
+
+    fileprivate func apply(to state: inout PartitionState, passingOver guests: [UserID], into output: inout ApplyOutput)
+        -> CommandResult
+    {
         guard let position = state.position(of: conversation) else { return .rejected(.unknownConversation) }
         guard state.conversations[position].type == .group else { return .rejected(.invalid) }
         let members = state.conversations[position].members
         var change = MembersChange(removed: removed.sortedOnce.filter(members.isCurrent))
         if change.removed.contains(where: { members.role(of: $0) == .owner }),
-            let heir = members.successor(without: Set(change.removed))
+            let heir = members.successor(without: Set(change.removed + guests))
         {
             change.roles = [RoleChange(user: heir, role: .owner)]
         }
@@ -43,5 +49,27 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
             state.memberChanged(user, at: position, into: &output)
         }
         state.relist(at: position, wasOpen: true, into: &output)
+    }
+}
+
+/// A restriction that removes the owner of a group with guests. None of those inherits it, even if nobody else is left.
+package struct HandOverImportCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var restriction: RestrictImportCommand
+    package var guests: [UserID]
+
+    package init(_ restriction: RestrictImportCommand, passingOver guests: [UserID]) {
+        self.restriction = restriction
+        self.guests = guests
+    }
+
+    package static let tag: CommandTag = CommandTag(172, "handOverImport")
+    package static var since: UInt16 { 6 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { restriction.home }
+    package var conversations: [ConversationID] { restriction.conversations }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.restriction, $0.guests) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        restriction.apply(to: &state, passingOver: guests, into: &output)
     }
 }
