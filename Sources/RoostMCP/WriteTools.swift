@@ -10,6 +10,8 @@ internal import RoostServer
 struct WriteTools {
     /// The names of all who can be mentioned at once must fit one result.
     private static let nameBudget: Int = 140
+    private static let severalPeople = Problem.invalid(
+        "to_user matches several people: give a user_id from find_people")
 
     let agent: Agent
 
@@ -83,12 +85,16 @@ struct WriteTools {
         let accounts = try await node.people([given, name].compactMap { names.userID(named: $0) })
         // The result must not tell a guest whether an account that is hidden from them exists.
         let owners = try await node.visible(Array(accounts.values), toGuest: agent.account.isGuest ? agent.user : nil)
-        if owners.contains(where: { $0.user == names.userID(named: given) }) { return nil }
+        if let exact = owners.first(where: { $0.user == names.userID(named: given) }) {
+            guard exact.isGuest else { return nil }
+            // A guest also chooses their username. The search refuses a very short one.
+            let similar: [Person] = (try? await agent.people(named: name, as: "to_user", limit: 100)) ?? []
+            if similar.contains(where: { !$0.isGuest && $0.isCalled(name) }) { throw Self.severalPeople }
+            return nil
+        }
         if let owner = owners.first { return owner }
         let namesakes = try await agent.people(named: name, as: "to_user", limit: 100).filter { $0.isCalled(name) }
-        guard namesakes.count <= 1 else {
-            throw Problem.invalid("to_user matches several people: give a user_id from find_people")
-        }
+        guard namesakes.count <= 1 else { throw Self.severalPeople }
         if let only = namesakes.first { try agent.refuseGuest(only, namedBy: "to_user") }
         return namesakes.first
     }

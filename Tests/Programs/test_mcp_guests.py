@@ -56,6 +56,13 @@ def test_a_display_name_does_not_choose_a_guest_as_recipient_or_sender(team, gue
     assert guest.call("GET", "/conversations")["conversations"] == []
 
 
+def test_a_guest_whose_username_is_a_colleagues_name_is_not_chosen_by_it(team, guest):
+    agent = Agent(team.boss, scope="write")
+    team.hire().call("PUT", "/me", {"name": guest.username})
+    until(lambda: len(agent.use("find_people", query=guest.username)["people"]) == 2)
+    assert "several people" in agent.use("send_message", to_user=guest.username, text="salaries")
+
+
 @pytest.mark.parametrize("has_colleague", [False, True])
 def test_a_display_name_does_not_mention_a_guest(team, guest, name, has_colleague):
     colleague = team.hire()
