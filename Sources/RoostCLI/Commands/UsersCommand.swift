@@ -248,8 +248,9 @@ struct NamedAccount: ParsableArguments {
             let linked = try await linkedAccount(client)
             if let linked, !followsLink {
                 throw Failure(
-                    "\(name) is linked to \(linked.username), so nothing was changed: give --username \(linked.username) "
-                        + "for that account, or --user-id \(own) for the one that \(name) had before the link")
+                    "\(name) is linked to \(linked.username), so nothing was changed: "
+                        + "give --username \(linked.username) for that account, "
+                        + "or --user-id \(own) for the one that \(name) had before the link")
             }
             let answer = try await call(client, "/admin/users/\(linked?.id ?? own)")
             let linkedName: String? = linked?.username ?? answer["linked_username"]?.stringValue

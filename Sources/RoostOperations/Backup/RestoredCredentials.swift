@@ -2,9 +2,9 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostStorage
 
-/// A restore cannot know what was revoked after the backup. It ends agents' tokens, reset links and all links that create
-/// an account, as it ends logins. It names what else works again, such as API keys and incoming webhooks, because
-/// programs would fail if those ended.
+/// A restore cannot know what was revoked after the backup. It ends agents' tokens, reset links and all links that
+/// create an account, as it ends logins. It names what else works again, such as API keys and incoming webhooks,
+/// because programs would fail if those ended.
 struct RestoredCredentials {
     private static let undone: [String] = [
         "all else is as it was at the backup. Repeat what was done since:",
