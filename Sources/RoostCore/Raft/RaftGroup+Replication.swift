@@ -139,9 +139,7 @@ extension RaftGroup {
         // Only a read that is not proved yet sets the timer of a sleeping group.
         if isHibernating { return wake(now, &actions) }
         let heard = RaftQuorum.agreed(peers, own: isVoter ? now : nil) { $0.heardAt }
-        // While the cluster lags, a round trip may outlast the election timeout, and another leader would be no quicker.
-        let patience = clusterLags ? 4 * options.electionTimeout : options.electionTimeout
-        guard now < heard + patience else { return resign(now, &actions) }
+        guard now < heard + silenceLimit else { return resign(now, &actions) }
         handOver(now, &actions)
         guard role == .leader else { return }
         for position in peers.indices { nudge(position, now, &actions) }
