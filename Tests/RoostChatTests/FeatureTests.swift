@@ -12,6 +12,11 @@ import Testing
         #expect(numbers.allSatisfy { SendCommand.Tag(rawValue: $0) == nil })
     }
 
+    @Test func noTwoReadsShareATag() {
+        let tags = Features.all.flatMap { $0.reads }.map { $0.tag }
+        #expect(Set(tags).count == tags.count)
+    }
+
     /// `since` is the oldest version unless a type says otherwise, and a released node stops at an entry that it cannot read.
     @Test func nothingNewClaimsAReleasedVersion() {
         let revised = Features.commands.flatMap { ($0 as? any RevisedCommand.Type)?.revisions.map(\.version) ?? [] }

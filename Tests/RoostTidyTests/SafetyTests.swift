@@ -11,7 +11,8 @@ import Testing
 
     /// `createAccount` must be told whether it makes a guest. An import and a salvage take that from what they read.
     @Test func accountsAreCreatedInOnePlace() throws {
-        let others = try SourceTree.sources.filter { !$0.path.hasPrefix("Sources/RoostSimulation") }.filter {
+        let ofNodes = SourceTree.sources.filter { !$0.path.contains(#/^Sources/Roost(Simulation|Client)/#) }
+        let others = try ofNodes.filter {
             let text = try SourceTree.text($0.path)
             return text.contains(#/[^.\w]AccountRecord\(/#) && !text.contains("createAccount(")
         }

@@ -40,7 +40,7 @@ struct IncomingHookRoutes: FeaturePart {
         let creator = try await node.people([user])[user]
         let code = InviteCode(to: conversation)
         let username = IncomingHook.username(of: code.id)
-        guard let bot = UsernameRules.userID(of: username) else { throw Problem(Rejection.invalid) }
+        let bot = IncomingHook.bot(of: code.id)
         let hook = IncomingHook(in: conversation, id: code.id, user: bot, creator: user, createdAt: node.wall())
         try await node.createAccount(
             AccountRecord(

@@ -271,7 +271,8 @@ struct ConversationPlan: Sendable {
         members = kept
     }
 
-    /// Puts the one owner first, and fills in what follows from the members. A group of only guests has no owner.
+    /// Puts the one owner first, and fills in what follows from the members. A group of only guests has no owner,
+    /// and neither has one that is marked as ownerless.
     mutating func settleOwner(passingOver guests: Set<UserID>, _ report: inout ImportReport) throws(Problem) {
         for (index, entry) in members.enumerated()
         where entry.member.role != .member && guests.contains(entry.member.user) {
@@ -282,7 +283,8 @@ struct ConversationPlan: Sendable {
         let current = members.indices.filter {
             members[$0].member.isCurrent && !guests.contains(members[$0].member.user)
         }
-        if let owner = current.first(where: { members[$0].member.role == .owner }) ?? current.first {
+        let heir = given.ownerless == true ? nil : current.first
+        if let owner = current.first(where: { members[$0].member.role == .owner }) ?? heir {
             for index in current where (index == owner) != (members[index].member.role == .owner) {
                 let (entry, role) = (members[index], index == owner ? MemberRole.owner : .admin)
                 members[index].member.role = role

@@ -150,6 +150,8 @@ struct ConversationLine: ExportLine {
     var history: String?
     var slowSeconds: UInt32?
     var membersAdd: Bool?
+    /// Without it, an import makes the first member the owner if no other is.
+    var ownerless: Bool?
     var invites: [InviteLine]?
     var restrictions: [RestrictionItem]?
     var incomingHooks: [HookItem]?
@@ -160,6 +162,10 @@ struct ConversationLine: ExportLine {
         )
         (name, avatar, ttl) = (conversation.name, conversation.avatar, conversation.ttl > 0 ? conversation.ttl : nil)
         description = conversation.description
+        let members = conversation.members.filter(\.isCurrent)
+        if !conversation.isDirect, !members.isEmpty, !members.contains(where: { $0.role == .owner }) {
+            ownerless = true
+        }
     }
 
     /// Without creator and members.
@@ -175,6 +181,7 @@ struct ConversationLine: ExportLine {
         try require(conversation.isDirect || !conversation.id.isDerived, "the id of a group must not be a UUIDv5")
         try require(!conversation.isDirect || name == nil, "only groups and channels have a name")
         try require(!conversation.isDirect || description == nil, "only groups and channels have a description")
+        try require(!conversation.isDirect || ownerless != true, "only groups and channels can be ownerless")
         return conversation
     }
 }

@@ -12,8 +12,7 @@ extension NodeService {
     /// Disables the bot that was made for a hook. An imported hook can post as another account, which stays as it is.
     /// Errors are ignored, because the hook ends anyway and this changes only how its account is shown.
     package func disableAccount(ofRevoked hook: InviteID) async {
-        guard let bot = UsernameRules.userID(of: IncomingHook.username(of: hook)) else { return }
-        try? await changeAccount(of: bot, .disabled(true))
+        try? await changeAccount(of: IncomingHook.bot(of: hook), .disabled(true))
     }
 
     /// Returns the accounts whose hook no longer exists, or none while a partition has no leader. They need not be

@@ -29,6 +29,11 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     /// The username of the bot that is made for a new hook.
     package static func username(of id: InviteID) -> String { "\(HookBot.usernamePrefix)\(id)" }
 
+    /// The id of that bot. As for every `issuer:subject`, it is derived from the name with a line feed for the colon.
+    package static func bot(of id: InviteID) -> UserID {
+        UserID(foldedUsername: "\(HookBot.usernamePrefix.dropLast())\n\(id)")
+    }
+
     package static let tag = CommandTag(246, "createIncomingHook")
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }

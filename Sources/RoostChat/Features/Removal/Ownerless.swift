@@ -31,7 +31,7 @@ package struct OwnerlessRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package init(after: ConversationID?) { self.after = after }
 
-    static var tag: UInt8 { 71 }
+    static var tag: UInt8 { 77 }
     static var since: UInt16 { TeamRemoval.since }
     package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init(after:)) }
 

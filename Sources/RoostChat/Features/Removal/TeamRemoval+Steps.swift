@@ -32,7 +32,7 @@ extension TeamRemoval {
     private func revoke(_ hook: IncomingHook) -> ReconciliationStep {
         let end = EndHookCommand(hook.id, in: hook.conversation, by: ChangeMembersCommand.theOperator)
         // An imported hook can post as another account, which stays as it is.
-        let hasOwnBot = hook.user == UserID(foldedUsername: IncomingHook.username(of: hook.id))
+        let hasOwnBot = hook.user == IncomingHook.bot(of: hook.id)
         let disable = hasOwnBot ? [Self.attempt(Command(ChangeAccountCommand(hook.user, .disabled(true))))] : []
         let note = ReconciliationStep.propose(
             { [hook.lastMessage(using: &$0)] }, then: [], otherwise: .plan { _ in [] })
