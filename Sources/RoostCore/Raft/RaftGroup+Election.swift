@@ -14,15 +14,10 @@ extension RaftGroup {
     func isLed(_ now: UInt64) -> Bool {
         if role == .leader { return true }
         guard leader != nil, !isLeaderLost else { return false }
-        return now < leaderHeardAt + silenceLimit
+        return now < leaderHeardAt + options.electionTimeout
     }
 
-    /// How long a leader and its followers wait for each other. While the cluster lags, a round trip may outlast the
-    /// election timeout, and another leader would be no quicker.
-    var silenceLimit: UInt64 { clusterLags ? 4 * options.electionTimeout : options.electionTimeout }
-
     mutating func electionTimedOut(_ now: UInt64, _ actions: inout [Action]) {
-        if clusterLags, role == .follower, isLed(now) { return armElection(now) }
         leader = nil
         guard isVoter else {
             electionDeadline = nil

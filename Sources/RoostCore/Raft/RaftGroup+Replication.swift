@@ -139,7 +139,9 @@ extension RaftGroup {
         // Only a read that is not proved yet sets the timer of a sleeping group.
         if isHibernating { return wake(now, &actions) }
         let heard = RaftQuorum.agreed(peers, own: isVoter ? now : nil) { $0.heardAt }
-        guard now < heard + silenceLimit else { return resign(now, &actions) }
+        // While the cluster lags, a round trip may outlast the election timeout, and another leader would be no quicker.
+        let patience = clusterLags ? 4 * options.electionTimeout : options.electionTimeout
+        guard now < heard + patience else { return resign(now, &actions) }
         handOver(now, &actions)
         guard role == .leader else { return }
         for position in peers.indices { nudge(position, now, &actions) }
