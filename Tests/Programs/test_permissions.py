@@ -37,7 +37,9 @@ ROUTES = {
     "admin": "GET /api/presence/nodes",
     "team": """
         GET /api/team, PUT /api/team, GET /api/team/invites, POST /api/team/invites, DELETE /api/team/invites/*,
-        GET /api/team/people, PUT /api/team/people/*, POST /api/team/people/*/reset-link""",
+        GET /api/team/people, PUT /api/team/people/*, POST /api/team/people/*/reset-link,
+        GET /api/team/people/*/removal, POST /api/team/people/*/removal, GET /api/team/ownerless,
+        GET /api/team/ownerless/*, PUT /api/team/ownerless/*""",
 }
 AUDIENCES = {
     route.strip().replace("~", "/api/conversations/*"): audience
@@ -104,7 +106,7 @@ def expected(audience, role, has_team):
 
 def attempt(url, method, path, user, group):
     """Names the private group, and otherwise things that do not exist, so that nothing changes."""
-    path = re.sub("(conversations|directory)/{id}", rf"\1/{group}", path).replace("{seq}", "1")
+    path = re.sub("(conversations|directory|ownerless)/{id}", rf"\1/{group}", path).replace("{seq}", "1")
     path = re.sub("presence/{.*}", f"presence/{user.id if user else group}", path)
     path = re.sub("{.*?}", str(uuid.uuid4()), path)
     token = user and (User(user.team, user.username) if path == "/api/logout" else user).token
