@@ -106,7 +106,7 @@ def expected(audience, role, has_team):
 
 def attempt(url, method, path, user, group):
     """Names the private group, and otherwise things that do not exist, so that nothing changes."""
-    path = re.sub("(conversations|directory|ownerless)/{id}", rf"\1/{group}", path).replace("{seq}", "1")
+    path = re.sub("(conversations|directory|ownerless)/{conversation_id}", rf"\1/{group}", path).replace("{seq}", "1")
     path = re.sub("presence/{.*}", f"presence/{user.id if user else group}", path)
     path = re.sub("{.*?}", str(uuid.uuid4()), path)
     token = user and (User(user.team, user.username) if path == "/api/logout" else user).token
