@@ -9,12 +9,13 @@ from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import parse_qs, urlsplit
 
 import aiohttp
-from team import PASSWORD, PATIENCE, Team, User, request, succeed
+from team import PASSWORD, PATIENCE, Team, User, request, succeed, until
 
 
 class Company(Team):
-    def __init__(self, directory, port, count):
-        super().__init__(directory, port, count, limits={"calls_per_second_user": 0})
+    def __init__(self, directory, port, count, **settings):
+        limits = {"calls_per_second_user": 0} | settings.pop("limits", {})
+        super().__init__(directory, port, count, limits=limits, **settings)
 
     def set_up(self):
         self.boss = self.join(succeed("POST", self.admin + "/team", {"name": "Ромашка"})["code"])
@@ -35,6 +36,32 @@ class Company(Team):
     def set(self, user, **change):
         return self.boss.call("PUT", f"/team/people/{user.id}", change)
 
+    def remove(self, user, **options):
+        """Removes somebody from the team, and repeats the request until the removal has finished."""
+        until(lambda: self.begin_removal(user, **options) == (200, {"status": "removed"}))
+
+    def begin_removal(self, user, **options):
+        response = self.boss.attempt("POST", f"/team/people/{user.id}/removal", options)
+        assert response in ((200, {"status": "removed"}), (202, {"status": "removing"}))
+        return response
+
+    def enable(self, user):
+        """Enables an account, as soon as its removal allows that."""
+
+        def attempt():
+            found = outcome(self.boss.attempt("PUT", f"/team/people/{user.id}", {"disabled": False}))
+            assert found in ("ok", "removal_pending")
+            return found == "ok"
+
+        until(attempt)
+
+    def account(self, user):
+        return succeed("GET", f"{self.admin}/users/{user.id}")
+
+    def roles(self, group):
+        members = succeed("GET", f"{self.admin}/conversations/{group}")["members"]
+        return {each["user_id"]: each["role"] for each in members if each["current"]}
+
     def login(self, user, node=-1, **more):
         return request("POST", self.urls[node] + "/api/login", {"username": user.username, "password": PASSWORD} | more)
 
@@ -47,6 +74,28 @@ def outcome(response):
     """Returns the error's code, or "ok"."""
     status, body = response
     return "ok" if status < 400 else body["code"]
+
+
+def assert_becomes(observe, expected):
+    """Waits for work in the background. Unlike `until`, it shows the difference if the wait is in vain."""
+    try:
+        until(lambda: observe() == expected)
+    except TimeoutError:
+        assert observe() == expected
+
+
+def read_table(text):
+    """Returns the cells by row and column. Two spaces end a row's name, and a missing cell is an error."""
+    head, *lines = text.strip().splitlines()
+    rows = [line.strip().split("  ", 1) for line in lines]
+    table = {name: dict(zip(head.split(), cells.split(), strict=True)) for name, cells in rows}
+    assert len(table) == len(rows), "a row is listed twice"
+    return table
+
+
+def schedule(user, conversation, content):
+    tomorrow = {"at": int(time.time()) + 86_400, "message": {"content": content}}
+    user.call("PUT", f"/conversations/{conversation}/scheduled/{uuid.uuid4()}", tomorrow)
 
 
 def groups_of(user):

@@ -1,6 +1,8 @@
 import pytest
 from team import Team
 
+pytest.register_assert_rewrite("company", "provider")
+
 
 @pytest.fixture(scope="session")
 def team(tmp_path_factory):

@@ -53,6 +53,28 @@ def test_each_link_works_once_although_all_nodes_get_it_together(acme):
     assert (told["creator_id"], told["used"]) == (acme.boss.id, True)
 
 
+def test_whoever_takes_an_account_cannot_hide_the_reset_link(acme):
+    ann = acme.hire()
+    path = f"/team/people/{ann.id}/reset-link"
+    assert "reset_links" not in ann.call("GET", "/me")
+    assert reset(acme, acme.boss.call("POST", path)) == "ok"
+    ann = User(acme, ann.username)
+    [notes] = until(lambda: groups_of(ann))
+    [note] = ann.messages(notes)
+    assert note["content"] == "An admin has made a link to reset your password."
+    assert note["meta"] == {"reset_link": {"creator_id": acme.boss.id}}
+    ann.call("PUT", f"/conversations/{notes}/me", {"cleared_to": note["seq"]})
+    for _ in range(19):
+        acme.boss.call("POST", path)
+    status, refusal = acme.boss.attempt("POST", path)
+    assert (status, refusal["code"]) == (409, "limit_exceeded")
+    succeed("POST", f"{acme.admin}/users/{ann.id}/reset-link")
+    me = ann.call("GET", "/me")
+    expected = [(acme.boss.id, True)] + [(acme.boss.id, False)] * 19 + [(None, False)]
+    assert [(each["creator_id"], each["used"]) for each in me["reset_links"]] == expected
+    assert me["reset_link"] == me["reset_links"][-1]
+
+
 def test_links_end_with_the_rights_of_their_maker(acme):
     maker, ann = acme.hire(), acme.hire()
     acme.set(maker, role="admin")
@@ -241,6 +263,19 @@ def test_a_code_works_once_and_outlasts_a_reset(acme):
     ann.token = acme.login(ann, code=codes[1])[1]["access_token"]
     succeed("DELETE", f"{acme.admin}/users/{ann.id}/totp")
     assert (outcome(acme.login(ann)), ann.attempt("GET", "/me")[0]) == ("ok", 401)
+
+
+def test_wrong_codes_without_the_password_do_not_lock_the_owner_out(acme):
+    ann = acme.hire()
+    codes = enrol(ann)[1]["recovery_codes"]
+
+    def guess_until_refused():
+        until(lambda: outcome(ann.attempt("DELETE", "/me", {"code": "wrong"})) == "rate_limited")
+
+    guess_until_refused()
+    assert outcome(acme.login(ann, code=codes[0])) == "ok"
+    guess_until_refused()
+    assert outcome(ann.attempt("DELETE", "/me", {"password": PASSWORD, "code": codes[1]})) == "ok"
 
 
 def test_a_required_factor_must_be_added_first(acme):

@@ -136,9 +136,20 @@ def check_frames(client, admin, headers, file):
     return first
 
 
-def check_calls(url, headers, known, skipped, folder):
+def remove_an_owner(client, headers):
+    """Returns the parameters for the calls about removals, which must not remove the user whom the other calls need."""
+    leaver = call("PUT", f"{client}/api/server/users/leaver", {}, headers)["user_id"]
+    wanted = {"type": "channel", "user_ids": ["bob"]}
+    channel = call("POST", f"{client}/api/conversations", wanted, headers | {"Roost-As": "leaver"})
+    call("POST", f"{client}/api/team/people/leaver/removal", {}, headers)
+    return {"user": leaver, "user_id": leaver, "conversation_id": channel["id"]}
+
+
+def check_calls(url, headers, known, removed, skipped, folder):
     # Paths name things that exist. Random ids would hardly ever get beyond a 404.
     lines = [f'"path.{name}" = "{value}"' for name, value in known.items()]
+    lines += ["[[operations]]", 'include-path-regex = "/(removal|ownerless)"', "[operations.parameters]"]
+    lines += [f'"path.{name}" = "{value}"' for name, value in removed.items()]
     (folder / "schemathesis.toml").write_text("\n".join(["[parameters]", '"query.wait" = 0', *lines]))
     command = [sys.executable, "-m", "schemathesis.cli", "run", f"{url}/openapi.json", "--checks", CHECKS]
     command += ["--phases=examples,fuzzing", "--max-examples=20", "--max-redirects=0", "--request-timeout=90"]
@@ -169,9 +180,10 @@ def main():
         known["code"] = call("POST", f"{path}/invites", {}, headers)["code"]
         call("PUT", f"{client}/api/team", {"registration": "open"}, headers)
         call("POST", f"{client}/api/team/invites", {}, headers)
+        removed = remove_an_owner(client, headers)
         # Each of the skipped calls would make all later ones fail.
-        failed = check_calls(client, headers, known, "deleteAccount|deleteGroup", folder)
-        return failed | check_calls(admin, {}, known, "drain|deleteUser|deleteGroup", folder)
+        failed = check_calls(client, headers, known, removed, "deleteAccount|deleteGroup", folder)
+        return failed | check_calls(admin, {}, known, removed, "drain|deleteUser|deleteGroup", folder)
 
 
 if __name__ == "__main__":
