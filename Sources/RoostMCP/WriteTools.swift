@@ -10,6 +10,8 @@ internal import RoostServer
 struct WriteTools {
     /// The names of all who can be mentioned at once must fit one result.
     private static let nameBudget: Int = 140
+    private static let severalPeople = Problem.invalid(
+        "to_user matches several people: give a user_id from find_people")
 
     let agent: Agent
 
@@ -25,7 +27,8 @@ struct WriteTools {
         let given: String? = try arguments.optional("to_user")
         let named = try await person(called: given)
         let recipient = named?.user.description ?? given
-        let peer = recipient.flatMap(UsernameRules.userID(named:))
+        var peer: UserID?
+        if let recipient { peer = try await node.userID(named: recipient) }
         guard let target = peer.map({ ConversationID(direct: agent.user, $0) }) ?? conversation else {
             throw Problem.invalid(
                 "give conversation, or a user's id, username or full name as to_user: see find_people")
@@ -62,9 +65,12 @@ struct WriteTools {
             $0.objects("mentioned", mentioned.people) {
                 $0.field("user_id", $1.user)
                 $0.field("name", TokenBudget.shortened($1.shownName, to: Self.nameBudget))
+                $0.markGuest($1)
             }
             if details.mentions.isEmpty, text.contains("@") {
-                $0.field("note", "Nobody was mentioned. Only members of this conversation can be.")
+                $0.field(
+                    "note",
+                    "Nobody was mentioned. Only members of this conversation can be, and guests only by username.")
             }
             if mentioned.everybody { $0.field("mentioned_everybody", true) }
         }
@@ -75,15 +81,21 @@ struct WriteTools {
     private func person(called given: String?) async throws -> Person? {
         guard let given, UserID(given) == nil else { return nil }
         let name = String(given.trimmingPrefix("@"))
-        let accounts = try await node.people([given, name].compactMap(UsernameRules.userID(of:)))
+        let names = try await node.resolve([given, name])
+        let accounts = try await node.people([given, name].compactMap { names.userID(named: $0) })
         // The result must not tell a guest whether an account that is hidden from them exists.
         let owners = try await node.visible(Array(accounts.values), toGuest: agent.account.isGuest ? agent.user : nil)
-        if owners.contains(where: { $0.user == UsernameRules.userID(of: given) }) { return nil }
+        if let exact = owners.first(where: { $0.user == names.userID(named: given) }) {
+            guard exact.isGuest else { return nil }
+            // A guest also chooses their username. The search refuses a very short one.
+            let similar: [Person] = (try? await agent.people(named: name, as: "to_user", limit: 100)) ?? []
+            if similar.contains(where: { !$0.isGuest && $0.isCalled(name) }) { throw Self.severalPeople }
+            return nil
+        }
         if let owner = owners.first { return owner }
         let namesakes = try await agent.people(named: name, as: "to_user", limit: 100).filter { $0.isCalled(name) }
-        guard namesakes.count <= 1 else {
-            throw Problem.invalid("to_user matches several people: give a user_id from find_people")
-        }
+        guard namesakes.count <= 1 else { throw Self.severalPeople }
+        if let only = namesakes.first { try agent.refuseGuest(only, namedBy: "to_user") }
         return namesakes.first
     }
 

@@ -9,7 +9,8 @@ struct UsersCommand: AsyncParsableCommand {
         commandName: "users", abstract: "Manage accounts as an operator.",
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
-            EnableUser.self, MarkBot.self, ResetPassword.self, MakeResetLink.self, ResetSecondFactor.self,
+            EnableUser.self, RemoveUser.self, MarkBot.self, ResetPassword.self, MakeResetLink.self,
+            ResetSecondFactor.self,
             DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
             ListAgentTokens.self, RevokeAgentToken.self,
         ])
@@ -43,16 +44,29 @@ private struct CreateUser: AsyncParsableCommand {
     var password: String?
     @Option(help: "user or admin.")
     var role = "user"
+    @Flag(help: "Make a guest, who sees only the groups that they are added to.")
+    var guest: Bool = false
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
         guard role == "user" || role == "admin" else { throw Failure("--role: must be user or admin", .usage) }
+        guard !guest || role == "user" else {
+            throw Failure("--guest: nobody can be both an admin and a guest", .usage)
+        }
         let password = try AccountOptions.password(given: password)
         try await options.with { client in
-            let answer = try await client.post(
-                "/admin/users", ["username": username, "password": password, "role": role])
+            let body: [String: JSONValue] = [
+                "username": .string(username), "password": .string(password), "role": .string(role),
+                "guest": .bool(guest),
+            ]
+            let answer = try await client.post("/admin/users", encoding: body)
             let id = answer["user_id"]?.stringValue ?? "?"
-            options.show(answer, ["created \(username), role \(role), user id \(id)"])
+            guard !guest || answer["guest"] == .bool(true) else {
+                throw Failure(
+                    "this node is too old to make guests, and has made \(username) a member: make them a guest in the chat"
+                )
+            }
+            options.show(answer, ["created \(username), role \(guest ? "guest" : role), user id \(id)"])
         }
     }
 }
@@ -63,7 +77,7 @@ private func accountRow(_ user: JSONValue) -> [String] {
     let roles: [String] = [user["role"]?.stringValue ?? "-"] + ["bot", "guest"].filter { user[$0] == .bool(true) }
     return [
         user["username"]?.stringValue ?? "?", roles.joined(separator: ", "),
-        ["deleted", "revoked", "disabled"].first { user[$0] == .bool(true) } ?? "active",
+        ["deleted", "revoked", "removed", "disabled"].first { user[$0] == .bool(true) } ?? "active",
         user["user_id"]?.stringValue ?? "?",
     ]
 }
@@ -236,24 +250,49 @@ struct NamedAccount: ParsableArguments {
     @Option(help: "The account's id, instead of its name.")
     var userID: String?
 
-    /// - Parameter followsLink: whether the call changes the account that a provider's user is linked to.
+    /// - Parameter followsLink: false for a call that cannot be undone. It refuses a linked `issuer:subject`.
     /// - Parameter call: gets the account's path.
     func change(
         _ done: String, _ options: AdminOptions, followsLink: Bool = true,
         by call: (AdminClient, String) async throws -> JSONValue
     ) async throws {
         try await options.with { client in
-            let id = try id()
-            let answer = try await call(client, "/admin/users/\(id)")
-            let name: String = username ?? id.description
-            let changed: String? = answer["linked_username"]?.stringValue.map {
+            let own = try ownID()
+            let name: String = username ?? own.description
+            let linked = try await linkedAccount(client)
+            if let linked, !followsLink {
+                throw Failure(
+                    "\(name) is linked to \(linked.username), so nothing was changed: "
+                        + "give --username \(linked.username) for that account, "
+                        + "or --user-id \(own) for the one that \(name) had before the link")
+            }
+            let answer = try await call(client, "/admin/users/\(linked?.id ?? own)")
+            let linkedName: String? = linked?.username ?? answer["linked_username"]?.stringValue
+            let changed: String? = linkedName.map {
                 (followsLink ? $0 : "\(name), but not \($0)") + ", to which \(name) is linked"
             }
             options.show(answer, ["\(done) \(changed ?? name)"])
         }
     }
 
-    func id() throws -> UserID {
+    /// The account that is meant. A linked `issuer:subject` means the account that it is linked to.
+    func id(asking client: AdminClient) async throws -> UserID {
+        let own = try ownID()
+        return try await linkedAccount(client)?.id ?? own
+    }
+
+    /// A search returns the account that a name means before all others.
+    private func linkedAccount(_ client: AdminClient) async throws -> (id: UserID, username: String)? {
+        guard let username, username.contains(":") else { return nil }
+        let query = username.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+        guard let first = try await client.get("/admin/users?limit=1&q=\(query)").arrayValue?.first,
+            first["linked_to"]?.stringValue == username, first["deleted"] != .bool(true),
+            let text = first["user_id"]?.stringValue, let id = UserID(text)
+        else { return nil }
+        return (id, first["username"]?.stringValue ?? text)
+    }
+
+    private func ownID() throws -> UserID {
         switch (username, userID) {
         case (nil, let text?):
             guard let id = UserID(text) else { throw Failure("--user-id is not an id", .usage) }

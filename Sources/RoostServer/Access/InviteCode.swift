@@ -3,6 +3,7 @@ internal import NIOCore
 package import RoostChat
 package import RoostCore
 package import RoostModel
+internal import RoostProtocol
 
 /// The secret in an invite link: the conversation's id, which says whom to ask, and 128 random bits. A code to sign up
 /// has only the random bits, and one more byte if it grants something.
@@ -65,6 +66,12 @@ extension Services {
 
 extension Request {
     package var code: Substring { parameters["code"] ?? "" }
+
+    /// The code in the body of a registration or a sign-on.
+    package var offeredInvite: InviteCode? {
+        let text: String? = try? json().optional("invite")
+        return text.flatMap { InviteCode($0) }
+    }
 
     /// The path for a log, which must not hold an invite's code.
     var loggedPath: String {

@@ -14,8 +14,8 @@ extension NodeService {
     /// Changes an account, and tells the user's conversations if lists show the change.
     package func changeAccount(of user: UserID, _ change: AccountChange) async throws(Problem) {
         // This comes first, so that a call that fails here can be repeated.
-        if change == .disabled(false), try await ask(AccountRead(user))?.signOn.isReplaced == true {
-            try await setDirectChats(of: user, closed: false)
+        if change == .disabled(false), let account = try await ask(AccountRead(user)) {
+            try await prepareEnabling(of: account)
         }
         guard let cause = TouchConversationsCommand.Cause(change) else {
             try await apply(ChangeAccountCommand(user, change))
@@ -31,13 +31,24 @@ extension NodeService {
         await touchConversations(of: user, cause: cause)
     }
 
+    private func prepareEnabling(of account: AccountRecord) async throws(Problem) {
+        if let removal = account.security.removal {
+            guard removal.isFinished else {
+                throw Problem(
+                    .conflict, "removal_pending", "this person is still being removed: try again in half a minute",
+                    retryAfterSeconds: 5)
+            }
+            try await joinDefaultGroups(account)
+        }
+        if account.signOn.isReplaced { try await setDirectChats(of: account.user, closed: false) }
+    }
+
     /// Checks that `guest` may add these users to a group.
-    /// - Parameter written: the users as the request named them.
+    /// - Parameter listed: the request's list, by which errors name the users.
     /// - Throws: 404 naming unknown users, 403 naming those who refuse, or 503.
-    func requireWelcome(_ guest: UserID, by users: [UserID], as written: [String]) async throws {
+    func requireWelcome(_ guest: UserID, by users: [UserID], as listed: UserList) async throws {
         func list(_ users: Set<UserID>) -> String {
-            let named = written.filter { UsernameRules.userID(named: $0).map(users.contains) ?? false }
-            return named.sorted().joined(separator: ", ")
+            listed.spellings(where: { users.contains($0) }).sorted().joined(separator: ", ")
         }
         let welcomes = try await byPartition(users, of: \.uuid) {
             try await ask(WelcomesRead(by: $0, of: guest), of: $1)
