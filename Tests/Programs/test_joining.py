@@ -288,7 +288,7 @@ def test_a_banned_member_is_told_why_and_a_former_one_joins_again(acme, link):
     acme.boss.call("POST", members, {"action": "ban", "user_ids": [ann.id]})
     code = LINKS[link](acme)["code"]
     status, refusal = join(acme, name, code)
-    assert status == 403
+    assert (status, refusal["code"]) == (403, "not_allowed")
     assert sign_on(acme, name, invite=code)[1]["invite_refused"] == {key: refusal[key] for key in ("code", "detail")}
     assert (standing(acme, name), is_valid(acme, code)) == ("member:D", True)
     acme.boss.call("POST", members, {"action": "unban", "user_ids": [ann.id]})

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import pytest
 from company import Company, assert_becomes, exchange, frame, groups_of, outcome, schedule
-from team import ROOST, User, request, succeed, until
+from team import ROOST, Team, User, request, succeed, until
 
 PORT = 19_646
 NOTHING = {"groups": 0, "owned": 0, "hooks": 0, "invites": 0, "scheduled": 0}
@@ -119,16 +119,18 @@ def test_who_cannot_be_removed(acme):
     assert (outcome(found[0]), outcome(found[2]), post_to(acme, hook)) == ("last_admin", "unknown_user", 200)
 
 
-def test_the_command_needs_no_team(team, ann, bob, group):
-    hook, _ = equip(ann, group)
-    words = "users", "remove", "--username", ann.username
-    assert re.search(r"hook", team.run(*words, "--dry-run"))
-    assert ann.attempt("GET", "/me")[0] == 200
-    team.run(*words, "--keep-hooks")
-    assert_becomes(lambda: succeed("GET", f"{team.admin}/users/{ann.id}/removal"), NOTHING | {"hooks": 1})
-    assert post_to(team, hook) == 200
-    team.run(*words)
-    assert_becomes(lambda: post_to(team, hook), 404)
+def test_the_command_needs_no_team(tmp_path):
+    with Team(tmp_path, PORT + 3, 1) as team:
+        ann = team.user("Ann")
+        hook, _ = equip(ann, create(ann, team.user("Bob")))
+        words = "users", "remove", "--username", ann.username
+        preview = team.run(*words, "--dry-run")
+        assert "hook" in preview and ann.attempt("GET", "/me")[0] == 200
+        team.run(*words, "--keep-hooks")
+        assert_becomes(lambda: succeed("GET", f"{team.admin}/users/{ann.id}/removal"), NOTHING | {"hooks": 1})
+        assert post_to(team, hook) == 200
+        team.run(*words)
+        assert_becomes(lambda: post_to(team, hook), 404)
 
 
 def test_a_removal_finishes_although_all_nodes_are_killed(tmp_path):
@@ -136,11 +138,11 @@ def test_a_removal_finishes_although_all_nodes_are_killed(tmp_path):
     with Company(tmp_path, PORT + 6, 3, replication=1, partitions=8) as acme:
         acme.set_up()
         ann, bob = acme.hire(), acme.hire()
-        leaders = {each["id"]: each["leader"] for each in succeed("GET", acme.admin + "/partitions")}
+        admins = {each["id"]: f"http://127.0.0.1:{each['admin_port']}/admin" for each in acme.nodes}
+        leaders = {each["id"]: node for node, url in admins.items() for each in succeed("GET", url + "/partitions")}
         needed = {leaders[0], acme.account(bob)["leader"]}
         frozen = min(set(leaders.values()) - needed)
-        asked = next(each for each in acme.nodes if each["id"] != frozen)
-        account = f"http://127.0.0.1:{asked['admin_port']}/admin/users/{bob.id}"
+        account = f"{admins[leaders[0]]}/users/{bob.id}"
         things = {}
         places = set()
         while len(places) < len(leaders):

@@ -214,16 +214,29 @@ def acme(tmp_path_factory):
         yield company
 
 
+def begin(acme, changes):
+    """Makes all changes of a row, except for enabling at its end."""
+    holdings = Holdings(acme, Person(acme))
+    for change in changes.removesuffix(" enable").split():
+        getattr(holdings.person, f"on_{change}")()
+    return holdings
+
+
+@pytest.fixture(scope="module")
+def head_starts(acme):
+    """The end of a removal and the erasure of an account each take about 20 seconds, so these rows wait together."""
+    return {row: begin(acme, row) for row in RESULTS if row.endswith(("remove enable", "delete"))}
+
+
 def test_the_table_has_every_pair():
     assert {row.split()[-1] for row in RESULTS} == methods(Person, "on_") - {"backup"}
     assert all(cells.keys() == methods(Holdings, "see_") for cells in RESULTS.values())
 
 
 @pytest.mark.parametrize("changes", RESULTS)
-def test_a_change_of_standing(acme, changes):
-    person = Person(acme)
-    holdings = Holdings(acme, person)
-    for change in changes.split():
-        getattr(person, f"on_{change}")()
+def test_a_change_of_standing(acme, head_starts, changes):
+    holdings = head_starts.get(changes) or begin(acme, changes)
+    if changes.endswith(" enable"):
+        holdings.person.on_enable()
     holdings.after_changes()
     assert_becomes(lambda: {thing: getattr(holdings, f"see_{thing}")() for thing in RESULTS[changes]}, RESULTS[changes])

@@ -67,7 +67,7 @@ def test_whoever_takes_an_account_cannot_hide_the_reset_link(acme):
     for _ in range(19):
         acme.boss.call("POST", path)
     status, refusal = acme.boss.attempt("POST", path)
-    assert (status, refusal["code"]) == (409, "limit_exceeded")
+    assert (status, refusal["code"]) == (400, "limit_exceeded")
     succeed("POST", f"{acme.admin}/users/{ann.id}/reset-link")
     me = ann.call("GET", "/me")
     expected = [(acme.boss.id, True)] + [(acme.boss.id, False)] * 19 + [(None, False)]
