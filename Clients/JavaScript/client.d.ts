@@ -157,9 +157,9 @@ export class Roost implements Live<RoostState> {
 
   /**
    * Makes an account and signs in. While registration is closed it needs an operator's code as `invite`, and rejects
-   * with `unknown_invite` or `registration_closed`. A group's code does no harm here: `acceptInvite` it afterwards.
+   * with `unknown_invite` or `registration_closed`. With open registration, a group's code joins that group.
    */
-  register(username: string, password: string, options?: { invite?: string }): Promise<Me>
+  register(username: string, password: string, options?: InviteOptions): Promise<Me>
   /**
    * Signs in. The token is kept in the store: after a reload `connect` is enough. An account with a second factor
    * needs its `code` or a recovery code, or this rejects with `code_required` or `wrong_code`. If the team requires a
@@ -170,9 +170,10 @@ export class Roost implements Live<RoostState> {
   resetPassword(code: string, password: string): Promise<string>
   /**
    * Signs in at the end of a login at an identity provider, as the built-in chat does. `ticket` is from
-   * `POST /api/login/begin`, and `url` is where the browser has come back.
+   * `POST /api/login/begin`, and `url` is where the browser has come back. Under the team's `signOnNeedsInvite`, a
+   * first sign-on without a code that creates an account rejects with `invite_required`.
    */
-  finishLogin(login: { ticket: string, url: string, invite?: string }): Promise<Me>
+  finishLogin(login: { ticket: string, url: string } & InviteOptions): Promise<Me>
   /**
    * Ends the token, and removes what is stored on this device. `everywhere`: ends all of the user's tokens. Rejects
    * with `storage` if the store can not be emptied now: the user is signed out anyway, and it is tried again.
@@ -1261,8 +1262,23 @@ export interface Me extends User {
   /** The account has a second factor. */
   readonly totp: boolean
   readonly recoveryCodesLeft: number
-  /** A link to reset the password was made in the last 30 days: tell the user. An operator's has no `creatorId`. */
-  readonly resetLink: { readonly createdAt: number; readonly creatorId: string | null; readonly used: boolean } | null
+  /** The links to reset the password that were made in the last 30 days, oldest first. Tell the user of them. */
+  readonly resetLinks: readonly ResetLink[]
+  /** The newest of `resetLinks`. */
+  readonly resetLink: ResetLink | null
+}
+
+export interface ResetLink {
+  readonly createdAt: number
+  /** It is null if an operator has made the link. */
+  readonly creatorId: string | null
+  readonly used: boolean
+}
+
+export interface InviteOptions {
+  invite?: string
+  /** It is called if the user gets in but the invite cannot be followed, such as into a group that is full. */
+  onInviteRefused?: (reason: RoostError) => void
 }
 
 /** These reject with `forbidden` for a wrong password, and with `code_required`, `wrong_code` or `rate_limited`. */
@@ -1280,12 +1296,28 @@ export interface SecondFactor {
 /** For admins, and `invites` for members too under `membersInvite`. These reject with `no_team` or `forbidden`. */
 export interface Team {
   settings(): Promise<TeamSettings>
-  update(change: Partial<Omit<TeamSettings, 'registrationLocked'>>): Promise<TeamSettings>
+  update(change: Partial<Omit<TeamSettings, 'registrationLocked' | 'lapsedDefaultGroups'>>): Promise<TeamSettings>
   readonly invites: TeamInvites
   /** All accounts by id, with the disabled ones. A page may be short: go on until `cursor` is null. */
   people(page?: { cursor?: string | null; limit?: number }): Promise<{ items: TeamPerson[]; cursor: string | null }>
-  /** Takes an id or a username. Rejects with `last_admin`, or with `conflict` if an admin would be a guest. */
-  updatePerson(user: string, change: Partial<Pick<TeamPerson, 'role' | 'guest' | 'disabled'>>): Promise<TeamPerson>
+  /**
+   * Takes an id or a username. Rejects with `last_admin`, with `conflict` if an admin would be a guest, or with
+   * `removal_pending` if somebody is enabled before their removal has finished.
+   */
+  updatePerson(user: string, change: TeamPersonChange): Promise<TeamPerson>
+  /** Counts what `removePerson` would end. */
+  previewRemoval(user: string): Promise<RemovalPreview>
+  /**
+   * Demotes and disables the account, takes it out of all groups, and ends its invites, agents' tokens, scheduled
+   * messages and hooks. After `removing`, the cluster finishes that by itself. Rejects with `last_admin`.
+   */
+  removePerson(user: string, options?: { keepHooks?: boolean }): Promise<'removed' | 'removing'>
+  /** The groups and channels that have members but no owner, at most 1,000. */
+  ownerless(): Promise<OwnerlessGroup[]>
+  /** The members of such a group whom this admin may name as its owner, at most 100. */
+  possibleOwners(conversationId: string): Promise<User[]>
+  /** Rejects with `conflict` unless the user is an active member of the group and no guest. */
+  nameOwner(conversationId: string, user: string): Promise<void>
   /** The code is for `resetPassword`, and the link leads to the chat of the first of `nodes`. */
   createResetLink(user: string): Promise<{ code: string; link: string; expiresAt: number }>
 }
@@ -1300,7 +1332,11 @@ export interface TeamSettings {
   readonly membersInvite: boolean
   /** The ids of at most 50 groups that each new account joins, unless it is a guest's. */
   readonly defaultGroups: readonly string[]
+  /** Default groups that nobody joins, because no active admin may add people. Setting `defaultGroups` drops them. */
+  readonly lapsedDefaultGroups: readonly { readonly id: string; readonly name: string | null }[]
   readonly requireTotp: boolean
+  /** A first sign-on at an identity provider needs a link that creates an account. */
+  readonly signOnNeedsInvite: boolean
 }
 
 export interface TeamPerson extends User {
@@ -1312,6 +1348,29 @@ export interface TeamPerson extends User {
   /** Who they are at an identity provider. */
   readonly linkedTo: string | null
   readonly createdAt: number
+  /** They were removed from the team, and have not been enabled since. */
+  readonly removed: boolean
+}
+
+export interface TeamPersonChange extends Partial<Pick<TeamPerson, 'role' | 'guest' | 'disabled'>> {
+  /** With `guest: true`, this also takes them out of the default groups. `guest: false` always puts them in. */
+  leaveDefaultGroups?: boolean
+}
+
+export interface RemovalPreview {
+  readonly groups: number
+  /** How many of the groups they own. */
+  readonly owned: number
+  readonly hooks: number
+  readonly invites: number
+  readonly scheduled: number
+}
+
+export interface OwnerlessGroup {
+  readonly id: string
+  readonly name: string | null
+  readonly type: 'group' | 'channel'
+  readonly memberCount: number
 }
 
 /** Links that create an account. Members see only their own. */

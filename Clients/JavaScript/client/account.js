@@ -1,6 +1,7 @@
 import { environment } from './environment.js'
 import { RoostError } from './errors.js'
 import { newId } from './ids.js'
+import { reportRefusedInvite } from './invites.js'
 import { withProfile } from './people.js'
 
 /**
@@ -160,8 +161,9 @@ export class Account {
   /**
    * Signs in by a call that answers with a token.
    * @param {Http} http @param {string} path @param {Record<string, string | undefined>} credentials
+   * @param {import('../client').InviteOptions['onInviteRefused']} [onInviteRefused]
    */
-  async enter(http, path, credentials) {
+  async enter(http, path, credentials, onInviteRefused) {
     const device = await this.deviceId()
     this.enrolling = null
     const answer = await http.post(path, {
@@ -174,6 +176,7 @@ export class Account {
       // A code works once, so a second node would count it as a wrong one.
       isRepeatable: !credentials.code,
     })
+    reportRefusedInvite(answer, onInviteRefused)
     return this.keepLogin(this.unlessEnrolling({ username: credentials.username, ...answer }))
   }
 

@@ -13,6 +13,8 @@ const FORMER_FIELDS =
   ['unsure', 'counted', 'counted_at', 'outlasting', 'whole_to', 'described_to', 'held_by', 'seen_to']
 /** Nodes leave these out of a copy with counts while there is nothing to count. */
 const SPARSE_FIELDS = ['priority_unread', 'scheduled']
+/** A lean row's ticks fall back when a member is enabled. A full copy has the members' marks in their place. */
+const ROW_TICKS = ['read_by_all', 'delivered_to_all']
 
 /**
  * Returns a conversation after another copy of it has come. A copy may lack the members, and that of a conversation
@@ -31,8 +33,10 @@ export function merged(known, told) {
 }
 
 /** @param {ConversationRecord | undefined} older @param {ConversationRecord | undefined} later */
-const overlaid = (older, later) => /** @type {ConversationRecord} */ (
-  { ...(older && later?.unread !== undefined ? without(older, SPARSE_FIELDS) : older), ...later })
+function overlaid(older, later) {
+  const replaced = later?.unread === undefined ? [] : [...SPARSE_FIELDS, ...(later.members ? ROW_TICKS : [])]
+  return /** @type {ConversationRecord} */ ({ ...(older && without(older, replaced)), ...later })
+}
 
 /**
  * Whether a copy has only the user's own membership.
@@ -109,8 +113,8 @@ export function expired(conversation, now) {
  */
 export function withoutSeqs(known) {
   const conversation = without(known, [
-    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'read_by_all', 'delivered_to_all', 'deleted',
-    'presumed_read', ...SPARSE_FIELDS,
+    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'deleted', 'presumed_read', ...SPARSE_FIELDS,
+    ...ROW_TICKS,
   ])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }

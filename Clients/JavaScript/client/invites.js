@@ -1,3 +1,4 @@
+import { RoostError } from './errors.js'
 import { milliseconds } from './message-view.js'
 
 /**
@@ -39,6 +40,15 @@ export const invitePath = code => `/invites/${encodeURIComponent(code)}`
 export async function describeInvite({ http }, code) {
   const { conversation, conversations = [], guest = false, setup = false } = await http.get(invitePath(code))
   return { group: conversation && listingOf(conversation), groups: conversations.map(listingOf), guest, setup }
+}
+
+/**
+ * Tells the application if a sign-up or a sign-on has worked, but its invite could not be followed.
+ * @param {{ invite_refused?: { code: string, detail: string } }} response
+ * @param {import('../client').InviteOptions['onInviteRefused']} listener
+ */
+export function reportRefusedInvite({ invite_refused: refusal }, listener) {
+  if (refusal) listener?.(new RoostError(refusal.code, refusal.detail))
 }
 
 /** @param {Core} core @param {string} id */

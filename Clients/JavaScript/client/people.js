@@ -54,6 +54,14 @@ export class People {
     return [ids].flat().flatMap(id => this.#users.get(id) ?? []).filter(({ username }) => username)
   }
 
+  /**
+   * Whether a user is known to be disabled. Only such a user is looked up again, if their profile is in doubt.
+   * @param {string} id
+   */
+  isDisabled(id) {
+    return Boolean(this.#users.get(id)?.disabled) && this.get(id).disabled
+  }
+
   /** @param {string} id */
   refresh(id) {
     if (this.#missing.size === 0) queueMicrotask(() => this.#find())
@@ -154,7 +162,9 @@ function userOf({ user_id: id, username = '', name, avatar = null, about = null,
 export const statusRecord = status => status && { ...status, until: status.until && status.until / 1_000 }
 
 /** Only the user's own account has these fields. */
-const OWN_DEFAULTS = { group_call_url: null, has_password: true, totp: false, recovery_codes_left: 0, reset_link: null }
+const OWN_DEFAULTS = {
+  group_call_url: null, has_password: true, totp: false, recovery_codes_left: 0, reset_link: null, reset_links: null,
+}
 
 /**
  * A stored profile after a newer one, in which nodes leave out some fields unless they are set.

@@ -31,14 +31,18 @@ function receiptOf({ user_id, delivered_seq = 0, read_seq = 0, missed }, { marks
 
 /**
  * What is true of all other members to whom the user's message was sent. Nobody knows it of more than 100 members.
+ * Disabled members count only if nobody else does.
  * @param {ConversationRecord} conversation @param {number} seq @param {string} me
- * @returns {'sent' | 'delivered' | 'read'}
+ * @param {(user: string) => boolean} isDisabled @returns {'sent' | 'delivered' | 'read'}
  */
-export function deliveryOf(conversation, seq, me) {
+export function deliveryOf(conversation, seq, me, isDisabled = () => false) {
   if (seq === conversation.read_by_all) return 'read'
   const least = seq === conversation.delivered_to_all ? 'delivered' : 'sent'
   const others = conversation.member_count > 100 ? [] : conversation.members.filter(({ user_id }) => user_id !== me)
-  const receipts = others.flatMap(member => receiptOf(member, conversation, seq) ?? [])
+  const receiptsAmong = (/** @type {typeof others} */ members) =>
+    members.flatMap(member => receiptOf(member, conversation, seq) ?? [])
+  const ofActive = receiptsAmong(others.filter(({ user_id }) => !isDisabled(user_id)))
+  const receipts = ofActive.length > 0 ? ofActive : receiptsAmong(others)
   if (receipts.length === 0 || !receipts.every(({ delivered }) => delivered)) return least
   return receipts.every(({ read }) => read) ? 'read' : 'delivered'
 }

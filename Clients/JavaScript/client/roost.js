@@ -9,7 +9,7 @@ import { environment, onDemand } from './environment.js'
 import { deletedGroup, RoostError, unsupported } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
-import { describeInvite, directory, invitePath, previewGroup, qrCode } from './invites.js'
+import { describeInvite, directory, invitePath, previewGroup, qrCode, reportRefusedInvite } from './invites.js'
 import { Live } from './live.js'
 import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
@@ -93,10 +93,12 @@ export class Roost extends Live {
 
   // -------------------------------------------------------------------------------------------------- signing in
 
-  /** @param {string} username @param {string} password @param {{ invite?: string }} options */
-  async register(username, password, { invite } = {}) {
+  /** @param {string} username @param {string} password @param {import('../client').InviteOptions} options */
+  async register(username, password, { invite, onInviteRefused } = {}) {
+    const options = { isRepeatable: false, token: null }
     try {
-      await this.#core.http.post('/register', { username, password, invite }, { isRepeatable: false, token: null })
+      const response = await this.#core.http.post('/register', { username, password, invite }, options)
+      reportRefusedInvite(response, onInviteRefused)
     } catch (error) {
       // Whether there is an account now may be unknown: signing in tells.
       if (!(error instanceof RoostError) || !error.retryable) throw error
@@ -111,9 +113,9 @@ export class Roost extends Live {
     return /** @type {import('../client').Me} */ (this.me)
   }
 
-  /** @param {{ ticket: string, url: string, invite?: string }} login */
-  async finishLogin(login) {
-    await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login))
+  /** @param {{ ticket: string, url: string } & import('../client').InviteOptions} login */
+  async finishLogin({ onInviteRefused, ...login }) {
+    await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login, onInviteRefused))
     return /** @type {import('../client').Me} */ (this.me)
   }
 

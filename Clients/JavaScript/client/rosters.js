@@ -41,8 +41,11 @@ export class Rosters {
     if (known?.left && timelines.has(id)) this.#left.add(id)
     else if (known && this.#left.delete(id) && timelines.has(id)) this.#refresh(id)
     if (op === 'conversation' && all && all.length !== known?.member_count) this.#loadSoon(id)
+    if (!this.#core.isLean || !tabs.isLeader || !known) return
+    // The tick of a lean row no longer holds if a member has been enabled.
+    if (op === 'receipts' && marks && (known.read_by_all || known.delivered_to_all)) return void catalog.refetch(id)
     // Ticks are worked out from the marks of all members.
-    if (!this.#core.isLean || !tabs.isLeader || !known || known.last_message?.sender_id !== this.#core.state.me) return
+    if (known.last_message?.sender_id !== this.#core.state.me) return
     const lacksMembers = op === 'receipts' && marks && known.members.length !== known.member_count
     if (lacksMembers || (kind === 'members' && known.member_count <= 100)) catalog.refetch(id)
   }

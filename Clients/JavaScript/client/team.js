@@ -10,22 +10,34 @@ const ONCE = { isRepeatable: false }
 export function teamOf(core) {
   const { http, nodes, people } = core
   const pathOf = (/** @type {string} */ user) => `/team/people/${encodeURIComponent(user)}`
+  const pathOfOwnerless = (/** @type {string} */ group) => `/team/ownerless/${encodeURIComponent(group)}`
   /** @param {any} told @returns {import('../client').TeamPerson} */
   const personOf = told => ({
     ...people.learn(told), role: told.role, totp: told.totp, hasPassword: told.has_password, mayReset: told.may_reset,
-    linkedTo: told.linked_to ?? null, createdAt: Date.parse(told.created_at),
+    linkedTo: told.linked_to ?? null, createdAt: Date.parse(told.created_at), removed: told.removed ?? false,
   })
   return {
     settings: () => http.get('/team').then(settingsOf),
-    update: ({ name, logo, registration, membersInvite, defaultGroups, requireTotp }) => http.put('/team', {
-      name, logo, registration, members_invite: membersInvite, default_groups: defaultGroups, require_totp: requireTotp,
+    update: ({ name, logo, registration, ...change }) => http.put('/team', {
+      name, logo, registration, members_invite: change.membersInvite, default_groups: change.defaultGroups,
+      require_totp: change.requireTotp, sign_on_needs_invite: change.signOnNeedsInvite,
     }).then(settingsOf),
     invites: invitesOf(core),
     async people({ cursor, limit } = {}) {
       const page = await http.get('/team/people', { cursor, limit })
       return { items: page.users.map(personOf), cursor: page.next_cursor }
     },
-    updatePerson: (user, change) => http.put(pathOf(user), change).then(personOf),
+    updatePerson: (user, { leaveDefaultGroups, ...change }) =>
+      http.put(pathOf(user), { ...change, leave_default_groups: leaveDefaultGroups || undefined }).then(personOf),
+    previewRemoval: user => http.get(`${pathOf(user)}/removal`),
+    async removePerson(user, { keepHooks = false } = {}) {
+      return (await http.post(`${pathOf(user)}/removal`, { keep_hooks: keepHooks })).status
+    },
+    ownerless: async () => (await http.get('/team/ownerless')).conversations.map(ownerlessOf),
+    async possibleOwners(group) {
+      return (await http.get(pathOfOwnerless(group))).users.map((/** @type {any} */ user) => people.learn(user))
+    },
+    nameOwner: async (group, owner) => void await http.put(pathOfOwnerless(group), { owner }),
     async createResetLink(user) {
       const { code, expires_at } = await http.post(`${pathOf(user)}/reset-link`, {}, ONCE)
       return { code, link: `${nodes.home}/#reset=${code}`, expiresAt: milliseconds(expires_at) ?? 0 }
@@ -47,8 +59,12 @@ const invitesOf = ({ http, nodes }) => ({
 const teamInviteOf = told =>
   ({ ...inviteOf(told), conversationIds: told.conversation_ids, guest: told.guest, creatorId: told.creator_id })
 
+/** @param {any} told @returns {import('../client').OwnerlessGroup} */
+const ownerlessOf = ({ id, name, type, member_count: memberCount }) => ({ id, name, type, memberCount })
+
 /** @param {any} told @returns {import('../client').TeamSettings} */
 const settingsOf = ({ name, logo, registration, ...told }) => ({
   name, logo, registration, registrationLocked: told.registration_locked ?? false, membersInvite: told.members_invite,
-  defaultGroups: told.default_groups, requireTotp: told.require_totp,
+  defaultGroups: told.default_groups, lapsedDefaultGroups: told.lapsed_default_groups ?? [],
+  requireTotp: told.require_totp, signOnNeedsInvite: told.sign_on_needs_invite ?? false,
 })

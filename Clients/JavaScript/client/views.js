@@ -49,13 +49,14 @@ export class Views {
   me() {
     const { user, isQuiet: quiet } = this.state
     if (!user) return null
-    const [known, link] = [this.people.get(user.user_id), user.reset_link]
+    const known = this.people.get(user.user_id)
+    // Nodes before version 1.5 tell only the newest link.
+    const links = user.reset_links ?? (user.reset_link ? [user.reset_link] : [])
     return this.#me.get(user, [known, quiet], () => ({
       ...known, meta: user.meta ?? null, role: user.role ?? 'user', maxFileBytes: user.max_file_bytes ?? null, quiet,
       groupCallUrl: user.group_call_url ?? null, hasPassword: user.has_password ?? true, totp: user.totp ?? false,
       recoveryCodesLeft: user.recovery_codes_left ?? 0, notify: user.notify ?? 'all',
-      resetLink: link
-        ? { createdAt: Math.round(link.created_at * 1_000), creatorId: link.creator_id, used: link.used } : null,
+      resetLink: user.reset_link ? resetLinkOf(user.reset_link) : null, resetLinks: links.map(resetLinkOf),
     }))
   }
 
@@ -120,7 +121,8 @@ export class Views {
     const { state, people } = this
     const conversation = state.conversations.get(record.conversation_id)
     const sender = people.get(record.sender_id)
-    const marked = sender.id === state.me && conversation ? deliveryOf(conversation, record.seq, state.me) : 'sent'
+    const marked = sender.id === state.me && conversation
+      ? deliveryOf(conversation, record.seq, state.me, id => people.isDisabled(id)) : 'sent'
     const delivery = marked === 'read' && !isInMain(record) ? 'delivered' : marked
     const replies = this.#repliesOf(record)
     const replyTo = this.#quote(this.#quoted(record.conversation_id, record.reply_to))
@@ -299,6 +301,10 @@ export class Views {
  * @param {MessageRecord} record
  */
 const leadsToReplies = record => !record.hidden && record.replies?.count
+
+/** @param {import('./wire').ResetLinkRecord} link @returns {import('../client').ResetLink} */
+const resetLinkOf = ({ created_at, creator_id: creatorId, used }) =>
+  ({ createdAt: milliseconds(created_at) ?? 0, creatorId, used })
 
 /** @param {import('./wire').ConversationRecord} conversation */
 const scheduledOf = ({ scheduled, left }) => (scheduled && !left

@@ -121,9 +121,16 @@ export interface UserRecord {
   has_password?: boolean
   totp?: boolean
   recovery_codes_left?: number
-  reset_link?: { created_at: number; creator_id: string | null; used: boolean } | null
+  reset_link?: ResetLinkRecord | null
+  reset_links?: ResetLinkRecord[] | null
   /** Ours: whom the token names that this was found out with. */
   sub?: string
+}
+
+export interface ResetLinkRecord {
+  created_at: number
+  creator_id: string | null
+  used: boolean
 }
 
 export interface MemberRecord extends UserRecord {

@@ -82,6 +82,41 @@ suite('lean answers', { skip }, () => {
     assert.equal((await call('/conversations?lean=true&q=ticks')).conversations[0].read_by_all, seq)
   })
 
+  test('ticks follow a disable and an enable, whatever a device knows of the members', async () => {
+    const dee = await signUp(cluster.urls, 'dee')
+    const admin = action => fetch(`${cluster.adminURLs[0]}/admin/users/${dee.me.id}/${action}`,
+      { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' })
+    const his = await bob.createGroup({ name: 'Paused', people: [ann.me.id, dee.me.id] })
+    const chat = await ann.open(his.id)
+    await chat.send('Hello')
+    chat.close()
+    await until(bob.conversations(), list => list.get(his.id).unread)
+    bob.conversations().markRead(his.id)
+    const others = await Promise.all([true, false].map(lean => signUp(cluster.urls, null, { as: ann.me.username, lean })))
+    const allShow = (clients, state) => Promise.all(clients.map(client =>
+      until(client.conversations(), list => list.get(his.id)?.lastMessage.state === state)))
+    try {
+      assert.ok((await admin('disable')).ok)
+      await allShow([ann], 'read')
+      // The lean one of these has only the row's `read_by_all`.
+      for (const client of others) await client.connect()
+      await allShow(others, 'read')
+      // This one holds the members, and gets `read_by_all` beside them.
+      await his.setDescription('On hold')
+      await until(ann.conversations(), list => list.get(his.id).description)
+      await admin('enable')
+      await allShow([ann, ...others], 'sent')
+      await admin('disable')
+      await allShow([ann, ...others], 'read')
+      await ann.close()
+      await admin('enable')
+      await ann.connect()
+      await allShow([ann, ...others], 'sent')
+    } finally {
+      await Promise.all([dee, ...others].map(client => client.close()))
+    }
+  })
+
   test('a backlog beyond the budget is left out, with the right counts and no gap', async () => {
     const [busy, calm] = [await group('Busy'), await group('Calm')]
     await busy.send('before')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { Account } from '../client/account.js'
 import { Archive, storedMessages } from '../client/archive.js'
-import { migrated, withMessage } from '../client/conversation-copies.js'
+import { merged, migrated, withMessage } from '../client/conversation-copies.js'
 import { Inbox } from '../client/inbox.js'
 import { Live } from '../client/live.js'
 import { memoryStore } from '../client/memory-store.js'
@@ -81,6 +81,22 @@ suite('a conversation', () => {
     assert.deepEqual([1, 6, 7].map(seq => deliveryOf(told, seq, 'ann')), ['delivered', 'delivered', 'sent'])
     const later = withMarks(told, [{ user_id: 'eve', read: 7 }, { user_id: 'bob', delivered: 1, read: 1 }])
     assert.deepEqual([5, 6, 7, 8].map(seq => deliveryOf(later, seq, 'ann')), ['read', 'delivered', 'delivered', 'sent'])
+  })
+
+  test('counts disabled members for its ticks only if nobody else is left', () => {
+    const told = conversation({ members: [member('ann'), member('bob', 5), member('eve', 2)] })
+    const tick = (seq, ...disabled) => deliveryOf(told, seq, 'ann', id => disabled.includes(id))
+    assert.deepEqual([tick(5), tick(5, 'eve'), tick(5, 'bob')], ['sent', 'read', 'sent'])
+    assert.deepEqual([tick(2, 'bob', 'eve'), tick(5, 'bob', 'eve')], ['read', 'sent'])
+  })
+
+  test('keeps the tick of a lean row until a copy with counts and members lacks it', () => {
+    const row = conversation({ name: 'Tea', revision: 2, members: [member('ann')] })
+    const tickAfter = copy => deliveryOf(merged({ ...row, read_by_all: 5 }, copy), 5, 'ann')
+    const kept = [{ id: 'c', revision: 2 }, { ...row, members: undefined }, { ...row, revision: 1 }]
+    assert.deepEqual(kept.map(tickAfter), ['read', 'read', 'read'])
+    const replacing = [{ ...row, delivered_to_all: 5 }, row, conversation({ revision: 2 })]
+    assert.deepEqual(replacing.map(tickAfter), ['delivered', 'sent', 'sent'])
   })
 
   test('shows its last message as it is now', () => {

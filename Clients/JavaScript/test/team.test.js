@@ -32,7 +32,7 @@ suite('a team', { skip }, () => {
     await assert.rejects(bob.roost.team.settings(), { code: 'forbidden' })
     assert.deepEqual(await team.update({ membersInvite: true }), {
       name: 'Acme', logo: null, registration: 'closed', registrationLocked: false, membersInvite: true,
-      defaultGroups: [], requireTotp: false,
+      defaultGroups: [], lapsedDefaultGroups: [], requireTotp: false, signOnNeedsInvite: false,
     })
     assert.deepEqual((await team.people()).items.filter(({ role }) => role === 'admin').map(({ id }) => id), [ann.id])
     await assert.rejects(team.updatePerson(ann.id, { role: 'user' }), { code: 'last_admin' })
@@ -82,7 +82,31 @@ suite('a team', { skip }, () => {
     await until(cem.roost, ({ me }) => me.resetLink?.creatorId === ann.id)
     assert.equal(await client().resetPassword(code, 'another password'), username)
     await assert.rejects(client().resetPassword(code, 'a third password'), { code: 'unknown_link' })
-    await client().login(username, 'another password')
+    await team.createResetLink(cem.id)
+    const again = client()
+    await again.login(username, 'another password')
+    await again.connect()
+    const { resetLinks, resetLink } = (await until(again, ({ me }) => me.resetLinks.length === 2)).me
+    assert.deepEqual([resetLinks.map(({ used }) => used), resetLink], [[true, false], resetLinks[1]])
+  })
+
+  test('somebody is removed, and their private group gets an owner from another admin', async () => {
+    const eve = client()
+    await eve.register('eve', PASSWORD, { invite: (await team.invites.create()).code })
+    await eve.connect()
+    const chat = await eve.createGroup({ name: 'Plans', people: [ann.id] })
+    await chat.hooks.create('CI')
+    assert.deepEqual(await team.previewRemoval('eve'), { groups: 1, owned: 1, hooks: 1, invites: 0, scheduled: 0 })
+    while (await team.removePerson('eve') === 'removing');
+    const removed = (await team.people()).items.filter(({ removed }) => removed)
+    assert.deepEqual(removed.map(({ username, disabled }) => [username, disabled]), [['eve', true]])
+    assert.deepEqual(await team.ownerless(), [{ id: chat.id, name: 'Plans', type: 'group', memberCount: 1 }])
+    assert.deepEqual(await team.possibleOwners(chat.id), [])
+    await assert.rejects(team.nameOwner(chat.id, ann.id), { code: 'forbidden' })
+    await team.updatePerson(bob.id, { role: 'admin' })
+    assert.deepEqual((await bob.roost.team.possibleOwners(chat.id)).map(({ id }) => id), [ann.id])
+    await bob.roost.team.nameOwner(chat.id, ann.id)
+    assert.deepEqual(await team.ownerless(), [])
   })
 
   test('a second factor is enrolled, asked for, replaced and removed', async () => {

@@ -184,7 +184,11 @@ extension Messenger {
             return members.map(\.id) + loaded.flatMap(\.people) + loaded.compactMap(\.event).flatMap(\.subjects)
         }
         let listed: [UserID] = threadLists.flatMap(\.records).flatMap { $0.root?.people ?? $0.replies?.users ?? [] }
-        let all = Set(open + listed + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
+        var all = Set(open + listed + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
+        // The ticks in the list skip disabled members, who may have been enabled while this device was away.
+        for known in state.conversations.values where known.lastMessage?.sender == state.me {
+            for member in known.members ?? [] where state.people[member.id]?.disabled == true { all.insert(member.id) }
+        }
         return all.filter { state.people[$0] == nil || link.doubtedPeople.contains($0) }
             .filter { $0 != .everybody && !link.lookedUp.contains($0) }.sorted()
     }

@@ -85,6 +85,8 @@ extension ChatState {
             if frame.marks != nil, let known = conversations[id], known.isLeanRow, known.lastMessage?.sender == me {
                 effects.toFetch.insert(id)
             }
+            // The tick of a lean row no longer holds if a member has been enabled.
+            if frame.marks != nil, conversations[id]?.hasRowTick == true { effects.toFetch.insert(id) }
             for mark in frame.marks ?? [] {
                 update(id) {
                     $0.mark(

@@ -85,16 +85,23 @@ extension ChatState {
         message.isShown && !message.hasExpired(at: now)
     }
 
-    /// The other members. Nobody knows the marks of more than 100.
+    /// The other members, with `disabled` as their latest profiles have it. Nobody knows the marks of more than 100.
     func receivers(in id: ConversationID) -> [PersonRecord] {
         guard let record = conversations[id], record.memberCount ?? 0 <= 100 else { return [] }
-        return (record.members ?? []).filter { $0.id != me }
+        var others: [PersonRecord] = (record.members ?? []).filter { $0.id != me }
+        for place in others.indices {
+            let profile: PersonRecord? = people[others[place].id]
+            others[place].disabled = profile?.disabled
+        }
+        return others
     }
 
-    /// What is true of all other members to whom the user's message was sent.
+    /// What is true of all other members to whom the user's message was sent. Disabled members count only if nobody
+    /// else does.
     private func delivery(of message: MessageRecord, among others: [PersonRecord]) -> ChatMessage.Delivery {
         let seq: UInt64 = message.seq
-        let receivers = others.lazy.filter { $0.wasSent(seq) }
+        let hasActive: Bool = others.contains { $0.wasSent(seq) && $0.disabled != true }
+        let receivers = others.lazy.filter { $0.wasSent(seq) && !(hasActive && $0.disabled == true) }
         let row: ConversationRecord? = conversations[message.conversation]
         if row?.readByAll == seq { return message.isInMain ? .read : .delivered }
         let least: ChatMessage.Delivery = row?.deliveredToAll == seq ? .delivered : .sent

@@ -101,6 +101,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
 
     /// It has only the user's own membership.
     var isLeanRow: Bool { name != nil && members?.count == 1 && memberCount ?? 0 > 1 }
+    var hasRowTick: Bool { readByAll != nil || deliveredToAll != nil }
     var hasLeft: Bool { left == true }
     var nextExpiry: Double? {
         ((expiring ?? []).map(\.at) + [lastMessage.flatMap { $0.isDeleted ? nil : $0.expiresAt }].compactMap { $0 })
@@ -111,7 +112,6 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     mutating func take(_ told: Self) {
         clearedTo = max(clearedTo, told.clearedTo)
         var marks: [PersonRecord] = told.members ?? []
-        (readByAll, deliveredToAll) = (told.readByAll ?? readByAll, told.deliveredToAll ?? deliveredToAll)
         if told.isLeanRow, let own = marks.first, told.revision ?? .max >= membersRevision {
             // The other members stay until their chat is opened, so that it has names and ticks without a connection too.
             if let place = members?.firstIndex(where: { $0.id == own.id }) {
@@ -139,6 +139,9 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         (lastSeq, lastMessage, activeAt, readSeq) = (told.lastSeq, told.lastMessage, told.activeAt, told.readSeq)
         (unread, mentions, totalUnread) = (told.unread, told.mentions, told.totalUnread)
         (threadUnread, threadMentions, priorityUnread) = (told.threadUnread, told.threadMentions, told.priorityUnread)
+        // A lean row's ticks fall back when a member is enabled. A full copy has the members' marks in their place.
+        readByAll = told.readByAll ?? (told.members == nil ? readByAll : nil)
+        deliveredToAll = told.deliveredToAll ?? (told.members == nil ? deliveredToAll : nil)
         forgetMarkIfReached()
     }
 
