@@ -2116,6 +2116,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/ownerless.js"
+        };
+        return (struct web_file){"Web/chat/team/ownerless.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/team/page.js"
         };
         return (struct web_file){"Web/chat/team/page.js", bytes, sizeof bytes};
@@ -2125,6 +2131,18 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/team/people.js"
         };
         return (struct web_file){"Web/chat/team/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/removal.js"
+        };
+        return (struct web_file){"Web/chat/team/removal.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/reset-links.js"
+        };
+        return (struct web_file){"Web/chat/team/reset-links.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2149,6 +2167,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/team/setup.js"
         };
         return (struct web_file){"Web/chat/team/setup.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/team/sign-on.js"
+        };
+        return (struct web_file){"Web/chat/team/sign-on.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

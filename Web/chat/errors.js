@@ -24,13 +24,15 @@ const sentences = () => ({
   forbidden: t('You may not do that here.'),
   unknown_link: t('This link is wrong, has expired or is used up. Ask for a new one.'),
   last_admin: t('The team needs an admin. Make somebody else an admin first.'),
+  removal_pending: t('This person is still being removed. Try again in a moment.'),
+  invite_required: t('You need an invite to join this team. Ask an admin for a link.'),
   code_required: t('Enter the code from your authenticator app.'),
   wrong_code: t('That code is wrong or was used already. Try the next one.'),
   totp_required: t('Your team requires a second factor'),
 })
 
 /** What a status or code means depends on what was asked for. */
-const refusals = ({ code, message, retryAfter }) => ({
+const refusals = ({ code, status, message, retryAfter }) => ({
   login: { 401: t('Wrong username or password.') },
   register: { 400: brokenRule(message), 409: t('That username is taken.') },
   password: { 400: brokenRule(message), 401: t('That password is not right.'), 403: wrongPassword(code) },
@@ -40,6 +42,14 @@ const refusals = ({ code, message, retryAfter }) => ({
     409: t('That took too long. Cancel, and begin again.'), 429: waitFor(retryAfter), other: t('That did not work.'),
   },
   team: { other: code === 'limit_exceeded' ? t('There are too many. Remove one first.') : t('That did not work.') },
+  resetLink: {
+    other: code === 'limit_exceeded'
+      ? t('This person has had too many reset links in 30 days. Ask whoever runs this server.') : undefined,
+  },
+  owner: {
+    404: code === 'unknown_conversation' ? t('This group no longer needs an owner.') : undefined,
+    409: t('That person cannot be the owner. Choose somebody else.'),
+  },
   upload: {
     too_large: tooLarge(Number(/at most (\d+) bytes/.exec(message)?.[1])),
     rate_limited: t('You have sent too many files for now.'),
@@ -48,7 +58,7 @@ const refusals = ({ code, message, retryAfter }) => ({
     not_allowed: /silenced/.test(message) ? t('You are silenced here.') : t('They do not take messages from you.'),
   },
   join: {
-    400: t('This group is full.'), 403: code === 'forbidden' ? undefined : t('You are banned from this group.'),
+    [status ?? code]: notAdmitted(code), 400: t('This group is full.'),
     429: t('Too many attempts. Wait a few minutes and try again.'),
   },
   invite: { 400: t('This group has too many links. Revoke one first.') },
@@ -56,6 +66,10 @@ const refusals = ({ code, message, retryAfter }) => ({
 })
 
 const wrongPassword = code => code === 'forbidden' ? t('That password is not right.') : undefined
+
+/** The refusal of an invite that comes with a sign-up or a sign-on has no status, so the code decides. */
+const notAdmitted = code =>
+  ({ limit_exceeded: t('This group is full.'), not_allowed: t('You are banned from this group.') })[code]
 
 function waitFor(milliseconds) {
   const seconds = milliseconds > 60_000 ? 60 * Math.ceil(milliseconds / 60_000) : Math.ceil(milliseconds / 1000) || 1

@@ -1,6 +1,7 @@
 // "Sign in with…". The node does all of OpenID Connect. This tab holds its ticket while the user is at the provider.
 import { element, write } from './dom.js'
 import { explain } from './errors.js'
+import { refusedInvites } from './groups/invitation.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
 import { HERE, own } from './storage.js'
@@ -58,7 +59,8 @@ export async function finish(signIn) {
   if (!ticket) return report({ code: 'wrong_state' }, label)
   // First, because the login may use the invite up.
   const { code: invite } = await signIn.readInvite()
-  await roost.finishLogin({ ticket, url, invite }).catch(error => report(error, label))
+  const onInviteRefused = (/** @type {unknown} */ reason) => refusedInvites.set(invite ?? '', reason)
+  await roost.finishLogin({ ticket, url, invite, onInviteRefused }).catch(error => report(error, label))
 }
 
 /** @param {Pending} pending */
@@ -95,7 +97,7 @@ async function post(path, body) {
  * @param {Failure} error @param {string} name the provider's
  */
 function report(error, name) {
-  wasTurnedAway ||= ['account_disabled', 'account_taken'].includes(error.code)
+  wasTurnedAway ||= ['account_disabled', 'account_taken', 'invite_required'].includes(error.code)
   const again = t('This sign-in has expired or was not begun in this tab. Try again.')
   const broken = t('Signing in with {name} does not work. Tell whoever runs this server.', { name })
   const sentence = {

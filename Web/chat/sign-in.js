@@ -1,6 +1,6 @@
 import { element, parts, write } from './dom.js'
 import { explain } from './errors.js'
-import { admission, faceOf, invitationTo, inviteIn } from './groups/invitation.js'
+import { admission, faceOf, invitationTo, inviteIn, refusedInvites } from './groups/invitation.js'
 import { locale, t } from './language.js'
 import { showKeptNote } from './notes.js'
 import { roost } from './roost.js'
@@ -87,7 +87,7 @@ export class SignIn extends HTMLElement {
    */
   async followInvite() {
     const { code, group, groups, guest, setup } = this.#invite
-    if (group === undefined) return
+    if (group === undefined || refusedInvites.has(code)) return
     if (setup) inTab.setItem(SETTING_UP, 'true')
     const isMember = ({ id }) => roost.conversations().get(id)?.role
     const isOutside = !this.#hasRegistered && !groups.every(isMember)
@@ -98,6 +98,7 @@ export class SignIn extends HTMLElement {
       history.replaceState(null, '', target ? `#${target.id}` : location.pathname + location.search)
     } catch (error) {
       if (error.retryable) await new Promise(resolve => setTimeout(resolve, RETRY_MS)).then(() => this.followInvite())
+      else refusedInvites.set(code, error)
     }
   }
 
@@ -154,7 +155,9 @@ export class SignIn extends HTMLElement {
     const complete = entering => entering.then(() => true, error => this.#passSecondFactor(error, username, password))
     if (this.#way === 'login') return complete(roost.login(username, password))
     const earlier = this.#wasCutOff ? await complete(roost.login(username, password)).catch(() => null) : null
-    const isSignedIn = earlier ?? await complete(roost.register(username, password, { invite: this.#invite.code }))
+    const invite = this.#invite.code
+    const onInviteRefused = reason => refusedInvites.set(invite, reason)
+    const isSignedIn = earlier ?? await complete(roost.register(username, password, { invite, onInviteRefused }))
     this.#hasRegistered = true
     const name = this.#parts.name.value.trim()
     if (!isSignedIn || !name) return isSignedIn

@@ -9,6 +9,7 @@ import { roost } from '../roost.js'
 import { codeField } from '../second-factor/enrol.js'
 import { SHORTEST_PASSWORD } from '../sign-in.js'
 import { isSoundOn, switchSound } from '../sound.js'
+import { ResetLinks } from '../team/reset-links.js'
 import { expectSession } from '../thrown-out.js'
 import { field, form, option, section } from './dialog.js'
 import { show as showDialog } from './show.js'
@@ -21,11 +22,14 @@ export function show() {
   const hasPassword = !roost.me?.username.includes(':')
   const factor = section(t('Second factor'), () => showDialog('../second-factor/settings'))
   factor.hidden = !roost.me?.hasPassword
+  // Unlike the notice of these links, this list cannot be closed.
+  const resetLinks = section(t('Reset links of the last 30 days'), () => new ResetLinks())
+  resetLinks.hidden = !roost.me?.resetLinks.length
   showDialog('settings',
     section(t('Notifications'), () => element('div', {}, notifications(), sound())),
     section(t('Agents'), () => showDialog('../programs/agents')),
     ...hasPassword ? [section(t('Password'), password), factor, section(t('Delete account'), deletion)] : [],
-    installButton(),
+    resetLinks, installButton(),
     element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
 }
 

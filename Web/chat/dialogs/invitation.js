@@ -1,6 +1,6 @@
 import { element } from '../dom.js'
 import { explain } from '../errors.js'
-import { invitationTo, inviteIn } from '../groups/invitation.js'
+import { invitationTo, inviteIn, refusedInvites } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { form, openDialog } from './dialog.js'
@@ -27,11 +27,18 @@ export function show(route, code) {
       if (!group) content.replaceChildren(...onlyForNewcomers())
       else if (roost.conversations().get(group.id)?.role) enter(group)
       else if (roost.me?.guest) content.replaceChildren(t('As a guest, you have the chats that others add you to.'))
-      else content.replaceChildren(form({}, [invitationTo(group)], t('Join'), join))
+      else offer(group)
     } catch (/** @type {any} */ error) {
       fail(error)
       content.replaceChildren(error.retryable ? form({}, [], t('Try again'), look) : '')
     }
+  }
+
+  /** @param {import('/client.js').Listing} group */
+  function offer(group) {
+    content.replaceChildren(form({}, [invitationTo(group)], t('Join'), join))
+    if (refusedInvites.has(code)) fail(refusedInvites.get(code))
+    refusedInvites.delete(code)
   }
 
   function join() { return roost.acceptInvite(code).then(enter, fail) }

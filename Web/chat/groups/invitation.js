@@ -12,6 +12,9 @@ import { learnTeam } from '../team/current.js'
  */
 export const inviteIn = place => /^invite=([\w-]+)/.exec(place ?? '')?.[1]
 
+/** @type {Map<string, unknown>} Why invites could not be followed at the sign-in, by their codes. */
+export const refusedInvites = new Map()
+
 /**
  * Who can get an account here. Empty if the node does not answer. Each answer also brings the team up to date.
  * @returns {Promise<{ passwords?: boolean, registration?: string, list_people?: boolean,

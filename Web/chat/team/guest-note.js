@@ -13,14 +13,14 @@ const PAUSE_MS = 5000
 const answers = new WeakMap()
 
 /**
- * Names the guests of a group above its messages.
+ * Names the guests of a group above its messages, except those who cannot sign in.
  * @param {HTMLElement} place @param {Chat} chat @param {boolean} lacksMembers a node has to be asked for the others
  * @param {() => void} redraw
  */
 export function draw(place, chat, lacksMembers, redraw) {
   const others = lacksMembers ? askedGuests(chat, redraw) : []
   const people = new Map([...others, ...chat.members].map(person => [person.id, person]))
-  const guests = [...people.values()].filter(({ guest }) => guest)
+  const guests = [...people.values()].filter(({ guest, disabled, deleted }) => guest && !disabled && !deleted)
   place.hidden = !guests.length
   write(place, t('Guests in this group: {names}', { names: names(guests, 3, bareNameOf) }))
 }

@@ -4,8 +4,9 @@ import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { currentTeam } from './current.js'
+import { currentTeam, isAdmin } from './current.js'
 import { groupsToOffer } from './groups.js'
+import { providerLabel } from './sign-on.js'
 
 /** @typedef {import('/client.js').Invite & Partial<import('/client.js').TeamInvite>} AnyInvite */
 
@@ -71,6 +72,24 @@ function groupLinks(chat) {
 
 /** @param {Record<string, string>} kinds */
 function kindField(kinds, chosen = 'member') {
-  const hint = element('small', { role: 'status' }, HINTS[chosen])
-  return [select(t('Link for'), kinds, chosen, (/** @type {string} */ kind) => write(hint, HINTS[kind])), hint]
+  const text = element('span')
+  const warning = element('span', { className: 'warning' })
+  const field = select(t('Link for'), kinds, chosen, draw)
+  draw()
+  signOnWarning().then(sentence => write(warning, sentence)).then(draw)
+  return [field, element('small', { role: 'status' }, text, warning)]
+
+  function draw() {
+    write(text, HINTS[field.control.value])
+    warning.hidden = field.control.value !== 'guest' || !warning.textContent
+  }
+}
+
+/** Says that a guest can get around their link, or is empty. Only admins can read whether the team allows that. */
+async function signOnWarning() {
+  const name = await providerLabel()
+  const settings = name && isAdmin() ? await roost.team.settings().catch(() => null) : null
+  if (!name || settings?.signOnNeedsInvite) return ''
+  return t('A guest who first signs in with {name} without this link becomes a colleague, unless “{setting}” is on.',
+    { name, setting: t('Single sign-on needs an invite') })
 }

@@ -3,6 +3,7 @@ import { element } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { teamLinks } from './invites.js'
+import { ownerlessGroups } from './ownerless.js'
 import { people } from './people.js'
 import { access, defaultGroups, nameAndLogo } from './settings.js'
 
@@ -10,8 +11,10 @@ export const styles = 'team'
 
 /** Everything that an admin does for the team. Each part asks the server when it is unfolded. */
 export function show() {
+  const ownerless = ownerlessGroups()
   openDialog(t('Team'),
-    part(t('Invite people'), teamLinks), part(t('People'), people), part(t('Default groups'), defaultGroups),
+    part(t('Invite people'), teamLinks), part(t('People'), () => people(ownerless.reload)), ownerless,
+    part(t('Default groups'), defaultGroups),
     part(t('Name and logo'), nameAndLogo), part(t('Sign-up and security'), access)).classList.add('team')
 }
 

@@ -1,5 +1,5 @@
 import { ask } from '../ask.js'
-import { byName, openDialog, searchField } from '../dialogs/dialog.js'
+import { byName, openDialog, option, searchField } from '../dialogs/dialog.js'
 import { arrange, element, icon, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { linkBox } from '../groups/link-box.js'
@@ -10,13 +10,18 @@ import { personRow, writeName } from '../people.js'
 import { roost } from '../roost.js'
 import { searchable } from '../text/names.js'
 import { handleOf } from '../text/summary.js'
+import { removeFromTeam } from './removal.js'
 
 /** @typedef {import('/client.js').TeamPerson} Person */
+/** @typedef {import('/client.js').TeamPersonChange} Change */
 
 const ROWS_AT_ONCE = 50
 
-/** The team's accounts, each with a menu of what an admin can do. The search also finds the words of the marks. */
-export async function people() {
+/**
+ * The team's accounts, each with a menu of what an admin can do. The search also finds the words of the marks.
+ * @param {() => void} onChanged is called after each change of an account
+ */
+export async function people(onChanged) {
   const all = await everybody()
   let limit = ROWS_AT_ONCE
   const search = searchField(t('Search'), draw)
@@ -29,16 +34,21 @@ export async function people() {
   draw()
   return element('div', { className: 'team-people' }, search, list, more, remark)
 
+  function changed() {
+    draw()
+    onChanged()
+  }
+
   function draw() {
     const wanted = searchable(search.value.trim())
     const found = all.filter(person => searchable(wordsOf(person)).includes(wanted))
-    arrange(list, found.slice(0, limit), (/** @type {Person} */ person) => rowOf(person, draw), drawRow)
+    arrange(list, found.slice(0, limit), (/** @type {Person} */ person) => rowOf(person, changed), drawRow)
     more.hidden = found.length <= limit
     write(remark, found.length ? '' : t('Nothing found.'))
   }
 }
 
-/** Admins come first, then members, guests and the disabled. The order stays while the list is open. */
+/** Admins come first, then members, guests, the disabled and the removed. The order stays while the list is open. */
 async function everybody() {
   let page = await roost.team.people({ limit: 1000 })
   const all = page.items
@@ -46,7 +56,8 @@ async function everybody() {
     page = await roost.team.people({ cursor: page.cursor, limit: 1000 })
     all.push(...page.items)
   }
-  const rank = (/** @type {Person} */ { role, guest, disabled }) => disabled ? 3 : guest ? 2 : Number(role !== 'admin')
+  const rank = (/** @type {Person} */ { role, guest, disabled, removed }) =>
+    removed ? 4 : disabled ? 3 : guest ? 2 : Number(role !== 'admin')
   return all.sort((one, other) => rank(one) - rank(other) || byName(one, other))
 }
 
@@ -55,13 +66,15 @@ const detailOf = person => [handleOf(person), person.role === 'admin' && t('Admi
   .filter(Boolean).join(' · ')
 
 /** @param {Person} person */
-const wordsOf = person =>
-  [person.name, detailOf(person), person.guest ? t('Guest') : '', person.disabled ? t('Disabled') : ''].join(' ')
+const wordsOf = person => [
+  person.name, detailOf(person), person.guest ? t('Guest') : '',
+  person.removed ? t('Removed') : person.disabled ? t('Disabled') : '',
+].join(' ')
 
-/** @param {Person} person @param {() => void} redraw */
-const rowOf = (person, redraw) => personRow(person, '', element('button', {
+/** @param {Person} person @param {() => void} onChanged */
+const rowOf = (person, onChanged) => personRow(person, '', element('button', {
   type: 'button', className: 'icon', ariaHasPopup: 'menu',
-  onclick: (/** @type {Event} */ event) => openMenu(person.name, entriesFor(person, redraw), placeOf(event)),
+  onclick: (/** @type {Event} */ event) => openMenu(person.name, entriesFor(person, onChanged), placeOf(event)),
 }, icon('more', t('Manage {name}', { name: person.name }))))
 
 /** @param {any} row @param {Person} person */
@@ -71,41 +84,66 @@ function drawRow({ children: [avatar, { children: [name, detail] }] }, person) {
   write(detail, detailOf(person))
 }
 
-/** @param {Person} person who is changed in place @param {() => void} redraw */
-function entriesFor(person, redraw) {
-  const { guest, disabled, bot, mayReset } = person
+/** @param {Person} person who is changed in place @param {() => void} onChanged */
+function entriesFor(person, onChanged) {
+  const { guest, disabled, removed, bot, mayReset } = person
   const [name, isAdmin] = [`${person.name} (${handleOf(person)})`, person.role === 'admin']
-  /** @param {string} symbol @param {string} label @param {Partial<Person>} change @param {string} [question] */
-  const entry = (symbol, label, change, question) => [symbol, label, async () => {
-    if (question && !await ask(question, [label])) return
+  /** @param {Change} change */
+  async function save(change) {
     const changed = await attempt(roost.team.updatePerson(person.id, change), 'team')
     if (!changed) return
     Object.assign(person, changed)
-    redraw()
+    onChanged()
     note(t('Saved'))
-  }]
+  }
+  /** @param {string} symbol @param {string} label @param {Change} change @param {string} question */
+  const entry = (symbol, label, change, question) =>
+    [symbol, label, async () => await ask(question, [label]) && save(change)]
   return [
     mayReset && !disabled && ['link', t('Reset password'), () => resetLink(person.id, name)],
     !isAdmin && !guest && !disabled && !bot && entry('person', t('Make admin'), { role: 'admin' },
       t('{name} will be able to manage the team and all its accounts.', { name })),
     isAdmin && entry('person', t('Dismiss as admin'), { role: 'user' },
       t('{name} will be signed out, and will no longer manage the team.', { name })),
-    !isAdmin && !guest && entry('group', t('Make guest'), { guest: true },
-      t('{name} will keep only their present chats, and lose their roles and invite links.', { name }) + ' ' +
-      t('A group that has only guests left will have no owner.')),
+    !isAdmin && !guest && ['group', t('Make guest'), () => makeGuest(name, save)],
     guest && entry('group', t('Make member'), { guest: false },
-      t('{name} will find all people and open groups.', { name })),
-    disabled ? entry('sent', t('Enable account'), { disabled: false })
-      : entry('block', t('Disable account'), { disabled: true },
-        t('{name} will be signed out, and cannot sign in until you enable the account.', { name })),
+      t('{name} will join the default groups, and find all people and open groups.', { name })),
+    disabled && ['sent', t('Enable account'), () => removed ? bringBack(name, save) : save({ disabled: false })],
+    !disabled && entry('block', t('Disable account'), { disabled: true },
+      t('{name} will be signed out, and cannot sign in until you enable the account.', { name }) + ' ' +
+      t('They stay in their groups, and their webhooks go on. If they have left, choose “Remove from the team”.')),
+    !removed && ['remove', t('Remove from the team'), async () => {
+      if (!await removeFromTeam(person.id, name)) return
+      Object.assign(person, { removed: true, disabled: true, role: 'user' })
+      onChanged()
+    }],
   ]
+}
+
+/** @param {string} name @param {(change: Change) => Promise<void>} save */
+async function makeGuest(name, save) {
+  const question = t('{name} will keep only their present chats, and lose their roles and invite links.', { name }) +
+    ' ' + t('Their groups pass to other members. If nobody can inherit one, it will have no owner.')
+  const leave = option(t('Also take them out of the default groups'), {})
+  if (!await ask(question, [t('Make guest')], leave)) return
+  await save({ guest: true, leaveDefaultGroups: leave.control.checked })
+}
+
+/** @param {string} name of somebody who was removed @param {(change: Change) => Promise<void>} save */
+async function bringBack(name, save) {
+  const question = t('{name} can then sign in again. A member joins the default groups, and nothing else comes back.',
+    { name })
+  if (!await ask(question, [t('Enable account')])) return
+  // The node first waits for the end of the removal.
+  note(t('This can take a few seconds.'))
+  await save({ disabled: false })
 }
 
 /** @param {string} id @param {string} name */
 async function resetLink(id, name) {
   const question =
     t('Whoever has the link can choose a new password for {name}, who is told that you made it.', { name })
-  const link = await ask(question, [t('Create link')]) && await attempt(roost.team.createResetLink(id), 'team')
+  const link = await ask(question, [t('Create link')]) && await attempt(roost.team.createResetLink(id), 'resetLink')
   if (!link) return
   openDialog(t('Reset password'),
     element('p', {}, t('Give this link only to {name}. It works once, for a day.', { name })),

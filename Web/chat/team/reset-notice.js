@@ -1,41 +1,32 @@
-import { element, write } from '../dom.js'
+import { element } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { keep, onDevice, own } from '../storage.js'
-import { nameOf } from '../text/summary.js'
-import { dateAndTime } from '../text/time.js'
+import { ResetLinks } from './reset-links.js'
 
 const DISMISSED = own('roost.reset-link.dismissed')
 
-let shown = ''
-let remove = () => {}
+/** @type {HTMLElement | undefined} */
+let notice
+/** The keys of the links that were there when the notice was last closed. */
+let dismissed = onDevice.getItem(DISMISSED) ?? ''
+
+const keysOfLinks = () => (roost.me?.resetLinks ?? []).map(({ createdAt, used }) => `${createdAt} ${used}`)
 
 /**
- * Tells the user who has made a link to reset their password, and tells them again once it was used.
+ * Tells the user who has made links to reset their password, and tells them again once one is added or used.
  * @param {import('../element.js').RoostChat} chat
  */
 export function draw(chat) {
-  const link = roost.me?.resetLink
-  const key = `${link?.createdAt} ${link?.used}`
-  if (!link) return remove()
-  if ([shown, onDevice.getItem(DISMISSED)].includes(key)) return
-  shown = key
-  remove()
-  const text = element('p', { role: 'alert' })
-  const say = (/** @type {string} */ name) => write(text, [
-    t('{name} made a link to reset your password ({time}).', { name, time: dateAndTime(link.createdAt) }),
-    link.used ? t('It has been used.') : '', t('If you did not ask for it, change your password.'),
-  ].join(' '))
-  say(t('The operator'))
-  const stop = link.creatorId ? roost.watchPerson(link.creatorId, maker => say(nameOf(maker) || t('Somebody'))) : null
+  if (keysOfLinks().every(key => dismissed.split(',').includes(key))) return notice?.remove()
+  if (notice?.isConnected) return
   const close = element('button', { type: 'button', className: 'link', onclick() {
-    remove()
+    dismissed = keysOfLinks().join()
+    keep(DISMISSED, dismissed)
+    notice?.remove()
     chat.focus()
-    keep(DISMISSED, key)
   } }, t('Close'))
-  const notice = chat.appendChild(element('aside', { className: 'offer', slot: 'list-notice' }, text, close))
-  remove = () => {
-    stop?.()
-    notice.remove()
-  }
+  // The list may scroll, so the keyboard has to reach it.
+  const links = Object.assign(new ResetLinks(), { role: 'alert', tabIndex: 0 })
+  notice = chat.appendChild(element('aside', { className: 'offer', slot: 'list-notice' }, links, close))
 }

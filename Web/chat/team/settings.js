@@ -1,15 +1,16 @@
 import { ask } from '../ask.js'
 import { field, option } from '../dialogs/dialog.js'
-import { element } from '../dom.js'
+import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { keepCurrent } from '../keep-current.js'
-import { t } from '../language.js'
+import { locale, t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { step } from '../step.js'
 import { learnTeam } from './current.js'
 import { groupsToOffer } from './groups.js'
 import { logoPicker } from './logo.js'
+import { providerLabel } from './sign-on.js'
 
 const MAX_DEFAULT_GROUPS = 50
 
@@ -76,7 +77,8 @@ export async function nameAndLogo() {
 }
 
 export async function access() {
-  const { registration, registrationLocked, membersInvite, requireTotp } = await roost.team.settings()
+  const [settings, provider] = await Promise.all([roost.team.settings(), providerLabel()])
+  const { registration, registrationLocked, membersInvite, requireTotp, signOnNeedsInvite } = settings
   const warning = t('Anybody who reaches this server can create an account and join the open and default groups.')
   const open = setting(t('Open registration'), registration === 'open', async isOn => {
     if (isOn && !await ask(warning, [t('Turn on')])) return false
@@ -87,7 +89,11 @@ export async function access() {
     t('Everybody but guests can make links that create an account.'))
   const totp = setting(t('Require a second factor'), requireTotp, isOn => save({ requireTotp: isOn }),
     t('Whoever has none must set one up when they next sign in with a password.'))
-  return following(element('div', {}, open, invite, totp), told => {
+  const signOn = setting(t('Single sign-on needs an invite'), signOnNeedsInvite,
+    isOn => save({ signOnNeedsInvite: isOn }), t('Whoever has no account yet needs a link that creates one.'))
+  signOn.hidden = !provider && !signOnNeedsInvite
+  return following(element('div', {}, open, invite, totp, signOn), told => {
+    signOn.show(told.signOnNeedsInvite)
     open.show(told.registration === 'open')
     invite.show(told.membersInvite)
     totp.show(told.requireTotp)
@@ -95,7 +101,8 @@ export async function access() {
 }
 
 export async function defaultGroups() {
-  const [{ defaultGroups: chosen }, groups] = await Promise.all([roost.team.settings(), groupsToOffer()])
+  const [settings, groups] = await Promise.all([roost.team.settings(), groupsToOffer()])
+  const chosen = settings.defaultGroups
   await Promise.all(chosen.filter(id => !groups.has(id)).map(async id => {
     const name = roost.conversations().get(id)?.title ?? (await roost.previewGroup(id).catch(() => null))?.name
     groups.set(id, name ?? t('A private group'))
@@ -103,8 +110,25 @@ export async function defaultGroups() {
   const hint = groups.size ? t('New colleagues join these groups. Guests do not.') : t('Create a group first.')
   const boxes = new Map([...groups].map(([id, name]) =>
     [id, setting(name, chosen.includes(id), async isOn => save(await withDefaultGroup(id, isOn)))]))
-  return following(element('div', {}, element('small', {}, hint), ...boxes.values()),
-    told => boxes.forEach((box, id) => box.show(told.defaultGroups.includes(id))))
+  const lapsed = lapsedGroups()
+  lapsed.show(settings)
+  return following(element('div', {}, element('small', {}, hint), ...boxes.values(), lapsed), told => {
+    boxes.forEach((box, id) => box.show(told.defaultGroups.includes(id)))
+    lapsed.show(told)
+  })
+}
+
+/** Names the default groups that have stopped working. Saving the others takes them off the list for good. */
+function lapsedGroups() {
+  const text = element('p')
+  const drop = async () => save({ defaultGroups: (await roost.team.settings()).defaultGroups })
+  const place = element('div', { className: 'warning' }, text,
+    element('button', { type: 'button', onclick: () => attempt(drop(), 'team') }, t('Remove')))
+  return Object.assign(place, { show(/** @type {import('/client.js').TeamSettings} */ { lapsedDefaultGroups }) {
+    const names = new Intl.ListFormat(locale).format(lapsedDefaultGroups.map(({ name }) => name ?? t('Group')))
+    write(text, t('New colleagues no longer join {names}, because no active admin may add people there.', { names }))
+    place.hidden = !lapsedDefaultGroups.length
+  } })
 }
 
 /**

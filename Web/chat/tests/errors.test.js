@@ -22,6 +22,18 @@ test('the words of the API and of the browser are not shown', () => {
   ]) assert.match(explain(error), sentence)
 })
 
+test('the refusals of a team are explained, also that of an invite without a status', () => {
+  for (const [error, doing, sentence] of [
+    [refusal('removal_pending', 409), 'team', /still being removed/],
+    [refusal('invite_required', 403), undefined, /need an invite/],
+    [refusal('limit_exceeded', 409), 'resetLink', /too many reset links/],
+    [refusal('limit_exceeded', null), 'join', /is full/],
+    [refusal('not_allowed', null), 'join', /banned/],
+    [refusal('not_allowed', 403), 'join', /banned/],
+    [refusal('forbidden', 403), 'join', /may not do that/],
+  ]) assert.match(explain(error, doing), sentence)
+})
+
 test("the page's own sentences, and the reason that an application gives its users, are shown", () => {
   assert.equal(explain(new Error('Choose at least one chat.')), 'Choose at least one chat.')
   assert.equal(explain(refusal('rejected', null, 'No card numbers, please'), 'send'), 'No card numbers, please')

@@ -20,6 +20,10 @@ test('who came and went is put in words', () => {
   assert.deepEqual(members(ann, { roles: [{ user: bob, role: 'member' }] }), ['Bob is no longer an admin'])
 })
 
+test('an owner who was named is shown with the admin who did it', () => {
+  assert.deepEqual(members(ann, { roles: [{ user: bob, role: 'owner' }] }), ['Bob is now the owner (set by Ann)'])
+})
+
 test('guests are marked, and namesakes get their usernames', () => {
   assert.deepEqual(members(ann, { added: [{ ...bob, guest: true }] }), ['Ann added Bob (guest)'])
   const [first, second] = ['ann1', 'ann2'].map(id => ({ id, username: id, name: 'Ann' }))

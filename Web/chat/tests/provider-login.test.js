@@ -5,6 +5,7 @@ import { connect } from 'node:net'
 import { after, before, describe, test } from 'node:test'
 import { signUp } from '../../../Clients/JavaScript/test/support/clients.js'
 import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
+import { setUpTeam } from '../../../Clients/JavaScript/test/support/teams.js'
 import { barriers, skip as noAxe } from './support/axe.js'
 import { Browser, Key } from './support/browser.js'
 import { Provider, skip as noProvider } from './support/provider.js'
@@ -78,6 +79,14 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
   const begin = () => navigate(() => page.click('button', 'Sign in with Acme'))
   const enter = sub => navigate(() => page.type('[name=sub]', sub + Key.Enter))
 
+  /** The button of the settings may load the page twice, so this does without it. */
+  async function signOut() {
+    await navigate(() => page.run(() => {
+      import('/roost.js').then(({ roost }) => roost.logout())
+    }))
+    await page.see('.providers')
+  }
+
   test('a refusal is told, and the invite stays', async () => {
     const { code } = await chess.invites.create()
     await page.visit(`${CHAT}#invite=${code}`)
@@ -144,11 +153,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.click('#sidebar [data-show=settings]')
     await page.see('dialog button', 'Sign out')
     await page.seeNo('Delete account')
-    // The button may load the page twice.
-    await navigate(() => page.run(() => {
-      import('/roost.js').then(({ roost }) => roost.logout())
-    }))
-    await page.see('.providers')
+    await signOut()
     await page.visit(`${CHAT}#invite=${code}`)
     await page.see('sign-in p', 'You are invited')
     await begin()
@@ -167,5 +172,39 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.see('#cluster', 'as node-1 sees it')
     await page.see('nav [aria-current]', 'Keys')
     assert.ok(finishers.has(NODES + 5))
+  })
+
+  test('a guest link comes with a warning, until single sign-on needs an invite', async () => {
+    async function chooseGuests() {
+      await page.click('summary', 'Invite people')
+      await page.type('dialog select', 'Guests')
+      await page.see('dialog small', 'creates a guest account')
+    }
+    await setUpTeam(cluster, { name: 'Acme', username: 'acme:cem' })
+    await page.visit(CHAT)
+    await page.click('.team-bar button', 'Manage team')
+    await chooseGuests()
+    await page.see('.warning', 'first signs in with Acme without this link')
+    await page.click('summary', 'Sign-up and security')
+    await page.click('.option', 'Single sign-on needs an invite')
+    await page.seeNote('Saved')
+    await chooseGuests()
+    assert.ok(await page.run(() => $('dialog .warning').hidden))
+  })
+
+  test('a newcomer is then told that they need an invite', async () => {
+    await signOut()
+    await begin()
+    await enter('dan')
+    await page.see('.providers [role=alert]', 'You need an invite to join this team.')
+  })
+
+  test('somebody who signs on with a link that does not admit them is told why', async () => {
+    await chess.ban(chess.members.find(({ username }) => username === 'acme:ann@acme.example').id)
+    await page.visit(`${CHAT}#invite=${(await chess.invites.create()).code}`)
+    await page.see('.invitation', 'Chess')
+    await begin()
+    await enter('ann@acme.example')
+    await page.see('dialog .error', 'You are banned from this group.')
   })
 })

@@ -46,6 +46,15 @@ test("the link to a group call gets its words in the reader's language", context
   assert.equal(summary(link), link.text)
 })
 
+test("a revoked hook's last message is shown in the reader's language, but its meta hides no other text", context => {
+  context.after(() => speak('en', wordsOf('en')))
+  speak('de', wordsOf('de'))
+  const last = { type: 'text', attachments: [], meta: { hook_revoked: { creator_id: 'dan' } } }
+  const text = 'This hook was revoked, because its creator was removed from the team.'
+  assert.match(summary({ ...last, text }), /^Dieser Webhook wurde widerrufen/)
+  assert.equal(summary({ ...last, text: 'Something else' }), 'Something else')
+})
+
 test('the note about a reset link is not shown as written by its reader', () => {
   assert.equal(speaker('self', { mine: true, meta: { reset_link: {} } }), '')
   assert.equal(speaker('self', { mine: true }), 'You')

@@ -66,7 +66,10 @@ function ofMembers({ sender, added, removed, roles }, name, call, me) {
     has(removed, sender?.id) && t('{name} left', going), has(removed, me) && t('{name} removed you', going),
     taken.length > 0 && t('{name} removed {names}', going),
   ]
-  return [...moves, ...promoted.map(({ user, role }) => user.id === me ? ofOwnRole(role) : ofRole(role, call(user)))]
+  const changes = promoted.map(({ user, role }) => user.id === me ? ofOwnRole(role) : ofRole(role, call(user)))
+  // An owner who follows nobody was named by an admin of the team, who need not be a member.
+  const isNamed = sender && roles.length === 1 && roles[0].role === 'owner' && !added.length && !removed.length
+  return isNamed ? [t('{change} (set by {name})', { change: changes[0], name })] : [...moves, ...changes]
 }
 
 /** @param {import('/client.js').Role} role */

@@ -10,9 +10,16 @@ const isResetNote = ({ meta, mine, forwarded }) => Boolean(meta?.reset_link) && 
 /** Whether the page knows how to show the type of a message. */
 export const isText = message => ['text', 'markdown'].includes(message.type) && !isResetNote(message)
 
-/** The text of a message. The link to a group call is sent without words, and gets them in the reader's language. */
-export const textOf = ({ text, meta }) =>
-  meta?.group_call ? text.replace(/^📹 (?=http)/, `📹 ${t('Join the call:')} `) : text
+/**
+ * The text of a message. The link to a group call and a hook's last message get their words in the reader's language.
+ * Anybody can set `meta`, so it never hides other words.
+ */
+export function textOf({ text, meta }) {
+  if (meta?.hook_revoked && text === 'This hook was revoked, because its creator was removed from the team.') {
+    return t('This hook was revoked, because its creator was removed from the team.')
+  }
+  return meta?.group_call ? text.replace(/^📹 (?=http)/, `📹 ${t('Join the call:')} `) : text
+}
 
 /** The question of a poll is fixed once somebody has voted, or it is closed. */
 export const isFixedPoll = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
