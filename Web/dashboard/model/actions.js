@@ -54,7 +54,9 @@ export const disable = (id, name) => ({
   button: 'Disable',
   isGrave: true,
   done: `${name} is disabled.`,
-  what: `All sessions of ${name} end, and they cannot log in until the account is enabled again. Their messages stay.`,
+  what:
+    `All sessions of ${name} end, and they cannot log in until the account is enabled again. Their messages and ` +
+    'groups stay, and their incoming webhooks go on. If they have left, choose “Remove from the team”.',
   carryOut: (admin) => admin.post(`/admin/users/${id}/disable`),
 })
 
@@ -65,6 +67,12 @@ export const enable = (id, name) => ({
   done: `${name} is enabled.`,
   what: `${name} can log in again.`,
   carryOut: (admin) => admin.post(`/admin/users/${id}/enable`),
+})
+
+/** @param {string} id @param {string} name of somebody who was removed from the team @returns {Change} */
+export const bringBack = (id, name) => ({
+  ...enable(id, name),
+  what: `${name} can log in again. A member joins the default groups, and nothing else comes back.`,
 })
 
 /** @param {string} id @param {string} name @returns {Change} */

@@ -25,13 +25,14 @@ const memberActions = {
 const deeds = {
   'POST /admin/login/begin': () => ['A sign-in', 'begun'],
   'POST /admin/login/finish': () => ['The dashboard', 'opened'],
-  'POST /admin/users': (_, { username = 'An account', role }) => [
+  'POST /admin/users': (_, { username = 'An account', role, guest }) => [
     username,
-    role === 'admin' ? 'created as an admin' : 'created',
+    role === 'admin' ? 'created as an admin' : guest === 'true' ? 'created as a guest' : 'created',
   ],
   'POST /api/register': (_, { username = 'An account' }) => [username, 'registered as an admin'],
   'POST /admin/users/*/disable': (user) => [[user], 'disabled'],
   'POST /admin/users/*/enable': (user) => [[user], 'enabled'],
+  'POST /admin/users/*/removal': (user) => [[user], 'removed from the team'],
   'DELETE /admin/users/*': (user) => [[user], 'deleted'],
   'POST /admin/users/*/logout': (user) => [[user], 'logged out'],
   'POST /admin/users/*/password': (user) => [[user], 'given a new password'],
@@ -44,6 +45,8 @@ const deeds = {
   'DELETE /api/team/invites/*': () => ['An invite', 'revoked'],
   'PUT /api/team/people/*': (user, what) => [[user], personChange(what)],
   'POST /api/team/people/*/reset-link': (user) => [[user], 'given a reset link'],
+  'POST /api/team/people/*/removal': (user) => [[user], 'removed from the team'],
+  'PUT /api/team/ownerless/*': (_, { owner }) => [owner ? [owner] : 'A member', 'made the owner of a group'],
   'DELETE /admin/conversations/*': () => ['A group', 'deleted'],
   'PUT /admin/users/*/role': (user, { role }) => [
     [user],

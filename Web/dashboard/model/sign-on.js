@@ -36,6 +36,18 @@ export const readmit = (name) => ({
   button: 'Let back in',
   done: 'They can sign in again.',
   what: 'They get a new, empty account. The deleted one does not come back.',
-  fields: [{ name: 'username', label: 'Who they are at the provider', value: name.replace(/ \(\d+\)$/, '') }],
-  carryOut: (admin, { username }) => admin.post('/admin/readmissions', { username: username.trim() }),
+  fields: [
+    { name: 'username', label: 'Who they are at the provider', value: name.replace(/ \(\d+\)$/, '') },
+    {
+      name: 'kind',
+      label: 'They come back as',
+      value: 'same',
+      choices: { same: 'what they were, or a member if that is unknown', guest: 'a guest', member: 'a member' },
+    },
+  ],
+  carryOut: (admin, { username, kind }) =>
+    admin.post('/admin/readmissions', {
+      username: username.trim(),
+      guest: kind === 'same' ? undefined : kind === 'guest',
+    }),
 })

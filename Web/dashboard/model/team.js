@@ -1,8 +1,10 @@
+import { list, several } from '../draw/words.js'
 import { isLoopback } from './admin.js'
 
 /**
- * How operators set up a team, and help people back into their accounts.
+ * How operators set up a team, remove people from it, and help them back into their accounts.
  * @typedef {import('../parts/confirm.js').Change} Change
+ * @typedef {{ groups: number, owned: number, hooks: number, invites: number, scheduled: number }} RemovalPreview
  */
 
 /**
@@ -53,6 +55,38 @@ export const resetSecondFactor = (id, name) => ({
     `so make sure that the request comes from ${name}.`,
   carryOut: (admin) => admin.delete(`/admin/users/${id}/totp`),
 })
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const removeFromTeam = (id, name) => ({
+  title: `Remove ${name} from the team?`,
+  button: 'Remove from the team',
+  isGrave: true,
+  done: `${name} is removed from the team.`,
+  what: `${name} is demoted and disabled, and their agents’ tokens end. Their messages and direct chats stay.`,
+  async preview(admin) {
+    const counts = /** @type {RemovalPreview} */ (await admin.get(`/admin/users/${id}/removal`))
+    const choices = { revoke: 'revoke, and tell their groups', keep: 'keep: whoever has a URL can go on posting' }
+    const label = `Their ${several(counts.hooks, 'incoming webhook')}`
+    const hooks = { name: 'hooks', label, value: 'revoke', choices }
+    return { what: consequences(counts), fields: counts.hooks ? [hooks] : [] }
+  },
+  carryOut: (admin, { hooks }) => admin.post(`/admin/users/${id}/removal`, { keep_hooks: hooks === 'keep' }),
+  secret: ({ status }) =>
+    status === 'removing'
+      ? { title: `${name} is being removed`, what: 'The cluster finishes that by itself.', text: null }
+      : null,
+})
+
+/** @param {RemovalPreview} counts */
+function consequences({ groups, owned, invites, scheduled }) {
+  const deeds = [
+    groups && `leave ${several(groups, 'group')}`,
+    owned && `hand over ${several(owned, 'group')}`,
+    invites && `lose ${several(invites, 'invite')}`,
+    scheduled && `lose ${several(scheduled, 'scheduled message')}`,
+  ].flatMap((deed) => deed || [])
+  return deeds.length ? `They ${list(deeds)}.` : 'They have no groups, invites or scheduled messages.'
+}
 
 /** @param {string} chat */
 const aboutLink = (chat) =>

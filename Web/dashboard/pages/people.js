@@ -104,8 +104,8 @@ const accounts = (list, context) =>
     ],
     Name: ({ name, about }) => [bdi(name || '–'), about && div({ class: 'hint' }, bdi(about))],
     Role: ({ role, guest, bot }) => [guest ? 'guest' : role, bot && ', bot'],
-    Account: ({ deleted, revoked, disabled, totp }) => [
-      deleted ? 'deleted' : revoked ? 'revoked' : disabled ? missing('disabled') : 'active',
+    Account: ({ deleted, revoked, removed, disabled, totp }) => [
+      deleted ? 'deleted' : revoked ? 'revoked' : removed ? 'removed' : disabled ? missing('disabled') : 'active',
       totp && ', second factor',
     ],
     Created: (account) => (Date.parse(account.created_at) ? time(account.created_at) : 'by an import'),

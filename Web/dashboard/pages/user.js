@@ -43,7 +43,8 @@ export const user = {
     const { account, list, pushes, tokens } = loaded
     const { username, name, about, bot, role, disabled, deleted, devices, linked_to: identity } = account
     const linking = (identity ? unlink : link)(id, username)
-    const state = deleted ? 'deleted' : account.revoked ? 'revoked' : disabled ? 'disabled' : presence(devices)
+    const ended = deleted ? 'deleted' : account.revoked ? 'revoked' : account.removed && 'removed'
+    const state = ended || (disabled ? 'disabled' : presence(devices))
     return [
       h1({ class: 'title' }, bdi(username), span({ class: 'word' }, state)),
       p(

@@ -8,15 +8,18 @@ const { dialog, form, h2, p, label, input, select, option, button, strong, div }
 /**
  * A change by the operator. It is asked for twice, and what cannot be undone by typing a name.
  * It may ask for `fields`, and end in a `secret` that is shown only once. Without `text`, that is just a report.
+ * A `preview` asks the node what the change would do, and it cannot be made before the answer is shown.
  * @typedef {{
  *   title: string, what: string, button: string, typed?: string, isGrave?: boolean, fields?: Field[],
  *   carryOut: (admin: import('../model/admin.js').Admin, values: Values) => Promise<unknown>, done: string,
- *   secret?: (answer: any, values: Values) => Secret | null, nextPage?: string
+ *   secret?: (answer: any, values: Values) => Secret | null, nextPage?: string,
+ *   preview?: (admin: import('../model/admin.js').Admin) => Promise<Preview>
  * }} Change
  * @typedef {{
  *   name: string, label: string, value: string, minlength?: number, isOptional?: boolean, choices?: Values,
  *   groups?: import('../model/groups.js').Group[]
  * }} Field
+ * @typedef {{ what: string, fields: Field[] }} Preview
  * @typedef {Record<string, string>} Values
  * @typedef {{ title: string, what: string, text: string | null }} Secret
  */
@@ -30,6 +33,8 @@ export function confirm(change, admin) {
   const box = /** @type {HTMLDialogElement} */ (dialog({ 'aria-labelledby': 'change' }))
   /** @type {{ isBusy?: boolean, refusal?: string }} */
   let state = {}
+  /** @type {Preview | undefined} */
+  let preview
   const fields = (change.fields ?? []).map((one) => {
     if (!one.groups) return () => field(one)
     // An answer that comes late must not replace the secret.
@@ -40,12 +45,15 @@ export function confirm(change, admin) {
   function show(next) {
     state = next
     const { isBusy = false, refusal } = state
+    const disabled = isBusy || Boolean(change.preview && !preview)
     draw(
       box,
       form(
         { method: 'dialog', onsubmit: submit },
         h2({ id: 'change' }, change.title),
         p(change.what),
+        change.preview && div({ role: 'status' }, preview && p(preview.what)),
+        preview?.fields.map(field),
         fields.map((drawField) => drawField()),
         change.typed &&
           label(
@@ -66,7 +74,7 @@ export function confirm(change, admin) {
         div(
           { class: 'buttons' },
           button({ type: 'button', onclick: () => box.close() }, 'Cancel'),
-          button({ class: change.isGrave ? 'grave' : 'main', disabled: isBusy }, isBusy ? 'Working…' : change.button),
+          button({ class: change.isGrave ? 'grave' : 'main', disabled }, isBusy ? 'Working…' : change.button),
         ),
       ),
     )
@@ -85,10 +93,15 @@ export function confirm(change, admin) {
       if (secret) reveal(box, secret)
       else box.close()
     } catch (error) {
-      show({ refusal: `Refused: ${/** @type {Error} */ (error).message}` })
+      refuse(/** @type {Error} */ (error))
     }
   }
+  const refuse = (/** @type {Error} */ error) => show({ refusal: `Refused: ${error.message}` })
   show({})
+  change.preview?.(admin).then((answer) => {
+    preview = answer
+    show({})
+  }, refuse)
   document.body.append(box)
   box.showModal()
   // What is typed replaces a suggestion.

@@ -40,6 +40,8 @@ for (const [call, fields, expected] of [
   ['POST /admin/apikeys', { what: `apikey:shop/${hana} scope=write` }, 'The API key shop was created'],
   ['GET /metrics', { by: 'unknown', status: '401' }, 'A call from 10.0.0.7 was refused for a wrong or missing token'],
   [`PUT /api/team/people/${daniel}`, { what: 'guest=true', by: 'ann' }, 'daniel was made a guest by ann'],
+  [`POST /api/team/people/${daniel}/removal`, { by: 'ann' }, 'daniel was removed from the team by ann'],
+  ['PUT /api/team/ownerless/c', { what: `owner=${hana}`, by: 'ann' }, '花子 was made the owner of a group by ann'],
   ['POST /admin/later', {}, 'A change was made'],
 ]) {
   test(expected, () => assert.equal(words(call, fields), expected))
