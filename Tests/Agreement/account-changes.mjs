@@ -31,6 +31,20 @@ async function addFactor(person) {
   return await person.call('PUT /api/me/totp', { code: nextCode(new URL(uri).searchParams.get('secret')) })
 }
 
+/** Resolves when the person at the path is out of all groups. The node waits a few seconds before each `removing`. */
+async function remove(actor, path) {
+  const { status } = await actor.call(`POST ${path}/removal`) ?? {}
+  if (status === 'removing') await remove(actor, path)
+}
+
+/** A new account that alone has not received Bob's last message in a group. */
+async function laggard(o, name) {
+  const person = await o.outsider(name)
+  const group = await o.group(name, [o.bob, person], { owner: o.dee })
+  await o.dee.tell({ op: 'read', ...await o.message(o.bob, group) })
+  return person
+}
+
 /** A user of the identity provider, who is in a group with Bob. */
 async function providersUser(o, name) {
   const subject = o.username(name)
@@ -113,6 +127,31 @@ export const ACCOUNT_CHANGES = {
     const { id } = await o.colleague(name)
     await o.operator.call(`POST /admin/users/${id}/disable`)
     return () => o.operator.call(`POST /admin/users/${id}/enable`)
+  },
+  'no longer holds back a tick': async (o, name) => {
+    const { id } = await laggard(o, name)
+    return () => o.operator.call(`POST /admin/users/${id}/disable`)
+  },
+  'holds back a tick again': async (o, name) => {
+    const { id } = await laggard(o, name)
+    await o.operator.call(`POST /admin/users/${id}/disable`)
+    return () => o.operator.call(`POST /admin/users/${id}/enable`)
+  },
+  'removed by an admin': async (o, name) => {
+    const person = await o.colleague(name)
+    const group = await o.group('handed over', [o.bob], { owner: person })
+    await person.call(`POST /api/conversations/${group}/incoming-hooks`, { name: o.text('Hook') })
+    await o.message(person, group)
+    return () => remove(o.ann, `/api/team/people/${person.id}`)
+  },
+  'removed': ofContact((o, { id }) => remove(o.operator, `/admin/users/${id}`), each => each.connect()),
+  'Bob is named the owner': async (o, name) => {
+    const person = await o.outsider(name)
+    // Ann does not inherit a private group by her own action.
+    const group = await o.group('ownerless', [o.ann], { owner: person })
+    await remove(o.ann, `/api/team/people/${person.id}`)
+    await o.members(o.operator, group, 'add', o.bob)
+    return () => o.ann.call(`PUT /api/team/ownerless/${group}`, { owner: o.bob.id })
   },
   'deleted by themselves': ofContact((_, person) => person.call('DELETE /api/me', { messages: 'remove' })),
   'deleted': async (o, name) => {

@@ -12,7 +12,7 @@ const LOST = {
   'devices, so nobody has a last seen, and what was delivered shows as sent': [
     'online', 'presence', 'lastSeen', 'last_seen', 'delivered_seq',
   ],
-  'reset links': ['resetLink', 'reset_link'],
+  'reset links': ['resetLink', 'resetLinks', 'reset_link', 'reset_links'],
   'revisions, the number of messages and the changed_at of scheduled messages begin anew': [
     'revision', 'number', 'changedAt', 'changed_at',
   ],

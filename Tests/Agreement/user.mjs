@@ -121,7 +121,9 @@ export class User {
   async #delivery({ id, members }, seq) {
     const { receipts } = await this.call('GET', `/conversations/${id}/messages/${seq}/receipts`)
     const wasSent = ({ missed = [] }) => !missed.some(({ from, to }) => from <= seq && seq <= to)
-    const others = members.filter(member => member.user_id !== this.id && wasSent(member))
+    const receivers = members.filter(member => member.user_id !== this.id && wasSent(member))
+    const active = receivers.filter(({ disabled }) => !disabled)
+    const others = (active.length > 0 ? active : receivers)
       .map(member => receipts.find(({ user_id }) => user_id === member.user_id))
     if (others.length === 0 || others.includes(undefined)) return 'sent'
     return others.every(({ read }) => read) ? 'read' : 'delivered'
