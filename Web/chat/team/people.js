@@ -96,9 +96,9 @@ function entriesFor(person, onChanged) {
     onChanged()
     note(t('Saved'))
   }
-  /** @param {string} symbol @param {string} label @param {Change} change @param {string} question */
+  /** @param {string} symbol @param {string} label @param {Change} change @param {string} [question] */
   const entry = (symbol, label, change, question) =>
-    [symbol, label, async () => await ask(question, [label]) && save(change)]
+    [symbol, label, async () => (!question || await ask(question, [label])) && save(change)]
   return [
     mayReset && !disabled && ['link', t('Reset password'), () => resetLink(person.id, name)],
     !isAdmin && !guest && !disabled && !bot && entry('person', t('Make admin'), { role: 'admin' },
@@ -108,7 +108,9 @@ function entriesFor(person, onChanged) {
     !isAdmin && !guest && ['group', t('Make guest'), () => makeGuest(name, save)],
     guest && entry('group', t('Make member'), { guest: false },
       t('{name} will join the default groups, and find all people and open groups.', { name })),
-    disabled && ['sent', t('Enable account'), () => removed ? bringBack(name, save) : save({ disabled: false })],
+    disabled && entry('sent', t('Enable account'), { disabled: false }, removed
+      ? t('{name} can then sign in again. A member joins the default groups, and nothing else comes back.', { name })
+      : undefined),
     !disabled && entry('block', t('Disable account'), { disabled: true },
       t('{name} will be signed out, and cannot sign in until you enable the account.', { name }) + ' ' +
       t('They stay in their groups, and their webhooks go on. If they have left, choose “Remove from the team”.')),
@@ -127,16 +129,6 @@ async function makeGuest(name, save) {
   const leave = option(t('Also take them out of the default groups'), {})
   if (!await ask(question, [t('Make guest')], leave)) return
   await save({ guest: true, leaveDefaultGroups: leave.control.checked })
-}
-
-/** @param {string} name of somebody who was removed @param {(change: Change) => Promise<void>} save */
-async function bringBack(name, save) {
-  const question = t('{name} can then sign in again. A member joins the default groups, and nothing else comes back.',
-    { name })
-  if (!await ask(question, [t('Enable account')])) return
-  // The node first waits for the end of the removal.
-  note(t('This can take a few seconds.'))
-  await save({ disabled: false })
 }
 
 /** @param {string} id @param {string} name */

@@ -26,7 +26,7 @@ test('the refusals of a team are explained, also that of an invite without a sta
   for (const [error, doing, sentence] of [
     [refusal('removal_pending', 409), 'team', /still being removed/],
     [refusal('invite_required', 403), undefined, /need an invite/],
-    [refusal('limit_exceeded', 409), 'resetLink', /too many reset links/],
+    [refusal('limit_exceeded', 400), 'resetLink', /too many reset links/],
     [refusal('limit_exceeded', null), 'join', /is full/],
     [refusal('not_allowed', null), 'join', /banned/],
     [refusal('not_allowed', 403), 'join', /banned/],

@@ -41,7 +41,8 @@ suite('people join and leave a team', { skip: skip || noAxe }, () => {
   }
 
   before(async () => {
-    scene = await Scene.start(23_710)
+    // A removal ends after twice this time.
+    scene = await Scene.start(23_710, undefined, { timing: { proposal_timeout_ms: 60_000 } })
     ;({ page, ann, bob, cem } = scene)
     await setUpTeam(scene.cluster, { name: 'Acme', username: ann.me.username })
     await until(ann, ({ me }) => me.role === 'admin')
@@ -69,7 +70,12 @@ suite('people join and leave a team', { skip: skip || noAxe }, () => {
     await scene.open('Customer')
     await page.see('roost-message [data-state=read]')
     await page.until(() => $('.guest-note').hidden)
-    await ann.team.updatePerson('gus', { disabled: false })
+    await openTeam('People')
+    await page.click('.team-people button:has([aria-label="Manage gus"])')
+    await page.click('.menu button', 'Enable account')
+    await page.seeNote('Saved')
+    await scene.closeDialogs()
+    await scene.open('Customer')
     await page.see('roost-message [data-state=delivered]')
     await page.see('.guest-note', 'gus')
   })
@@ -107,7 +113,7 @@ suite('people join and leave a team', { skip: skip || noAxe }, () => {
     assert.equal((await fetch(url, { method: 'POST', body: '{"text":"Hello"}' })).status, 404)
   })
 
-  test('hooks can be kept, and enabling brings back only the default groups', async () => {
+  test('hooks can be kept, and enabling has to wait for the end of the removal', async () => {
     const eve = await newcomer('eve')
     const chat = await eve.createGroup({ name: 'Alerts', people: [bob.me.id] })
     const { url } = await chat.hooks.create('Pager')
@@ -117,8 +123,7 @@ suite('people join and leave a team', { skip: skip || noAxe }, () => {
     await agree('removed')
     await choose({ me: { name: 'eve' } }, 'Enable account')
     await page.see('.ask', 'nothing else comes back')
-    await agree()
-    await until(general, ({ members }) => members.some(({ username }) => username === 'eve'))
+    await agree('This person is still being removed.')
     assert.ok((await fetch(url, { method: 'POST', body: '{"text":"Hello"}' })).ok)
   })
 
