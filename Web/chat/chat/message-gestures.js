@@ -5,7 +5,7 @@ import { direction } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
-import { mentionsIn } from '../text/mentions.js'
+import { personBehind } from '../text/mentions.js'
 import { messageMenu } from './message-menu.js'
 import { react } from './reacting.js'
 
@@ -21,7 +21,7 @@ export function listenTo(items, list) {
     else attempt(list.jumpTo(seq, quoted?.id))
   }
   const showMentioned = (message, text) => {
-    const [id] = mentionsIn(text, message.mentioned)
+    const id = personBehind(text, message.mentioned)
     // A mention of everybody leads to the members.
     return id ? show('person', id) : show('details', list.chat)
   }

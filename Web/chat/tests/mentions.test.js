@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { EVERYBODY, longerNamesIn, mentionsAfterEdit, mentionsIn, spelling, unreachedIn } from '../text/mentions.js'
+import {
+  EVERYBODY, longerNamesIn, mentionsAfterEdit, mentionsIn, personBehind, spelling, unreachedIn,
+} from '../text/mentions.js'
 import { beginsNameOf, searchable } from '../text/names.js'
 
 const person = (username, name = username) => ({ id: username, username, name })
@@ -50,6 +52,17 @@ test('nobody gets the mentions of others by choosing their name', () => {
   assert.deepEqual(mentionsIn('@Bob @all @Kim', group), ['bob', 'all'])
   assert.deepEqual(group.map(each => spelling(each, group)), ['bob', 'eve', 'max', 'a', 'b', 'all'])
   assert.equal(spelling(people[0], people), 'Robert Stone')
+})
+
+test('only the username mentions a guest', () => {
+  const guests = [person('gil', 'Ann Lee'), person('gus', 'Robert Stone'), person('gwen', 'ジョン・スミス'), person('Иван')]
+    .map(each => ({ ...each, guest: true }))
+  const group = [person('ann'), person('bob', 'Robert Stone'), ...guests]
+  assert.deepEqual(mentionsIn('@Ann Lee, @ジョン・スミス, @ジョン スミス', group), [])
+  assert.deepEqual(unreachedIn('@Ann Lee', group), [{ word: 'Ann', start: 0 }])
+  assert.deepEqual(mentionsIn('@Robert Stone @gil @иван', group), ['bob', 'gil', 'Иван'])
+  assert.deepEqual(guests.map(each => spelling(each, group)), ['gil', 'gus', 'gwen', 'Иван'])
+  assert.deepEqual(['@Ann Lee', '@Robert Stone'].map(text => personBehind(text, group)), ['gil', 'bob'])
 })
 
 test('the name of an outsider does not reach a member whose name is its beginning', () => {

@@ -4,7 +4,7 @@ import { parse } from './parse.js'
 
 /**
  * An outsider is not in the chat. Their names mention nobody, not even a member whose name is the beginning of one.
- * @typedef {{ id: string, name: string, username: string, isOutsider?: boolean }} Named
+ * @typedef {{ id: string, name: string, username: string, guest?: boolean, isOutsider?: boolean }} Named
  */
 
 /** The server takes no more. */
@@ -24,6 +24,14 @@ export function mentionsIn(text, people) {
   const written = unquoted(format(parse(text, [...ids.keys()]))).filter(({ kind }) => kind === 'mention')
   return [...new Set(written.flatMap(({ text }) => ids.get(fold(text.slice(1))) ?? []))].slice(0, MAX_MENTIONS)
 }
+
+/**
+ * The id of the person behind a mention in a message that was sent. Its sender has chosen whom it mentions, so a
+ * guest's display name counts here if nobody else fits.
+ * @param {string} text @param {Named[]} mentioned @returns {string | undefined}
+ */
+export const personBehind = (text, mentioned) =>
+  mentionsIn(text, mentioned)[0] ?? mentionsIn(text, mentioned.map(person => ({ ...person, guest: false })))[0]
 
 /** @param {import('./format.js').Part[]} parts @returns {import('./format.js').Piece[]} */
 const unquoted = parts => parts.filter(({ kind }) => kind !== 'quote')
@@ -81,21 +89,23 @@ export const spelling = (person, people) =>
 const namesOf = ({ username, name }) => [username, name]
 
 /**
- * Anybody can choose any name, so a username goes first, and a name that two have means neither.
+ * Anybody can choose any name, so a username goes first, and a name that two have means neither. A guest could take a
+ * colleague's display name, so a guest's counts as an outsider's.
  * @param {Named[]} people
  */
 function idsByName(people) {
   /** @type {Map<string, string | null>} */
   const ids = new Map()
   const members = people.filter(({ isOutsider }) => !isOutsider)
-  for (const { id, name } of members) ids.set(fold(name), ids.has(fold(name)) ? null : id)
+  for (const { id, name, guest } of members) if (!guest) ids.set(fold(name), ids.has(fold(name)) ? null : id)
   if (people.includes(EVERYBODY)) for (const word of ALSO_EVERYBODY) ids.set(word, EVERYBODY.id)
   for (const { id, username } of members) ids.set(fold(username), id)
   /** @param {string} name @param {string | null} id */
   const addIfFree = (name, id = null) => ids.has(fold(name)) || ids.set(fold(name), id)
-  for (const name of members.flatMap(namesOf)) {
+  for (const name of members.flatMap(member => member.guest ? [member.username] : namesOf(member))) {
     for (const other of spellingsOf(name).slice(1)) addIfFree(other, ids.get(fold(name)))
   }
-  for (const name of people.filter(({ isOutsider }) => isOutsider).flatMap(namesOf).flatMap(spellingsOf)) addIfFree(name)
+  const outsidersAndGuests = people.filter(({ isOutsider, guest }) => isOutsider || guest)
+  for (const name of outsidersAndGuests.flatMap(namesOf).flatMap(spellingsOf)) addIfFree(name)
   return ids
 }
