@@ -6,7 +6,8 @@ import { note } from '../notes.js'
 import { personRow } from '../people.js'
 import { roost } from '../roost.js'
 import { step } from '../step.js'
-import { handleOf, howMany } from '../text/summary.js'
+import { howMany } from '../text/summary.js'
+import { nameWithHandle } from './people.js'
 
 /** @typedef {import('/client.js').OwnerlessGroup & { name: string }} Group */
 
@@ -15,7 +16,7 @@ import { handleOf, howMany } from '../text/summary.js'
  * @returns {HTMLElement & { reload(): Promise<void> }}
  */
 export function ownerlessGroups() {
-  const list = element('ul', { ariaLabel: t('Groups without an owner') })
+  const list = element('ul', { className: 'ownerless', ariaLabel: t('Groups without an owner') })
   const part = section(t('Groups without an owner'), () => reload().then(() => list))
   part.hidden = true
   let loads = 0
@@ -46,7 +47,7 @@ async function chooseOwner({ id, name }, onNamed) {
   /** @type {import('/client.js').User[] | undefined} */
   const people = await attempt(roost.team.possibleOwners(id), 'owner')
   if (!people) return onNamed()
-  const choices = people.sort(byName).map(person => [person.id, `${person.name} (${handleOf(person)})`])
+  const choices = people.sort(byName).map(person => [person.id, nameWithHandle(person)])
   const owner = select(t('Owner'), Object.fromEntries(choices), undefined)
   const rule = element('small', {},
     t('The owner must be an active member of the group, and no guest. In a private group you cannot name yourself.'))

@@ -18,6 +18,13 @@ import { removeFromTeam } from './removal.js'
 const ROWS_AT_ONCE = 50
 
 /**
+ * Tells namesakes apart. Somebody without a display name is not named twice.
+ * @param {import('/client.js').User} person
+ */
+export const nameWithHandle = person =>
+  person.name === person.username ? handleOf(person) : `${person.name} (${handleOf(person)})`
+
+/**
  * The team's accounts, each with a menu of what an admin can do. The search also finds the words of the marks.
  * @param {() => void} onChanged is called after each change of an account
  */
@@ -87,7 +94,7 @@ function drawRow({ children: [avatar, { children: [name, detail] }] }, person) {
 /** @param {Person} person who is changed in place @param {() => void} onChanged */
 function entriesFor(person, onChanged) {
   const { guest, disabled, removed, bot, mayReset } = person
-  const [name, isAdmin] = [`${person.name} (${handleOf(person)})`, person.role === 'admin']
+  const [name, isAdmin] = [nameWithHandle(person), person.role === 'admin']
   /** @param {Change} change */
   async function save(change) {
     const changed = await attempt(roost.team.updatePerson(person.id, change), 'team')
