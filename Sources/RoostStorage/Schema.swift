@@ -58,7 +58,7 @@ enum Schema {
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
-        migrator.registerMigration("1.5") { db in try db.execute(sql: owedTouches + teamRemovals) }
+        migrator.registerMigration("1.5") { db in try db.execute(sql: owedTouches + teamRemovals + deviceLinks) }
         return migrator
     }
 
@@ -265,6 +265,12 @@ enum Schema {
         CREATE TABLE team_removals (
             partition INTEGER NOT NULL, user BLOB NOT NULL, removal BLOB, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, user)) WITHOUT ROWID;
+        """
+
+    private static let deviceLinks: String = """
+        CREATE TABLE device_links (
+            partition INTEGER NOT NULL, id BLOB NOT NULL, link BLOB NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, id)) WITHOUT ROWID;
         """
 
     private static let scheduledMessages: String = """

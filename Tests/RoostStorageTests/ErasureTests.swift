@@ -12,7 +12,8 @@ import Testing
 @Suite struct ErasureTests {
     /// Tables that hold names, texts or secrets of an account. `fill` must mark each, and `Feature.erase` clear it.
     private static let personal = [
-        "accounts", "cursors", "devices", "names", "push_lines", "push_marks", "reports", "scheduled_messages",
+        "accounts", "cursors", "device_links", "devices", "names", "push_lines", "push_marks", "reports",
+        "scheduled_messages",
     ]
     /// Other tables with text or bytes. They hold ids, numbers, emoji, and what belongs to operators or to a group.
     private static let impersonal: Set = [
@@ -85,6 +86,7 @@ import Testing
             conversation: group, peer: nil, sender: ada, device: .server, id: message(99), type: "text",
             content: ByteBuffer(string: "\"mark\""), order: .none)
         try apply(ScheduleCommand(ScheduledMessage(later, dueAt: .max, in: .zero), replaces: false))
+        try linkDevice()
         let cursors = [(ada, phone), (ada, lost), (bob, device("desk"))].map {
             CursorAdvance(user: $0, device: $1, conversation: group, seq: 2)
         }
@@ -97,6 +99,16 @@ import Testing
             // Its cursor stays, as when the `DropCursorsCommand` is lost.
             ChangeAccountCommand(ada, .disabled(true)), RevokeTokensCommand(user: ada, .device(lost, keeping: nil)),
             ChangeAccountCommand(ada, .disabled(false)))
+    }
+
+    private mutating func linkDevice() throws {
+        let token = TokenStamp(id: .zero, generation: 0, expires: .max)
+        var link = DeviceLink(InviteID(.zero), for: try #require(state.account(ada)), by: token, on: nil, at: 0)
+        link.claim = DeviceLink.Claim(ticket: link.id, device: device("tablet"), deviceName: "mark", digits: 1)
+        link.approval = DeviceLink.Approval(token: token, device: nil, role: .user, isRenewable: true)
+        try apply(
+            DeviceLinkCommand(link.id, .create(link), at: 0), RegisterLinkedDeviceCommand(of: link, token: token, at: 0)
+        )
     }
 
     private func markedTables() throws -> [String] {

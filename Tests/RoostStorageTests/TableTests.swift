@@ -24,7 +24,7 @@ import Testing
             60: "voice_calls", 61: "messages_above_marks",
             70: "replaced_changes", 71: "thread_sightings", 72: "identity_links", 73: "incoming_hooks",
             74: "choice_times", 75: "frozen_totals", 76: "teams", 77: "group_erasures", 78: "scheduled_messages",
-            79: "owed_touches", 80: "team_removals",
+            79: "owed_touches", 80: "team_removals", 81: "device_links",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -82,6 +82,10 @@ import Testing
                 conversation: conversation(1), peer: nil, sender: user(1), device: .server, id: message(1),
                 type: "text", content: ByteBuffer(string: "1"), order: .none), dueAt: 5, in: .zero),
         OwedTouch(user: user(1), cause: .blocks, index: 7), TeamRemoval(of: user(1), by: user(2), keepsHooks: true),
+        DeviceLink(
+            InviteID(.zero),
+            for: AccountRecord(user: user(1), username: "u", passwordHash: "", role: .user, createdAt: 1),
+            by: TokenStamp(id: .zero, generation: 2, expires: 3), on: device("d"), at: 4),
     ]
 
     @Test func everyListedRowIsWrittenReadAndDeleted() throws {

@@ -6,13 +6,15 @@ internal import RoostModel
 struct RegisterCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "register", abstract: "Create an account.")
 
+    @Option(help: "The account's name.")
+    var username: String
     @OptionGroup var account: AccountOptions
     @OptionGroup var servers: ServerOptions
 
     func run() async throws {
-        let answer = try await account.ask("/register", servers)
+        let answer = try await account.ask("/register", as: username, servers)
         let values = try? JSONDecoder().decode(JSONValue.self, from: Data(answer))
-        account.show(answer, "registered \(account.username), user id \(values?["user_id"]?.stringValue ?? "?")")
+        account.show(answer, "registered \(username), user id \(values?["user_id"]?.stringValue ?? "?")")
     }
 }
 
@@ -20,31 +22,52 @@ struct LoginCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "login", abstract: "Log in and keep the token for `roost ws` and `roost call`.")
 
+    @Option(help: "The account's name. Give either this or --link.")
+    var username: String?
     @OptionGroup var account: AccountOptions
     @Option(help: "A code of your second factor, or a recovery code. If you need one, you are asked for it.")
     var code: String?
+    @Option(
+        help: ArgumentHelp("Log in without a password, by the code that a signed-in device shows.", valueName: "code"))
+    var link: String?
+    @Option(help: "With --link: the only device id with which the token connects (default: cli, as for `roost ws`).")
+    var deviceID: String?
     @OptionGroup var servers: ServerOptions
 
     func run() async throws {
-        let fields = try account.fields()
-        let answer = try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
-            try await TerminalLogin(client: $0, fields: fields).run(code: code)
-        }
+        let (username, answer) =
+            if let link { try await logIn(withLinkCode: link) } else { try await logInWithPassword() }
         guard let token = try? JSONDecoder().decode(AccessToken.self, from: Data(answer)) else {
             throw Failure("the server's answer can't be read")
         }
         try TokenStore.standard().save(
             TokenStore.Entry(
-                username: account.username, userID: token.userID.description, token: token.token,
+                username: username, userID: token.userID.description, token: token.token,
                 expires: Date().timeIntervalSince1970 + token.expiresIn, servers: try servers.urls(others: true)))
-        account.show(answer, "logged in as \(account.username), user id \(token.userID)")
+        account.show(answer, "logged in as \(username), user id \(token.userID)")
+    }
+
+    private func logInWithPassword() async throws -> (username: String, answer: [UInt8]) {
+        guard let username else { throw Failure("give --username, or --link with a signed-in device's code", .usage) }
+        try require(deviceID == nil, "--device-id needs --link")
+        let fields = try account.fields(of: username)
+        let answer = try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
+            try await TerminalLogin(client: $0, fields: fields).run(code: code)
+        }
+        return (username, answer)
+    }
+
+    private func logIn(withLinkCode linkCode: String) async throws -> (username: String, answer: [UInt8]) {
+        try require(
+            [username, account.password, account.role, code].allSatisfy { $0 == nil },
+            "--link takes no --username, --password or --code: the other device vouches for you")
+        return try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
+            try await TerminalDeviceLink(client: $0, code: linkCode, deviceID: deviceID ?? "cli").run()
+        }
     }
 }
 
 struct AccountOptions: ParsableArguments {
-    @Option(help: "The account's name.")
-    var username: String
-
     @Option(help: "The password. If you leave it out, you are asked for it.")
     var password: String?
 
@@ -55,11 +78,11 @@ struct AccountOptions: ParsableArguments {
     var json = false
 
     /// Returns the body of a successful response.
-    func ask(_ target: String, _ servers: ServerOptions) async throws -> [UInt8] {
-        try await servers.call("POST", target, token: nil, body: Array(JSONEncoder().encode(fields())))
+    func ask(_ target: String, as username: String, _ servers: ServerOptions) async throws -> [UInt8] {
+        try await servers.call("POST", target, token: nil, body: Array(JSONEncoder().encode(fields(of: username))))
     }
 
-    func fields() throws -> [String: String] {
+    func fields(of username: String) throws -> [String: String] {
         var body = ["username": username, "password": try Self.password(given: password)]
         if let role { body["role"] = role }
         return body

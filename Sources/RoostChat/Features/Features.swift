@@ -43,6 +43,7 @@ package enum Features {
         RevisionsFeature.self, SignOnFeature.self, QuietFeature.self, IncomingHooksFeature.self, ButtonsFeature.self,
         AgentsFeature.self, AboveMarkFeature.self, TeamsFeature.self, SecurityFeature.self, DeletionFeature.self,
         NotificationsFeature.self, ScheduledFeature.self, NewsFeature.self, RemovalFeature.self,
+        DeviceLinksFeature.self,
     ]
 
     package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }

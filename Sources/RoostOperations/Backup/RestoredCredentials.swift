@@ -2,9 +2,9 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostStorage
 
-/// A restore cannot know what was revoked after the backup. It ends agents' tokens, reset links and all links that
-/// create an account, as it ends logins. It names what else works again, such as API keys and incoming webhooks,
-/// because programs would fail if those ended.
+/// A restore cannot know what was revoked after the backup. It ends agents' tokens, reset links, device links and all
+/// links that create an account, as it ends logins. It names what else works again, such as API keys and incoming
+/// webhooks, because programs would fail if those ended.
 struct RestoredCredentials {
     private static let undone: [String] = [
         "all else is as it was at the backup. Repeat what was done since:",
@@ -29,6 +29,7 @@ struct RestoredCredentials {
                 Command(ChangeInvitesCommand(of: nil, by: ChangeMembersCommand.theOperator, .revoke(link.id))))
             if !link.isUsedUp, time < link.expiresAt ?? .max { endedLinks += 1 }
         }
+        revocations += replay.state.deviceLinks.map { Command(DeviceLinkCommand($0.id, .end, at: time)) }
         try replay.apply(revocations)
         for key in replay.state.apiKeys where time < key.expiresAt ?? .max {
             keys.append("  key \(key.id) \(ImportReport.quoted(key.name))")

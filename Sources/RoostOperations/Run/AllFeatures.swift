@@ -13,7 +13,7 @@ extension ServerFeature {
     static let all: [ServerFeature] = [
         .keys, .profiles, .accounts, .devices, .presence, .conversations, .adminConversations, .messages,
         .adminMessages, .reactions, .search, .reports, .access, .qrCodes, .webhooks, .files, .push, .threads, .polls,
-        .previews, .voiceCalls, .links, .incomingHooks, .agents, .emoji, .teams, .scheduled,
+        .previews, .voiceCalls, .links, .incomingHooks, .agents, .emoji, .teams, .scheduled, .deviceLinks,
     ]
 
     /// Makes the parts of all features, and the further ones given. None is started yet.

@@ -20,11 +20,7 @@ struct PasswordRoutes: FeaturePart {
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
         guard caller.isRenewable else { throw Problem.forbidden("sign in at your identity provider again") }
         let account: AccountRecord = try await services.gate.confirm(caller)
-        // Otherwise whoever had signed in before passwords were turned off would stay in for ever.
-        guard node.configuration.auth.allowsPasswords || account.passwordHash.isEmpty else {
-            throw Problem.forbidden("this server no longer takes passwords: sign in another way")
-        }
-        if caller.credential == .own, try await node.lacksFactor(account) { throw Problem.factorRequired }
+        try await node.requireRenewal(of: account, for: caller)
         let issued = try await services.tokens.issue(to: account, role: caller.role, device: caller.device)
         return .json { $0.token(issued, of: caller.user) }
     }
@@ -63,6 +59,17 @@ struct PasswordRoutes: FeaturePart {
         try await node.changeAccount(of: caller.user, .deleted(cleanup))
         services.audit.record(.accountDeleted, of: account, from: request.address)
         return .object { $0.field("status", "deleted") }
+    }
+}
+
+extension NodeService {
+    /// - Throws: 403 if the way in which the caller has signed in no longer earns a new token.
+    func requireRenewal(of account: AccountRecord, for caller: Caller) async throws {
+        // Otherwise whoever had signed in before passwords were turned off would stay in for ever.
+        guard configuration.auth.allowsPasswords || account.passwordHash.isEmpty else {
+            throw Problem.forbidden("this server no longer takes passwords: sign in another way")
+        }
+        if caller.credential == .own, try await lacksFactor(account) { throw Problem.factorRequired }
     }
 }
 

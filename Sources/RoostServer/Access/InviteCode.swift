@@ -51,13 +51,24 @@ extension Services {
         code text: some StringProtocol, by user: UserID?, from address: ClientAddress,
         _ use: (InviteCode) async throws -> Answer
     ) async throws -> Answer {
-        let guesser = Guesser(user: .everybody, address: address, token: user?.uuid)
-        let wait = try limits.admitGuess(of: guesser, at: "invite codes")
-        if let wait { try await Task.sleep(for: .nanoseconds(wait)) }
-        do {
+        try await guessing("invite codes", by: user, from: address, wrongIf: Problem(.unknownInvite)) {
             guard let code = InviteCode(text) else { throw Problem(.unknownInvite) }
             return try await use(code)
-        } catch let problem as Problem where problem == Problem(.unknownInvite) && wait == nil {
+        }
+    }
+
+    /// Runs `guess` under the limits on guessing passwords. It counts as a wrong guess if it throws `wrong`.
+    /// - Parameter secrets: what a refusal calls the things that are guessed.
+    package func guessing<Answer>(
+        _ secrets: String, by user: UserID?, from address: ClientAddress, wrongIf wrong: Problem,
+        _ guess: () async throws -> Answer
+    ) async throws -> Answer {
+        let guesser = Guesser(user: .everybody, address: address, token: user?.uuid)
+        let wait = try limits.admitGuess(of: guesser, at: secrets)
+        if let wait { try await Task.sleep(for: .nanoseconds(wait)) }
+        do {
+            return try await guess()
+        } catch let problem as Problem where problem == wrong && wait == nil {
             limits.loginFailed(of: guesser)
             throw problem
         }

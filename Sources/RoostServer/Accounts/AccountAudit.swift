@@ -19,6 +19,10 @@ package struct AccountAudit: Sendable {
         case factorEnabled = "totp_enabled"
         case factorDisabled = "totp_disabled"
         case recoveryCodeUsed = "recovery_code_used"
+        case linkFailed = "link_failed"
+        case linkApproved = "link_approved"
+        case linkRefused = "link_refused"
+        case deviceLinked = "device_linked"
         case accountDeleted = "account_deleted"
         case groupDeleted = "group_deleted"
     }
@@ -36,7 +40,8 @@ package struct AccountAudit: Sendable {
         var details: Logger.Metadata = ["event": "\(event.rawValue)", "from": "\(address.text)"]
         details["user"] = account.map { "\($0.user)" }
         details["what"] = what.map { "\($0)" }
-        write(details, in: [.loginFailed, .passwordFailed, .codeFailed].contains(event) ? .failures : .accounts)
+        let isFailure = [.loginFailed, .passwordFailed, .codeFailed, .linkFailed].contains(event)
+        write(details, in: isFailure ? .failures : .accounts)
     }
 
     /// Runs a request to the team's routes, and records it unless it only reads.

@@ -10,7 +10,7 @@ package struct OneTimeCode: Sendable {
     /// No code is nearly as long, so the rest of a longer text need not be read.
     private static let maxLength: Int = 64
 
-    private let text: String
+    package let text: String
 
     /// It takes the digits of any script, and ignores case, spaces and hyphens.
     package init(_ typed: String) {

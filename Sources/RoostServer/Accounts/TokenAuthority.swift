@@ -23,6 +23,7 @@ package final class TokenAuthority: Sendable {
 
     package struct Issued: Sendable {
         package var token: String
+        package var stamp: TokenStamp
         package var expiresIn: Int
         package var mustEnrol: Bool = false
     }
@@ -50,25 +51,28 @@ package final class TokenAuthority: Sendable {
     ///   - account: read from the leader, so that its generation is current.
     ///   - device: restricts the token to one device.
     ///   - isRenewable: false if an identity provider must vouch for the user again when the token expires.
+    ///   - expires: when the token expires, in UNIX seconds. It takes the place of a lifetime.
     package func issue(
         to account: AccountRecord, role: AccountRole, device: DeviceID? = nil, isRenewable: Bool = true,
-        lifetimeSeconds: Int? = nil, mustEnrol: Bool = false
+        lifetimeSeconds: Int? = nil, expires: Int64? = nil, mustEnrol: Bool = false
     ) async throws -> Issued {
-        let lifetimeSeconds: Int = lifetimeSeconds ?? self.lifetimeSeconds
         await sync(always: true)
         if signingKeyID == nil { _ = await refresh() }
         guard let kid = signingKeyID, let authenticator = authenticator(kid) else {
             throw Problem.unavailable("the cluster has no signing key yet")
         }
         let now = Int(node.wall() / 1_000_000)
+        let lifetimeSeconds = expires.map { Int($0) - now } ?? lifetimeSeconds ?? self.lifetimeSeconds
+        let id = await node.makeUUID()
         let claims = TokenClaims(
             iss: Self.issuer, aud: audience, sub: account.user.description, iat: now, exp: now + lifetimeSeconds,
-            jti: await node.makeUUID().description, gen: account.revocations.generation, role: role.name,
+            jti: id.description, gen: account.revocations.generation, role: role.name,
             device: device?.text, isRenewable: isRenewable, mustEnrol: mustEnrol)
         let token: String = ServiceKey.jwt(header: TokenHeader.text(kid: kid), claims: claims.text) { signed in
             signed.withUnsafeBytes { Data(authenticator.code(for: $0)) }
         }
-        return Issued(token: token, expiresIn: lifetimeSeconds, mustEnrol: mustEnrol)
+        let stamp = TokenStamp(id: id, generation: claims.gen, expires: Int64(claims.exp))
+        return Issued(token: token, stamp: stamp, expiresIn: lifetimeSeconds, mustEnrol: mustEnrol)
     }
 
     /// Whether a token names this issuer. That proves nothing, but says who has to verify it.

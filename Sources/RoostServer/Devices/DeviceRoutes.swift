@@ -1,4 +1,4 @@
-internal import RoostChat
+package import RoostChat
 package import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -15,7 +15,7 @@ struct DeviceRoutes: FeaturePart {
         table.get("/api/devices", .userOrGuest) { try await list($0.caller()) }
         // This drops its cursors in every partition.
         table.delete("/api/devices/:id", .userOrGuest) {
-            try await remove($0.device("id"), $0.caller(calls: node.callsOfAll))
+            try await remove($0.device("id"), $0.caller(calls: node.callsOfAll), withLinked: $0.flag("linked"))
         }
         table.post("/api/logout", .enrolling) { try await logout($0, $0.caller()) }
     }
@@ -23,6 +23,10 @@ struct DeviceRoutes: FeaturePart {
     private func list(_ caller: Caller) async throws -> Response {
         guard let devices = try await node.ask(DevicesRead(of: caller.user)) else { throw Problem(.unknownUser) }
         let rows = await node.whereabouts(of: devices, caller.user)
+        // No device can have been linked before all nodes are upgraded.
+        let origins =
+            await node.isAwaitingUpgrade(to: DeviceLink.since)
+            ? [] : try await node.ask(DeviceOriginsRead(of: caller.user))
         return .json {
             $0.objects(rows) { json, row in
                 json.field("device_id", row.record.device.text)
@@ -30,14 +34,25 @@ struct DeviceRoutes: FeaturePart {
                 json.field("status", row.node == nil ? "offline" : "online")
                 json.field("node_id", row.node?.name)
                 json.field("last_online", Timestamps.rfc3339(row.last))
+                guard let origin = origins.first(where: { $0.device == row.record.device })?.origin else {
+                    return json.field("came_by", "sign_in")
+                }
+                json.field("came_by", "link")
+                json.field("device_name", origin.name)
+                json.field("linked_by", origin.linkedBy?.text)
             }
         }
     }
 
-    private func remove(_ device: DeviceID, _ caller: Caller) async throws -> Response {
+    private func remove(_ device: DeviceID, _ caller: Caller, withLinked: Bool) async throws -> Response {
         // A device that removes itself loses its token too.
         let kept = caller.device == device ? nil : caller.token.id
-        try await revoke(.device(device, keeping: kept), caller.user)
+        if withLinked {
+            try await node.apply(RemoveWithLinkedDevicesCommand(of: caller.user, device, keeping: kept))
+            services.gate.forget(caller.user)
+        } else {
+            try await revoke(.device(device, keeping: kept), caller.user)
+        }
         return .object { $0.field("status", "removed") }
     }
 
@@ -68,6 +83,14 @@ extension NodeService {
             rows.append((record, node, last ?? record.seenAt))
         }
         return rows
+    }
+
+    /// Returns the command that evicts one of a user's devices, or nil if `devices` is empty.
+    package func eviction(among devices: [DeviceRecord], of user: UserID) async -> Command? {
+        let away = await whereabouts(of: devices, user).filter { $0.node == nil }
+        return Command.evicting(oneOf: devices, keeping: nil) { record in
+            away.first { $0.record.device == record.device }.map { max($0.last, record.seenAt) }
+        }
     }
 }
 

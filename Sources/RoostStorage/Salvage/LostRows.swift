@@ -20,6 +20,7 @@ struct LostRows {
     private static let meanings: [String: String] = [
         "api_keys": "all API keys",
         "descriptions": "the description",
+        "device_links": "a code for linking a device",
         "feeds": "the position of a webhook, which may have missed events",
         "group_erasures": "the note that a deleted group's messages were still being erased",
         "newcomers": "the groups that a new user had yet to join",

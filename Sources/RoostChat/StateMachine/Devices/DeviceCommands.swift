@@ -24,6 +24,12 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
         if let refusal = earlyAnswer(in: state, at: stamp) { return refusal }
         if let position = state.place(of: device, of: user) {
             state.see(position, of: user, token, at: stamp, into: &output)
+            // A link has registered the device before its first session could choose a start time.
+            state.changeDevices(of: user, into: &output) { record in
+                guard record.device == device, record.origin?.awaitsStart == true else { return }
+                record.startAt = startAt
+                record.origin?.awaitsStart = false
+            }
             return .done
         }
         var record = DeviceRecord(user: user, device: device, startAt: startAt, createdAt: stamp)

@@ -104,7 +104,7 @@ package struct SessionRead: Sendable, Equatable, DeclaredRead {
         if let token, !account.revocations.permits(token, on: device) { return .refuse(.tokenRevoked) }
         // A new or long unseen device must be recorded first, so that it does not expire while it has a session.
         guard let record = state.devices(of: user).first(where: { $0.device == device }),
-            record.seenAt >= replica.time - state.limits.sightingInterval,
+            record.seenAt >= replica.time - state.limits.sightingInterval, record.origin?.awaitsStart != true,
             token.map({ record.tokens.contains($0.id) }) ?? true
         else { return .answer(nil) }
         return .answer(SessionGrant(generation: generation, role: account.role, startAt: record.startAt))

@@ -13,6 +13,8 @@ package struct DeviceRecord: Sendable, Equatable, WireValue {
     package var tokens: DeviceTokens
     /// Not on the wire either.
     package var push: PushSubscription?
+    /// It is set for a device that came by a link. Only `DeviceOriginsRead` puts it on the wire.
+    package var origin: DeviceOrigin?
     /// `seenAt` is `createdAt` where it is not given.
     package init(
         user: UserID, device: DeviceID, startAt: Int64, createdAt: Int64, seenAt: Int64? = nil,
@@ -26,7 +28,9 @@ package struct DeviceRecord: Sendable, Equatable, WireValue {
         self.tokens = tokens
     }
 
-    var heapBytes: Int { 320 + tokens.recent.count * 96 + (push?.encoded.readableBytes ?? 0) }
+    var heapBytes: Int {
+        320 + tokens.recent.count * 96 + (push?.encoded.readableBytes ?? 0) + (origin?.name.utf8.count ?? 0)
+    }
 
     /// Ends what must not go on without a valid token.
     mutating func signOut() { push = nil }
@@ -53,16 +57,37 @@ extension DeviceRecord: PartitionRow {
     package var keyCells: [Cell] { [.id(user), .text(device.text)] }
     package var valueCells: [Cell] {
         [
-            .integer(startAt), .integer(createdAt), .integer(seenAt), .blob(tokens.isEmpty ? nil : tokens.encoded),
+            .integer(startAt), .integer(createdAt), .integer(seenAt),
+            .blob(tokens.isEmpty && origin == nil ? nil : TokensColumn(tokens: tokens, origin: origin).encoded),
             .blob(push?.encoded),
         ]
     }
 
     package init(columns row: some StoredColumns) throws {
+        let column: TokensColumn? = try row.decodedIfPresent(6)
         try self.init(
             user: UserID(row.uuid(1)), device: DeviceID(validated: row.text(2)), startAt: row.integer(3),
-            createdAt: row.integer(4), seenAt: row.integer(5), tokens: row.decodedIfPresent(6) ?? DeviceTokens())
+            createdAt: row.integer(4), seenAt: row.integer(5), tokens: column?.tokens ?? DeviceTokens())
+        origin = column?.origin
         push = try row.decodedIfPresent(7)
+    }
+}
+
+/// A device's origin is stored behind its tokens, because a further column would change the checksum of every row.
+private struct TokensColumn: BinaryCodable {
+    var tokens: DeviceTokens
+    var origin: DeviceOrigin?
+
+    func encode(into buffer: inout ByteBuffer) {
+        tokens.encode(into: &buffer)
+        origin?.encode(into: &buffer)
+    }
+}
+
+extension TokensColumn {
+    init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) {
+        tokens = try DeviceTokens(reading: &buffer)
+        if buffer.readableBytes > 0 { origin = try DeviceOrigin(decoding: &buffer) }
     }
 }
 

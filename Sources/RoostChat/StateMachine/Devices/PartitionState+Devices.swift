@@ -10,7 +10,7 @@ extension DroppedDevices {
 }
 
 /// A user's devices. A device keeps its backlog until it has been away for `deviceExpiry`, and may be removed after
-/// that. It is evicted earlier only by `Entrance.makeRoom`.
+/// that. It is evicted earlier only by `Command.evicting`.
 extension PartitionState {
     mutating func see(
         _ position: Int, of user: UserID, _ token: TokenStamp? = nil, at stamp: Int64, into output: inout ApplyOutput
@@ -38,6 +38,9 @@ extension PartitionState {
         let record = self[user: user].devices.remove(at: position)
         output.changes.append(.delete(record))
         output.forgotten.append(DeviceSighting(user: user, device: record.device, seenAt: record.seenAt))
+        changeDevices(of: user, into: &output) { other in
+            if other.origin?.linkedBy == record.device { other.origin?.linkedBy = record.origin?.linkedBy }
+        }
     }
 
     /// Loads nothing. The writer finds the rows, and until it has, they are left out of whatever is loaded.

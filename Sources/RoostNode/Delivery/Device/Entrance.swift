@@ -89,17 +89,12 @@ final class Entrance: NodePart {
     private func makeRoom(for request: SessionRequest, at node: isolated Node) async -> Bool {
         let user = request.user
         guard case .success(let devices?) = await node.read(DevicesRead(of: user)) else { return false }
-        func seenAt(_ record: DeviceRecord) -> Int64 {
-            max(record.seenAt, gossip.presence.lastOnline(user: user, device: record.device) ?? 0)
+        let eviction = Command.evicting(oneOf: devices, keeping: request.token?.id) { record in
+            guard !gossip.isOnline(user, record.device) else { return nil }
+            return max(record.seenAt, gossip.presence.lastOnline(user: user, device: record.device) ?? 0)
         }
-        let away = devices.filter { !gossip.isOnline(user, $0.device) }
-        if let oldest = away.min(by: { seenAt($0) < seenAt($1) }) {
-            let sighting = DeviceSighting(user: user, device: oldest.device, seenAt: oldest.seenAt)
-            return await node.propose(Command(ForgetDevicesCommand([sighting]))) == .done
-        }
-        guard let oldest = devices.min(by: { $0.seenAt < $1.seenAt }) else { return false }
-        let revocation = RevokeTokensCommand(user: user, .device(oldest.device, keeping: request.token?.id))
-        return await node.propose(Command(revocation)) == .done
+        guard let eviction else { return false }
+        return await node.propose(eviction) == .done
     }
 
     /// Waits for the `wake` that `arrange` sees to. Returns a refusal if one has become due meanwhile.

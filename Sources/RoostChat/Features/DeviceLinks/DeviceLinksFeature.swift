@@ -1,0 +1,16 @@
+internal import RoostModel
+
+/// A signed-in device lets another one in. See docs/internals/decisions/0077-linking-a-device.md.
+enum DeviceLinksFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [
+        DeviceLinkCommand.self, RegisterLinkedDeviceCommand.self, RemoveWithLinkedDevicesCommand.self,
+    ]
+    static let reads: [any DeclaredRead.Type] = [DeviceLinkRead.self, DeviceOriginsRead.self]
+    static let rows: [any TableRow.Type] = [DeviceLink.self]
+
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
+        for link in state.deviceLinks where link.user == user {
+            state.resident[DeviceLink.self].delete(link, into: &output)
+        }
+    }
+}

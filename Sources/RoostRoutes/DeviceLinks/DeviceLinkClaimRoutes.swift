@@ -1,0 +1,111 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import RoostServer
+
+/// `/link`: the new device exchanges a code for a ticket, and the ticket for a token once it is approved. A ticket is made
+/// like an invite's code, with the link's id in place of a conversation's.
+struct DeviceLinkClaimRoutes: FeaturePart {
+    /// The most characters of a device's name that are kept.
+    private static let maxNameLength: Int = 64
+    /// Other devices may take the room that was made for this one, so it is made this often at most.
+    private static let maxEvictions: Int = 3
+    private static let tooManyDevices = Problem.limitExceeded(
+        "the account has too many devices (limits.max_devices_per_user): remove one")
+
+    let services: Services
+
+    func add(to table: RouteTable) {
+        table.post("/api/link", .anybody) { try await claim($0) }
+        table.post("/api/link/token", .anybody) { try await collect($0) }
+    }
+
+    private func claim(_ request: Request) async throws -> Response {
+        let body = try request.json()
+        try body.refuseFields(except: ["code", "device_id", "device_name"])
+        let typed: String = try body.required("code")
+        guard let device = try body.device() else { throw Problem.missing("device_id") }
+        let name = try deviceName(in: body)
+        let (link, account) = try await unclaimedLink(typed: typed, from: request.address)
+        let ticket = InviteCode(to: ConversationID(link.id.uuid))
+        let claim = DeviceLink.Claim(ticket: ticket.id, device: device, deviceName: name, digits: .random(in: 0..<100))
+        try await node.advance(link, by: .claim(claim))
+        return .secret {
+            $0.field("ticket", ticket.text)
+            $0.field("digits", claim.shownDigits)
+            $0.field("username", account.username)
+        }
+    }
+
+    private func deviceName(in body: JSONBody) throws -> String {
+        guard let whole = DisplayName.cleaned(try body.required("device_name")),
+            let name = DisplayName.cleaned(String(whole.prefix(Self.maxNameLength)))
+        else { throw Problem.invalid("device_name must be a text with at least one visible character") }
+        return name
+    }
+
+    /// Looks a code up under the limits of a login.
+    private func unclaimedLink(typed: String, from address: ClientAddress) async throws -> (DeviceLink, AccountRecord) {
+        try services.limits.admitLogin(from: address)
+        return try await services.guessing("link codes", by: nil, from: address, wrongIf: .unknownDeviceLink) {
+            guard let code = DeviceLinkCode(typed: typed), let (link, account) = try await backedLink(code.id),
+                link.claim == nil
+            else {
+                services.audit.record(.linkFailed, of: nil, from: address)
+                throw Problem.unknownDeviceLink
+            }
+            return (link, account)
+        }
+    }
+
+    private func collect(_ request: Request) async throws -> Response {
+        let body = try request.json()
+        try body.refuseFields(except: ["ticket"])
+        let text: String = try body.required("ticket")
+        guard let ticket = InviteCode(text), let id = ticket.conversation?.uuid,
+            let (link, account) = try await backedLink(InviteID(id)), let claim = link.claim, claim.ticket == ticket.id
+        else { throw Problem.unknownDeviceLink }
+        guard let approval = link.approval else {
+            var response = Response.object { $0.field("state", "claimed") }
+            response.status = .accepted
+            return response
+        }
+        let issued = try await services.tokens.issue(
+            to: account, role: approval.role, device: claim.device, isRenewable: approval.isRenewable,
+            expires: approval.isRenewable ? nil : approval.token.expires)
+        // The ticket is used up last, so that the device can try again if it cannot be registered now.
+        try await registerDevice(of: link, token: issued.stamp)
+        try await node.advance(link, by: .collect(ticket: ticket.id))
+        services.audit.record(.deviceLinked, of: account, from: request.address, what: "link=\(link.id)")
+        return .secret { $0.fields(of: issued, for: account.user) }
+    }
+
+    /// Returns nil for a link that is unknown, has expired, or has ended with its user's tokens.
+    private func backedLink(_ id: InviteID) async throws -> (DeviceLink, AccountRecord)? {
+        guard let link = try await node.liveDeviceLink(id), let account = try await node.ask(AccountRead(link.user)),
+            link.isBacked(by: account, at: node.wall())
+        else { return nil }
+        return (link, account)
+    }
+
+    /// At the limit of devices, this makes room as a new session does, but spares the approving device.
+    private func registerDevice(of link: DeviceLink, token: TokenStamp) async throws {
+        let registration = RegisterLinkedDeviceCommand(of: link, token: token, at: node.wall())
+        for evictions in 0...Self.maxEvictions {
+            do {
+                try await node.apply(
+                    registration, explaining: [.tokenRevoked: .unknownDeviceLink, .limitExceeded: Self.tooManyDevices])
+                return
+            } catch  where error == Self.tooManyDevices && evictions < Self.maxEvictions {
+                let others = try await node.ask(DevicesRead(of: link.user))?.filter {
+                    $0.device != link.approval?.device
+                }
+                guard let eviction = await node.eviction(among: others ?? [], of: link.user) else { throw error }
+                try await node.apply(eviction)
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostServer
+
+extension NodeService {
+    /// Returns nil for a link that is unknown or has expired.
+    func liveDeviceLink(_ id: InviteID) async throws -> DeviceLink? {
+        guard let link = try await ask(DeviceLinkRead(id)), link.isLive(at: wall()) else { return nil }
+        return link
+    }
+
+    /// - Throws: 404 if the link has ended, or another request has taken this step.
+    func advance(_ link: DeviceLink, by step: DeviceLinkCommand.Step) async throws {
+        try await apply(DeviceLinkCommand(link.id, step, at: wall()), explaining: [.unknownInvite: .unknownDeviceLink])
+    }
+}
+
+extension DeviceLink.Claim {
+    var shownDigits: String { "\(digits / 10)\(digits % 10)" }
+}
+
+extension Problem {
+    static let unknownDeviceLink = Problem(
+        .notFound, "unknown_link", "the code is wrong, used, refused or expired: make a new one on the signed-in device"
+    )
+}
