@@ -175,6 +175,11 @@ export class Roost implements Live<RoostState> {
    */
   finishLogin(login: { ticket: string, url: string } & InviteOptions): Promise<Me>
   /**
+   * Begins to sign in without a password, with the code that another device has from `createLinkCode`. Case, spaces and
+   * the hyphen do not matter. That device shows `deviceName`. Rejects with `unknown_link` or `rate_limited`.
+   */
+  claimLinkCode(code: string, deviceName: string): Promise<LinkClaim>
+  /**
    * Ends the token, and removes what is stored on this device. `everywhere`: ends all of the user's tokens. Rejects
    * with `storage` if the store can not be emptied now: the user is signed out anyway, and it is tried again.
    */
@@ -342,8 +347,13 @@ export class Roost implements Live<RoostState> {
    * their `meta`, unless that is something else than null or an object. Call it at each start, after `connect`.
    */
   nameDevice(name: string): Promise<void>
-  /** Signs a device out; to connect again it needs a new login. */
-  removeDevice(deviceId: string): Promise<void>
+  /**
+   * Signs a device out; to connect again it needs a new login. With `linked`, so do the devices that it has linked, and
+   * those that they have linked.
+   */
+  removeDevice(deviceId: string, options?: { linked?: boolean }): Promise<void>
+  /** Makes a code with which a new device can sign in. Rejects with `forbidden` if this token cannot link one. */
+  createLinkCode(): Promise<LinkCode>
   /**
    * Ends the account for good. The password is checked if it is given. Messages are kept by default. An account with a
    * second factor needs its `code`.
@@ -1446,13 +1456,49 @@ export type PushAddress =
 
 export interface Device {
   readonly id: string
-  /** What it has called itself with `nameDevice`. */
+  /** What it has called itself with `nameDevice`, or else with `claimLinkCode`. */
   readonly name: string | null
+  readonly cameBy: 'signIn' | 'link'
+  /** The id of the device that has approved its link, if that is known. */
+  readonly linkedBy: string | null
   /** The one that asks. */
   readonly current: boolean
   readonly online: boolean
   readonly createdAt: number
   readonly lastSeen: number | null
+}
+
+/** A link, at the device that is signed in. Once the code has ended, waiting and approving reject with `unknown_link`. */
+export interface LinkCode {
+  /** Such as `7KQ2M-XW9RD`. It works once. */
+  readonly code: string
+  /** Opens the built-in chat with the code. Show it with `qrCode`. */
+  readonly link: string
+  readonly expiresAt: number
+  /** Resolves when a device has presented the code. Show both values: the name is whatever that device has sent. */
+  waitForClaim(options?: { signal?: AbortSignal }): Promise<{ deviceName: string; digits: string }>
+  /**
+   * Lets the device in. Call it only when the user has seen the same digits on both. An account with a second factor
+   * needs its `code`, or this rejects with `code_required`, `wrong_code` or `rate_limited`, and can be called again.
+   */
+  approve(options?: { code?: string }): Promise<void>
+  /** Ends the code, and refuses the device that has presented it. */
+  cancel(): Promise<void>
+}
+
+/** A link, at the new device. Show `username` and `digits` while `finish` waits. */
+export interface LinkClaim {
+  /** The account that this device is about to enter. */
+  readonly username: string
+  readonly digits: string
+  /** The username of another account that is signed in here now, or null. */
+  replaces(): Promise<string | null>
+  /**
+   * Waits for the approval and signs in, as `login` does. Rejects with `unknown_link` if the link is refused or ends.
+   * While another account is signed in, it rejects with `signed_in`: ask the user, and call it again with `replace`.
+   * That account is signed out only once the link is approved.
+   */
+  finish(options?: { replace?: boolean; signal?: AbortSignal }): Promise<Me>
 }
 
 // ----------------------------------------------------------------------------------------------------------- calls

@@ -109,6 +109,13 @@ export class Account {
     await this.buffer.flush()
   }
 
+  /** Who is signed in on this device, in any tab, with a token that no node has refused. */
+  async storedLogin() {
+    const keys = ['token', 'refused', 'user']
+    const [token, refused, user] = await Promise.all(keys.map(key => this.buffer.get('account', key)))
+    return token && token !== refused && user ? { token, username: user.username } : null
+  }
+
   async hasExpired() {
     const [token, offset] = await Promise.all(['token', 'clock'].map(key => this.buffer.get('account', key)))
     return Boolean(token) && claims(token).exp <= (Date.now() + (offset ?? 0)) / 1_000 + CLOCK_ERROR

@@ -115,6 +115,11 @@ export class Core {
     return Math.round(this.state.now * 1_000)
   }
 
+  /** How often the client was closed. A wait that began before the last time has to end. */
+  get closes() {
+    return this.#closes
+  }
+
   get storageError() {
     return this.buffer.error ?? (this.tabs.isLeader ? null : this.#leadersStorageError ?? null)
   }

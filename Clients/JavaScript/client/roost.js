@@ -10,6 +10,7 @@ import { deletedGroup, RoostError, unsupported } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
 import { describeInvite, directory, invitePath, previewGroup, qrCode, reportRefusedInvite } from './invites.js'
+import { claimLinkCode, createLinkCode } from './linking.js'
 import { Live } from './live.js'
 import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
@@ -124,6 +125,9 @@ export class Roost extends Live {
     const options = { isRepeatable: false, token: null }
     return (await this.#core.http.post('/password-reset', { code, password }, options)).username
   }
+
+  /** @param {string} code @param {string} deviceName */
+  claimLinkCode(code, deviceName) { return claimLinkCode(this.#core, code, deviceName) }
 
   hasExpired() { return this.#core.account.hasExpired() }
 
@@ -354,9 +358,11 @@ export class Roost extends Live {
   nameDevice(name) { return nameDevice(this.#core, name) }
 
   /** @param {string} deviceId */
-  async removeDevice(deviceId) {
-    await this.#core.http.delete(`/devices/${deviceId}`)
+  async removeDevice(deviceId, { linked = false } = {}) {
+    await this.#core.http.delete(`/devices/${deviceId}${linked ? '?linked=true' : ''}`)
   }
+
+  createLinkCode() { return createLinkCode(this.#core) }
 
   /** @param {string} [password] @param {{ messages?: 'keep' | 'remove', code?: string }} options */
   deleteAccount(password, { messages = 'keep', code } = {}) {

@@ -32,7 +32,9 @@ export async function devices({ account, http }) {
   const [all, { meta }] = await Promise.all([http.get('/devices'), http.get('/me')])
   return all.map((/** @type {any} */ device) => ({
     id: device.device_id,
-    name: nameIn(meta, device.device_id),
+    name: nameIn(meta, device.device_id) ?? device.device_name ?? null,
+    cameBy: device.came_by === 'link' ? 'link' : 'signIn',
+    linkedBy: device.linked_by ?? null,
     current: device.device_id === current,
     online: device.status === 'online',
     createdAt: Date.parse(device.created_at),

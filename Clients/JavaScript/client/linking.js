@@ -1,0 +1,104 @@
+import { isTemporary, RoostError } from './errors.js'
+import { milliseconds } from './message-view.js'
+
+/** @typedef {import('./core.js').Core} Core */
+
+/** The milliseconds between two requests that ask whether the other device has acted. */
+const POLL_INTERVAL = 1_000
+/** Polling gives up when it has failed for this many milliseconds, which is as long as a code lasts. */
+const MAX_OUTAGE = 120_000
+
+/**
+ * Begins a link at the device that is signed in.
+ * @param {Core} core @returns {Promise<import('../client').LinkCode>}
+ */
+export async function createLinkCode(core) {
+  const { account, http, nodes } = core
+  const { id, code, expires_at } = await sendOnce(core, 'POST', '/me/link-codes', {})
+  const path = `/me/link-codes/${encodeURIComponent(id)}`
+  return {
+    code,
+    link: `${nodes.home}/#link=${code}`,
+    expiresAt: milliseconds(expires_at) ?? 0,
+    waitForClaim: ({ signal } = {}) => poll(core, signal, async () => {
+      const { state, device_name: deviceName, digits } = await http.get(path, {}, { signal })
+      return state === 'waiting' ? null : { deviceName, digits }
+    }),
+    async approve({ code } = {}) {
+      await sendOnce(core, 'PUT', path, { code, device_id: await account.deviceId() })
+    },
+    async cancel() {
+      await http.delete(path).catch(error => error.code === 'unknown_link' || Promise.reject(error))
+    },
+  }
+}
+
+/**
+ * Presents a code at the new device.
+ * @param {Core} core @param {string} code @param {string} deviceName @returns {Promise<import('../client').LinkClaim>}
+ */
+export async function claimLinkCode(core, code, deviceName) {
+  const { account, http } = core
+  const claim = { code, device_id: await account.deviceId(), device_name: deviceName }
+  const { ticket, digits, username } = await sendOnce(core, 'POST', '/link', claim, { token: null })
+  const otherLogin = async () => {
+    const login = await account.storedLogin()
+    return login?.username === username ? null : login
+  }
+  return {
+    username,
+    digits,
+    replaces: async () => (await otherLogin())?.username ?? null,
+    async finish({ replace = false, signal } = {}) {
+      const { answer, replaced } = await poll(core, signal, async () => {
+        // Somebody may sign in at another tab while this one waits.
+        const replaced = await otherLogin()
+        if (replaced && !replace) throw new RoostError('signed_in', 'another account is signed in: pass `replace`')
+        const answer = await sendOnce(core, 'POST', '/link/token', { ticket }, { token: null, signal })
+        return answer?.access_token ? { answer, replaced } : null
+      })
+      await core.login(account.keepLogin(account.unlessEnrolling({ username, ...answer })))
+      // This ends the former user's pushes too. Errors are ignored, because this device no longer has that token.
+      if (replaced) await http.post('/logout', {}, { token: replaced.token }).catch(() => {})
+      return /** @type {import('../client').Me} */ (core.views.me())
+    },
+  }
+}
+
+/**
+ * Sends a request to one node only, because codes and tickets work once. If that node fails, the next request goes to
+ * another.
+ * @param {Core} core @param {string} method @param {string} path @param {object} body
+ * @param {import('./http.js').Options} [options]
+ */
+function sendOnce({ http, nodes }, method, path, body, options) {
+  return http.call(method, path, body, { ...options, isRepeatable: false }).catch(error => {
+    if (error.retryable) nodes.prefer(nodes.forRequests[1] ?? nodes.current)
+    throw error
+  })
+}
+
+/**
+ * Calls `ask` until it has a result. The calls never overlap, so a refusal cannot overtake the one token of a ticket.
+ * @template Result
+ * @param {Core} core @param {AbortSignal | undefined} signal @param {() => Promise<Result | null>} ask
+ * @returns {Promise<Result>}
+ */
+async function poll(core, signal, ask) {
+  const { environment, closes } = core
+  let answeredAt = environment.now()
+  while (true) {
+    if (signal?.aborted) throw signal.reason ?? new RoostError('aborted', 'the wait was aborted')
+    if (core.closes !== closes) throw new RoostError('closed', 'the client was closed')
+    let delay = POLL_INTERVAL
+    try {
+      const result = await ask()
+      if (result) return result
+      answeredAt = environment.now()
+    } catch (/** @type {any} */ error) {
+      delay = Math.max(delay, error.retryAfter ?? 0)
+      if (!isTemporary(error) || environment.now() + delay > answeredAt + MAX_OUTAGE) throw error
+    }
+    await environment.pause(delay)
+  }
+}
