@@ -286,6 +286,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/linking.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/linking.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/listing.js"
         };
         return (struct web_file){"Clients/JavaScript/client/listing.js", bytes, sizeof bytes};
@@ -925,6 +931,36 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/clipboard.js"
         };
         return (struct web_file){"Web/chat/clipboard.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/devices/claim.js"
+        };
+        return (struct web_file){"Web/chat/devices/claim.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/devices/digits.js"
+        };
+        return (struct web_file){"Web/chat/devices/digits.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/devices/list.js"
+        };
+        return (struct web_file){"Web/chat/devices/list.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/devices/name.js"
+        };
+        return (struct web_file){"Web/chat/devices/name.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/devices/offer.js"
+        };
+        return (struct web_file){"Web/chat/devices/offer.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1951,6 +1987,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/hover.css"
         };
         return (struct web_file){"Web/chat/styles/hover.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/linking.css"
+        };
+        return (struct web_file){"Web/chat/styles/linking.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -20,12 +20,14 @@ const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
 
 const resetCode = () => /^#reset=([\w-]+)/.exec(location.hash)?.[1]
+const hasLinkCode = () => location.hash.startsWith('#link=')
 
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
   // The browser has come back from an identity provider.
   if (/[?&](code|error)=/.test(location.search)) await (await import('./provider-login.js')).finish(signIn)
   if (resetCode()) await (await import('./team/reset.js')).resetPassword(signIn, resetCode())
+  if (hasLinkCode()) await (await import('./devices/claim.js')).followLink(signIn)
   try {
     await roost.connect()
   } catch (error) {
@@ -65,9 +67,9 @@ function showLogo(node, property) {
 useClient(new Roost({ nodes: [HERE], ...OPTIONS }))
 signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
 roost.on('signedOut', signedOut)
-// A reset link that is pasted into an open page must not be taken for the address of a chat.
+// A reset link or a device's link that is pasted into an open page must not be taken for the address of a chat.
 addEventListener('popstate', event => {
-  if (!resetCode()) return
+  if (!resetCode() && !hasLinkCode()) return
   event.stopImmediatePropagation()
   location.reload()
 })

@@ -41,6 +41,10 @@ const refusals = ({ code, status, message, retryAfter }) => ({
     401: t('That took too long. Cancel, and begin again.'), 403: wrongPassword(code),
     409: t('That took too long. Cancel, and begin again.'), 429: waitFor(retryAfter), other: t('That did not work.'),
   },
+  link: {
+    403: code === 'forbidden' ? t('This sign-in cannot link a device. Sign out and in again.') : undefined,
+    404: t('This code is wrong, has expired or was used already.'), 429: waitFor(retryAfter),
+  },
   team: { other: code === 'limit_exceeded' ? t('There are too many. Remove one first.') : t('That did not work.') },
   resetLink: {
     other: code === 'limit_exceeded'

@@ -32,7 +32,8 @@ chat.addEventListener('settings', event => {
 })
 chat.addEventListener('ready', () => {
   const ofTeam = mayInvite() ? ['../team/page'] : []
-  preload('account', '../phone/share', '../notify', '../second-factor/settings', ...ofTeam).then(keepPage).catch(() => {})
+  preload('account', '../phone/share', '../notify', '../second-factor/settings', '../devices/offer', ...ofTeam)
+    .then(keepPage).catch(() => {})
 })
 chat.addEventListener('ready', () => startAsApp(chat).catch(() => {}), { once: true })
 addEventListener('keydown', event => {

@@ -3,6 +3,7 @@ import { explain } from './errors.js'
 import { admission, faceOf, invitationTo, inviteIn, refusedInvites } from './groups/invitation.js'
 import { locale, t } from './language.js'
 import { showKeptNote } from './notes.js'
+import { reloadOnceServed } from './recover.js'
 import { roost } from './roost.js'
 import { inTab } from './storage.js'
 import { SETTING_UP, currentTeam } from './team/current.js'
@@ -40,12 +41,14 @@ export class SignIn extends HTMLElement {
   #wasCutOff = false
   #hasRegistered = false
   #takesPasswords = true
+  #canLink = true
   #isSuggested = false
 
   connectedCallback() {
     this.#form.addEventListener('submit', event => this.#submit(event))
     this.#parts.other.addEventListener('click', () => this.#take(this.#way === 'login' ? 'register' : 'login'))
     this.#parts.reveal.addEventListener('change', () => this.#reveal(this.#parts.reveal.checked))
+    this.#parts.link.addEventListener('click', () => this.#link())
     addEventListener('hashchange', () => this.hidden || this.show())
   }
 
@@ -59,6 +62,7 @@ export class SignIn extends HTMLElement {
     this.#parts.closed.hidden = mayRegister || !passwords || hasProvider || Boolean(group)
     this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister || hasProvider))
     this.#takesPasswords = passwords
+    this.#canLink = passwords || Boolean(hasProvider)
     if (currentTeam()) this.#speakOfTeam()
     this.#take(mayRegister && code && !error ? 'register' : 'login')
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
@@ -109,6 +113,7 @@ export class SignIn extends HTMLElement {
     this.#parts.password.autocomplete = way === 'login' ? 'current-password' : 'new-password'
     this.#parts.name.parentElement.hidden = way === 'login'
     this.#parts.forgot.hidden = way !== 'login' || !this.#takesPasswords
+    this.#parts.link.hidden = way !== 'login' || !this.#canLink
     this.#parts.ended.hidden = way !== 'login' || !wasThrownOut()
     write(this.#parts.ended, [t('You have been signed out.'), this.#takesPasswords ? afterReset() : ''].join(' '))
     this.#focus()
@@ -138,16 +143,30 @@ export class SignIn extends HTMLElement {
     this.#reveal(false)
     try {
       if (!await this.#enter(username.value.trim(), password.value)) return this.#take('login')
-      this.#form.reset()
-      this.#take('login')
-      this.hidden = true
-      this.dispatchEvent(new Event('signed-in'))
+      this.#finish()
     } catch (error) {
       this.#wasCutOff ||= error.retryable
       write(this.#parts.error, explain(error, this.#way))
     } finally {
       this.#parts.submit.disabled = false
     }
+  }
+
+  #finish() {
+    this.#form.reset()
+    this.#take('login')
+    this.hidden = true
+    this.dispatchEvent(new Event('signed-in'))
+  }
+
+  async #link() {
+    this.#parts.link.disabled = true
+    const linking = await import('./devices/claim.js').catch(reloadOnceServed)
+    if (!linking) return write(this.#parts.error, explain({ code: 'unreachable' }))
+    const isLinked = await linking.linkThisDevice(this)
+    this.#parts.link.disabled = false
+    if (isLinked) this.#finish()
+    else this.#parts.link.focus()
   }
 
   /** Resolves to false if the user gives up at the second factor. */

@@ -1,4 +1,4 @@
-import { ask } from '../ask.js'
+import { deviceList } from '../devices/list.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { keepCurrent } from '../keep-current.js'
@@ -9,7 +9,6 @@ import { Availability } from '../quiet/availability.js'
 import { quietTime } from '../quiet/quiet-time.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
-import { day, lastSeen } from '../text/time.js'
 import { appearance } from './appearance.js'
 import { field, form, openDialog, option, section, select } from './dialog.js'
 import { photoButton } from './photo-button.js'
@@ -18,7 +17,7 @@ import { photoButton } from './photo-button.js'
 export function show(...more) {
   openDialog(t('Profile and settings'),
     new Availability(), profile(), section(t('Quiet time'), quietTime), section(t('Privacy'), privacy),
-    section(t('Devices'), devices), appearance(), ...more)
+    section(t('Devices'), deviceList), appearance(), ...more)
 }
 
 /** The photo, the name and the few words that others see. */
@@ -98,34 +97,4 @@ function blockedRow(person) {
     if (await attempt(roost.unblock(person.id).then(() => true))) row.remove()
   } }, t('Unblock')))
   return row
-}
-
-/** Where one is signed in. What one does not know any more, one signs out. */
-async function devices() {
-  const list = element('ul')
-  for (const device of await attempt(roost.devices()) ?? []) list.append(deviceRow(device))
-  return list
-}
-
-function deviceRow(device) {
-  const { current, online, createdAt, lastSeen: seen } = device
-  const presence = online ? t('online') : seen ? lastSeen(seen, roost.now()) : t('never used')
-  const state = current ? t('This device') : presence
-  const item = element('li', { className: 'person' }, element('span', {},
-    element('strong', { className: 'clip' }, nameOf(device)),
-    element('small', { className: 'clip' }, state, ' · ', t('added: {day}', { day: day(createdAt, roost.now()) }))))
-  if (!current) item.append(element('button', { type: 'button', onclick: () => remove(device, item) }, t('Sign out')))
-  return item
-}
-
-/** A browser that has not named itself, such as one with the element, has only a number. */
-function nameOf({ id, name }) {
-  const [, browser, system] = /^(.+) on (.+)$/.exec(name ?? '') ?? []
-  if (system) return t('{browser} on {system}', { browser, system })
-  return name ?? (/^[0-9a-f-]{36}$/.test(id) ? t('A browser ({id})', { id: id.slice(-4) }) : id)
-}
-
-async function remove(device, item) {
-  if (!await ask(t('Sign out {name}?', { name: nameOf(device) }), [t('Sign out')])) return
-  if (await attempt(roost.removeDevice(device.id).then(() => true))) item.remove()
 }

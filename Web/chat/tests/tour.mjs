@@ -238,7 +238,9 @@ async function settings() {
     await page.click('summary', t(section))
     await look(section.toLowerCase().replace(' ', '-'), 'details[open] > summary + *')
   }
-  await page.click('dialog header button')
+  await page.click('summary', t('Devices'))
+  await page.click('details button', t('Link a device'))
+  await lookAndClose('link-a-device', '.linking figure:has(svg)')
   await page.click('roost-conversation a', 'مرحبا')
   await page.see('roost-message', 'مرحبا')
   await page.run(async () => (await import('/roost.js')).roost.close())

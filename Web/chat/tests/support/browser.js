@@ -326,5 +326,5 @@ function keepNotes() {
 /** Keys as WebDriver names them. */
 export const Key = {
   Enter: '\uE007', ArrowUp: '\uE013', ArrowDown: '\uE015', ArrowLeft: '\uE012', Escape: '\uE00C', Control: '\uE009',
-  Release: '\uE000',
+  Release: '\uE000', Tab: '\uE004',
 }

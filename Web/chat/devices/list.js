@@ -1,0 +1,91 @@
+import { ask } from '../ask.js'
+import { option } from '../dialogs/dialog.js'
+import { show } from '../dialogs/show.js'
+import { element } from '../dom.js'
+import { attempt } from '../errors.js'
+import { locale, t } from '../language.js'
+import { roost } from '../roost.js'
+import { routeOf } from '../route.js'
+import { day, lastSeen } from '../text/time.js'
+import { nameOfDevice } from './name.js'
+
+/** @typedef {import('/client.js').Device} Device */
+
+/** After an approval, the list is loaded again until the new device is online, but at most this often. */
+const MAX_LOADS = 15
+const RELOAD_MS = 2000
+
+/** The part of the settings that lists where the user is signed in, signs a device out, and links a new one. */
+export async function deviceList() {
+  const list = element('ul', { className: 'devices', ariaLabel: t('Devices'), tabIndex: -1 })
+  const link = element('button', { type: 'button', onclick: () => show('../devices/offer', awaitNewDevice) },
+    t('Link a device'))
+  // A page that has the element signs its users in by itself.
+  link.hidden = !routeOf().isInAddress
+  /** @type {Device[]} */
+  let devices = []
+  await attempt(load())
+  return element('div', {}, list, link)
+
+  async function load() {
+    devices = await roost.devices()
+    const hadFocus = list.matches(':focus-within')
+    list.replaceChildren(...devices.map(device => rowOf(device, devices, () => signOut(device))))
+    if (hadFocus) list.focus()
+  }
+
+  async function awaitNewDevice() {
+    const known = devices.map(({ id }) => id)
+    for (let loads = 0; loads < MAX_LOADS && list.isConnected; loads++) {
+      await load().catch(() => {})
+      if (devices.some(({ id, online }) => online && !known.includes(id))) return
+      await new Promise(resolve => setTimeout(resolve, RELOAD_MS))
+    }
+  }
+
+  /** @param {Device} device */
+  async function signOut(device) {
+    // The device may have linked another since the list was drawn.
+    const latest = await attempt(roost.devices())
+    if (!latest) return
+    const names = linkedThrough(device, latest).map(each => each.current ? t('This device') : nameOfDevice(each))
+    const linked = option(t('Also sign out the devices that it has linked'), {},
+      new Intl.ListFormat(locale).format(names))
+    const question = t('Sign out {name}?', { name: nameOfDevice(device) })
+    if (!await ask(question, [t('Sign out')], names.length ? linked : '')) return
+    await attempt(roost.removeDevice(device.id, { linked: linked.control.checked }).then(load))
+  }
+}
+
+/**
+ * The devices that one has linked, and those that they have linked. Two devices may have linked each other.
+ * @param {Device} first @param {Device[]} devices
+ */
+function linkedThrough(first, devices) {
+  const ids = new Set([first.id])
+  for (const id of ids) for (const device of devices) if (device.linkedBy === id) ids.add(device.id)
+  return devices.filter(({ id }) => id !== first.id && ids.has(id))
+}
+
+/** @param {Device} device @param {Device[]} devices @param {() => void} signOut */
+function rowOf(device, devices, signOut) {
+  const { current, online, createdAt, lastSeen: seen } = device
+  const name = nameOfDevice(device)
+  const presence = online ? t('online') : seen ? lastSeen(seen, roost.now()) : t('never used')
+  const state = current ? t('This device') : presence
+  const button = element('button', { type: 'button', onclick: signOut }, t('Sign out'))
+  return element('li', { className: 'person' },
+    element('span', {},
+      element('strong', { className: 'clip', dir: 'auto' }, name),
+      element('small', { className: 'clip' }, state, ' · ', t('added: {day}', { day: day(createdAt, roost.now()) })),
+      element('small', {}, originOf(device, devices))),
+    current ? '' : button)
+}
+
+/** @param {Device} device @param {Device[]} devices */
+function originOf({ cameBy, linkedBy }, devices) {
+  if (cameBy !== 'link') return t('Signed in directly')
+  const parent = devices.find(({ id }) => id === linkedBy)
+  if (parent?.current) return t('Linked from this device')
+  return parent ? t('Linked from {name}', { name: nameOfDevice(parent) }) : t('Linked from another device')
+}
