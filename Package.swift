@@ -196,9 +196,9 @@ let package = Package(
         .target(
             name: "RoostCLI",
             dependencies: [
-                "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer",
-                "RoostFiles", "RoostPush", "RoostVoiceCalls", "RoostRoutes", "RoostOperations", "RoostClient", nioCore,
-                nioPosix, logging, arguments,
+                "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostHTTP",
+                "RoostServer", "RoostFiles", "RoostPush", "RoostVoiceCalls", "RoostRoutes", "RoostOperations",
+                "RoostClient", nioCore, nioPosix, logging, arguments,
             ], swiftSettings: unoptimised),
         .executableTarget(name: "RoostMain", dependencies: ["RoostCLI", "CAllocator"], swiftSettings: unoptimised),
         .executableTarget(

@@ -8,8 +8,8 @@ struct Roost: AsyncParsableCommand {
         abstract: "A distributed messaging server: the cluster, its operator's tools and a client.",
         version: "roost \(Release.version)",
         subcommands: [
-            UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, DoctorCommand.self,
-            PlanCommand.self, LeaveCommand.self,
+            UpCommand.self, SetupCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self,
+            DoctorCommand.self, PlanCommand.self, LeaveCommand.self,
             RemoveCommand.self, ReplicationCommand.self, TeamCommand.self, UsersCommand.self, GroupsCommand.self,
             KeysCommand.self, APIKeysCommand.self,
             BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self,

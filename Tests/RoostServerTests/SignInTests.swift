@@ -145,7 +145,10 @@ import Testing
         }
     }
 
-    @Test(arguments: [(#"{"registration":"closed"}"#, "unauthorized"), (#"{"passwords":false}"#, "passwords_disabled")])
+    @Test(arguments: [
+        (#"{"registration":"closed"}"#, "unauthorized"), (#"{"registration":"team"}"#, "unauthorized"),
+        (#"{"passwords":false}"#, "passwords_disabled"),
+    ])
     func passwordsCanBeRestricted(json: String, login: String) async throws {
         let auth = try AuthConfig(json: json)
         try await TestServer.run(node: FakeNode { $0.auth = auth }) { server in

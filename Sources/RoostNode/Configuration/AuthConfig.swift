@@ -51,6 +51,8 @@ package struct AuthConfig: Sendable, Equatable {
 
     package var allowsPasswords = true
     package var isRegistrationOpen = true
+    /// Whether registration stays closed while there is no team. A team's admins can then open it.
+    package var registrationNeedsTeam: Bool = false
     /// Whether users may list everybody whom they could find by name.
     package var listsPeople: Bool = false
     package var issuers: [Issuer] = []

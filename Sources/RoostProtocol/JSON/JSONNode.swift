@@ -7,6 +7,8 @@ package struct JSONNode {
     let span: JSONSpan
 
     package var kind: JSONKind { span.kind }
+    /// Where the value stands in the text, in bytes.
+    package var range: Range<Int> { span.range }
 
     /// The only value of a text.
     package static func root(of bytes: UnsafeRawBufferPointer) throws(JSONError) -> Self {

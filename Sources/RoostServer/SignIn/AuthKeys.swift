@@ -14,8 +14,10 @@ package enum AuthKeys {
         let section = try value.section()
         var auth = AuthConfig()
         auth.allowsPasswords = try section.take("passwords")?.bool() ?? true
-        let isOpen = try section.take("registration")?.equals("open", or: "closed") ?? true
-        auth.isRegistrationOpen = isOpen && auth.allowsPasswords
+        let registration = try section.take("registration")?.string(
+            #"must be "open", "team" or "closed""#, ["open", "team", "closed"].contains)
+        auth.isRegistrationOpen = registration != "closed" && auth.allowsPasswords
+        auth.registrationNeedsTeam = registration == "team"
         auth.listsPeople = try section.take("list_people")?.bool() ?? false
         if let issuers = section.take("issuers") {
             guard let values = issuers.elements else { throw issuers.failure("must be an array") }

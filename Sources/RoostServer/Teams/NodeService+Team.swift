@@ -20,7 +20,7 @@ extension NodeService {
     }
 
     package func isRegistrationOpen(with team: Team?) -> Bool {
-        configuration.auth.isRegistrationOpen && team?.isRegistrationOpen != false
+        configuration.auth.isRegistrationOpen && (team?.isRegistrationOpen ?? !configuration.auth.registrationNeedsTeam)
     }
 
     /// Whether the team requires a second factor that this account does not have.

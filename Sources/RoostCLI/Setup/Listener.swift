@@ -1,0 +1,59 @@
+internal import Foundation
+internal import NIOCore
+
+/// A TCP socket that listens on this machine, as `/proc` shows it.
+struct Listener: Equatable {
+    let port: Int
+    let userID: Int
+    /// Only root can see the processes of other users.
+    var processID: Int?
+    var program: String?
+
+    /// Returns the sockets that listen on these ports, at any address.
+    static func all(on ports: Set<Int>) -> [Listener] {
+        let lines = ["tcp", "tcp6"].flatMap { text(of: "/proc/net/\($0)").split(separator: "\n") }
+        return lines.compactMap { line in
+            // The columns are described in the kernel's Documentation/networking/proc_net_tcp.rst.
+            let columns = line.split(separator: " ")
+            let listening = "0A"
+            guard columns.count > 9, columns[3] == listening, let port = Int(columns[1].suffix(4), radix: 16),
+                ports.contains(port), let user = Int(columns[7])
+            else { return nil }
+            let process = holder(ofSocket: columns[9])
+            let program = process.map { text(of: "/proc/\($0)/comm").trimmingCharacters(in: .newlines) }
+            return Listener(port: port, userID: user, processID: process, program: program)
+        }
+    }
+
+    /// Whether another socket keeps a server from listening at this address.
+    static func isInUse(host: String, port: Int) -> Bool {
+        guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: port) else { return false }
+        return address.withSockAddr { pointer, size in
+            let probe = socket(Int32(pointer.pointee.sa_family), Int32(SOCK_STREAM.rawValue), 0)
+            defer { close(probe) }
+            var isOn: Int32 = 1
+            setsockopt(probe, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
+            return bind(probe, pointer, socklen_t(size)) != 0 && errno == EADDRINUSE
+        }
+    }
+
+    private static func holder(ofSocket inode: Substring) -> Int? {
+        let files = FileManager.default
+        let processes = ((try? files.contentsOfDirectory(atPath: "/proc")) ?? []).compactMap { Int($0) }
+        return processes.sorted().first { process in
+            let folder = "/proc/\(process)/fd"
+            return ((try? files.contentsOfDirectory(atPath: folder)) ?? []).contains {
+                (try? files.destinationOfSymbolicLink(atPath: "\(folder)/\($0)")) == "socket:[\(inode)]"
+            }
+        }
+    }
+
+    /// The files of `/proc` claim to be empty, so they must be read to their end.
+    private static func text(of path: String) -> String {
+        guard let file = FileHandle(forReadingAtPath: path) else { return "" }
+        defer { try? file.close() }
+        var data = Data()
+        while let part = try? file.read(upToCount: 65_536), !part.isEmpty { data += part }
+        return String(decoding: data, as: UTF8.self)
+    }
+}

@@ -1,0 +1,150 @@
+internal import ArgumentParser
+internal import Foundation
+internal import RoostHTTP
+internal import RoostNode
+internal import RoostOperations
+internal import RoostServer
+
+enum SetupPaths {
+    static let directory: String = "/etc/roost"
+    static let cluster: String = directory + "/cluster.json"
+    static let environment: String = directory + "/roost.env"
+    static let certificates: String = directory + "/tls"
+    static let data: String = "/var/lib/roost/data"
+    static let caddyfile: String = Caddy.directory + "/Caddyfile"
+}
+
+/// All that `SetupPlan` knows about a machine. The defaults describe one on which nothing is installed.
+struct MachineFacts {
+    /// The package's `cluster.json`. A dry run shows it if it cannot read the real one.
+    static let packagedClusterText: String = """
+        {
+          "cluster": "roost",
+          "replication": 1,
+          "nodes": [
+            {"id": "node-1", "host": "127.0.0.1", "client_port": 8001, "peer_port": 7001, "admin_port": 9001, \
+        "data_dir": "\(SetupPaths.data)"}
+          ]
+        }
+
+        """
+
+    var hasSystemd: Bool = false
+    var hasPackage: Bool = false
+    var hasCaddy: Bool = false
+    var node: UnitState = UnitState()
+    var caddy: UnitState = UnitState()
+    var backupTimer: UnitState = UnitState()
+
+    /// The texts of the files that setup may change, by path. A file that does not exist has none.
+    var files: [String: String] = [:]
+    /// Whether this user may not read `/etc/roost`, so that a dry run must assume the package's files.
+    var areFilesHidden: Bool = false
+    /// Why files that exist cannot be used.
+    var fileProblems: [Failure] = []
+    /// The contents of `cluster.json`, or nil if it is invalid.
+    var config: ClusterConfig?
+    /// The first data directory that is not empty.
+    var usedDataDirectory: String?
+    var certificateExpires: Date?
+    var now: Date = Date(timeIntervalSince1970: 0)
+
+    var resolved: [String: IPAddress] = [:]
+    var addresses: Set<IPAddress> = []
+    /// The sockets that are in the way of Caddy or the node.
+    var conflicts: [Listener] = []
+
+    /// Nil unless the node runs and responds.
+    var cluster: ClusterState?
+    /// Whether the site exists, and a WebSocket can be opened through it.
+    var siteWorks: Bool = false
+
+    var clusterText: String { files[SetupPaths.cluster] ?? Self.packagedClusterText }
+    var caddyfile: Caddyfile { Caddyfile(files[SetupPaths.caddyfile] ?? "") }
+}
+
+extension MachineFacts {
+    private static let maxFileBytes: Int = 1_048_576
+
+    /// Looks at this machine, and changes nothing.
+    static func observe(for request: SetupRequest, node: InstalledNode) async -> MachineFacts {
+        var facts = MachineFacts(now: Date())
+        await facts.observeServices()
+        facts.observeFiles(for: request)
+        facts.observeNetwork(for: request)
+        if facts.node.isActive, !facts.areFilesHidden, await node.readinessProblem() == nil {
+            facts.cluster = try? await node.state()
+        }
+        if facts.caddy.isActive, facts.caddyfile.hasOwnSite(for: request.domain) {
+            facts.siteWorks = await node.handshakeProblem(at: "https://\(request.domain)") == nil
+        }
+        return facts
+    }
+
+    private mutating func observeServices() async {
+        hasSystemd = isFolder("/run/systemd/system") == true
+        hasPackage = isFolder(SetupPaths.directory) == true
+        hasCaddy = access(Caddy.program, X_OK) == 0
+        guard hasSystemd else { return }
+        node = await Systemd.state(of: "roost.service")
+        caddy = await Systemd.state(of: "caddy.service")
+        backupTimer = await Systemd.state(of: "roost-backup.timer")
+        hasPackage = hasPackage && node.isInstalled
+        hasCaddy = hasCaddy && caddy.isInstalled
+    }
+
+    private mutating func observeFiles(for request: SetupRequest) {
+        areFilesHidden = hasPackage && access(SetupPaths.directory, X_OK) != 0
+        var paths = [SetupPaths.cluster, SetupPaths.environment, SetupPaths.caddyfile]
+        if let tls = request.bundle?.installedFiles {
+            paths += [tls.authority, tls.certificate, tls.key]
+            certificateExpires = try? LeafCertificate.read(tls.certificate).expires
+        }
+        for path in paths where isFolder(path) != nil { read(path) }
+        do {
+            config =
+                files[SetupPaths.cluster] == nil
+                ? try ConfigFile.parse(Array(clusterText.utf8), name: "cluster.json", directory: SetupPaths.directory)
+                : try ConfigFile.load(path: SetupPaths.cluster)
+        } catch {
+            fileProblems.append(Failure("correct \(SetupPaths.cluster) first: \(error)", .configuration))
+        }
+        usedDataDirectory = ((config?.nodes ?? []).map(\.dataDirectory) + [SetupPaths.data]).first { directory in
+            ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).contains { $0 != "lost+found" }
+        }
+    }
+
+    private mutating func read(_ path: String) {
+        do {
+            let bytes = try BoundedFile.read(path, atMost: Self.maxFileBytes)
+            // A node reads its file in several encodings. Other files must keep their bytes.
+            let utf8 = path == SetupPaths.cluster ? bytes.map(TextEncoding.utf8) : bytes
+            files[path] = utf8.flatMap { String(validating: $0, as: UTF8.self) }
+            guard files[path] == nil else { return }
+            fileProblems.append(Failure("\(path) must be text in UTF-8, of at most 1 MiB", .configuration))
+        } catch {
+            fileProblems.append(Failure("\(path) \(error.reason)", .noPermission))
+        }
+    }
+
+    private mutating func observeNetwork(for request: SetupRequest) {
+        addresses = IPAddress.local
+        let only = request.bundle == nil ? config?.nodes.first : nil
+        for host in [request.domain, only?.boundHost].compactMap(\.self) { resolved[host] = IPAddress(resolving: host) }
+
+        conflicts = Listener.all(on: [80, 443]).filter { !Self.belongs($0, to: caddy, user: "caddy") }
+        guard !node.isActive, let config else { return }
+        let host = request.bundle?.machine.address ?? only?.boundHost ?? ""
+        let wanted = [
+            (host, only?.clientPort ?? SetupBundle.clientPort), (host, only?.peerPort ?? SetupBundle.peerPort),
+            (config.security.adminHost, only?.adminPort ?? SetupBundle.adminPort),
+        ]
+        conflicts += Listener.all(on: Set(wanted.filter { Listener.isInUse(host: $0, port: $1) }.map(\.1)))
+    }
+
+    private static func belongs(_ listener: Listener, to unit: UnitState, user: String) -> Bool {
+        guard unit.processID != nil else { return false }
+        if let process = listener.processID { return process == unit.processID }
+        return getpwnam(user).map { Int($0.pointee.pw_uid) } == listener.userID
+    }
+}

@@ -1,0 +1,140 @@
+internal import ArgumentParser
+internal import RoostClient
+
+/// Performs the steps of a `SetupPlan`, and says what it has done.
+struct SetupRunner {
+    /// How long the node may take to start, and Caddy to get a certificate.
+    private static let patience: Duration = .seconds(90)
+
+    let request: SetupRequest
+    let node: InstalledNode
+
+    func perform(_ steps: [SetupPlan.Step]) async throws {
+        var missing: [SetupBundle.Machine] = []
+        var conclusion: [String] = []
+        for step in steps {
+            switch step {
+            case .write(let change): report(change, copy: try change.write())
+            case .systemctl(let command, let unit): try await systemctl(command, unit)
+            case .awaitNode: missing = try await awaitNode()
+            case .publish(let change, let command): try await publish(change, command)
+            case .settleTeam(let isPublic) where missing.isEmpty: conclusion = try await settleTeam(isPublic: isPublic)
+            case .backUp(let isForced) where missing.isEmpty: try await backUp(isForced: isForced)
+            case .checkHandshakes where missing.isEmpty: try await checkHandshakes()
+            case .settleTeam, .backUp, .checkHandshakes: conclusion = waiting(for: missing)
+            }
+        }
+        for line in [""] + conclusion { Console.out(line) }
+    }
+
+    private func report(_ change: FileChange, copy: String?) {
+        Console.out("wrote \(change.path)" + (copy.map { ", and kept the former one as \($0)" } ?? ""))
+    }
+
+    private func systemctl(_ command: String, _ unit: String) async throws {
+        try await Systemd.run(command, unit)
+        Console.out("ran systemctl \(command) \(unit)")
+    }
+
+    /// Returns the machines whose nodes do not run yet, or none once the cluster is ready.
+    private func awaitNode() async throws -> [SetupBundle.Machine] {
+        var missing: [SetupBundle.Machine] = []
+        let problem = try await Self.retry {
+            guard let problem = await node.readinessProblem() else { return nil }
+            guard await !Systemd.state(of: "roost").hasFailed else {
+                throw Failure("the node has stopped: see journalctl -u roost", .unavailable)
+            }
+            missing = await missingMachines()
+            return missing.isEmpty ? problem : nil
+        }
+        guard let problem else { return missing }
+        throw Failure("the node is not ready (\(problem)): see journalctl -u roost, and run this again", .unavailable)
+    }
+
+    /// The others are tried only after this node listens, so that one of several simultaneous runs finds them all.
+    private func missingMachines() async -> [SetupBundle.Machine] {
+        guard let bundle = request.bundle, await listens(bundle.machine) else { return [] }
+        var missing: [SetupBundle.Machine] = []
+        for machine in bundle.others where await !listens(machine) { missing.append(machine) }
+        return missing
+    }
+
+    private func listens(_ machine: SetupBundle.Machine) async -> Bool {
+        await InstalledNode.acceptsConnections(host: machine.address, port: SetupBundle.peerPort)
+    }
+
+    private func waiting(for missing: [SetupBundle.Machine]) -> [String] {
+        [
+            "This machine is set up. The cluster waits for: \(missing.map(\.domain).joined(separator: ", "))",
+            "Install each missing bundle. The last one finishes the setup.",
+            "If they are installed, open port \(SetupBundle.peerPort) between the machines, and run this again.",
+        ]
+    }
+
+    /// Returns the last lines of the command's output.
+    private func settleTeam(isPublic: Bool) async throws -> [String] {
+        let state = try await node.state()
+        let url = "https://\(request.domain)"
+        switch try TeamDecision(request.admission, state, isPublic: isPublic) {
+        case .leaveAlone:
+            return ["The chat is at \(url), and registration is \(state.isRegistrationOpen ? "open" : "closed")."]
+        case .adopt(let team, let admin):
+            _ = try await node.withClient { try await $0.post("/admin/team", ["name": team, "username": admin]) }
+            return ["The chat is at \(url). The team \(team) is set up for its admins, and registration is closed."]
+        case .inviteAdmin(let team):
+            let answer = try await node.withClient { try await $0.post("/admin/team", ["name": team]) }
+            guard let code = answer["code"]?.stringValue else { throw Failure("the node has returned no link") }
+            return [
+                "The team \(team) is set up, and registration is closed. Open this link to become its first admin:",
+                "", "  \(url)/#invite=\(code)", "", "It works once, for a day. Running this again replaces it.",
+            ]
+        }
+    }
+
+    private func publish(_ change: FileChange?, _ command: String) async throws {
+        let copy = try change?.write()
+        do {
+            try await Systemd.run(command, "caddy")
+        } catch var failure as Failure {
+            guard let change else { throw failure }
+            try change.restore(from: copy)
+            // A failed reload leaves the other sites running, but a failed restart does not.
+            try? await Systemd.run("start", "caddy")
+            failure.message += ". \(change.path) is as it was"
+            throw failure
+        }
+        if let change { report(change, copy: copy) }
+        Console.out("ran systemctl \(command) caddy")
+    }
+
+    private func backUp(isForced: Bool) async throws {
+        if !isForced, try await node.state().hasBackup { return }
+        try await Systemd.run("start", "roost-backup.service")
+        Console.out("made a backup in /var/backups/roost/nightly")
+    }
+
+    private func checkHandshakes() async throws {
+        for url in request.urls {
+            Console.progress("waiting for \(url) and its certificate")
+            let problem = try await Self.retry { await node.handshakeProblem(at: url) }
+            Console.progress("")
+            if let problem {
+                throw Failure(
+                    "no WebSocket can be opened through \(url) (\(problem)). Check that the name leads to its machine "
+                        + "and that ports 80 and 443 are open, see journalctl -u caddy there, and run this again. If "
+                        + "the site works from elsewhere, roost team setup prints the first admin's link", .unavailable)
+            }
+            Console.out("opened a WebSocket through \(url)")
+        }
+    }
+
+    /// Repeats the attempt until it returns no problem. Returns the last problem if the time runs out.
+    private static func retry(_ attempt: () async throws -> String?) async throws -> String? {
+        let deadline = ContinuousClock.now + patience
+        while let problem = try await attempt() {
+            guard ContinuousClock.now < deadline else { return problem }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        return nil
+    }
+}

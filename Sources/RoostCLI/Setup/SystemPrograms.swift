@@ -1,0 +1,95 @@
+internal import ArgumentParser
+internal import Dispatch
+internal import Foundation
+internal import Synchronization
+
+/// What another program has printed, and whether it has succeeded.
+struct ProgramResult: Sendable {
+    /// The most that is kept of each stream. Earlier output is dropped.
+    private static let maxBytes: Int = 65_536
+
+    private(set) var isSuccess: Bool = false
+    private var output: Data = Data()
+    private var errors: Data = Data()
+
+    var text: String { String(decoding: output, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines) }
+    var errorLines: [Substring] { String(decoding: errors, as: UTF8.self).split(separator: "\n") }
+
+    /// Runs the program to its end. One that cannot be started counts as failed.
+    static func of(_ program: String, _ arguments: [String]) async -> ProgramResult {
+        await withCheckedContinuation { continuation in
+            let result = Mutex(ProgramResult())
+            do {
+                _ = try ChildProcess(program, arguments, on: DispatchQueue(label: program)) { event in
+                    result.withLock { $0.record(event) }
+                    if case .exit = event { continuation.resume(returning: result.withLock { $0 }) }
+                }
+            } catch {
+                continuation.resume(returning: ProgramResult(errors: Data("\(program) can't be started".utf8)))
+            }
+        }
+    }
+
+    private init(errors: Data = Data()) { self.errors = errors }
+
+    private mutating func record(_ event: ChildProcess.Event) {
+        switch event {
+        case .output(let data): output = (output + data).suffix(Self.maxBytes)
+        case .errors(let data): errors = (errors + data).suffix(Self.maxBytes)
+        case .exit(let exit): isSuccess = exit == .code(0)
+        }
+    }
+}
+
+/// The state of a unit of systemd.
+struct UnitState: Equatable {
+    var isInstalled: Bool = false
+    var isEnabled: Bool = false
+    var isActive: Bool = false
+    var hasFailed: Bool = false
+    var processID: Int?
+}
+
+enum Systemd {
+    static func state(of unit: String) async -> UnitState {
+        let properties = "--property=LoadState,UnitFileState,ActiveState,MainPID"
+        let lines = await ProgramResult.of("systemctl", ["show", properties, unit]).text.split(separator: "\n")
+        return UnitState(
+            isInstalled: lines.contains("LoadState=loaded"), isEnabled: lines.contains("UnitFileState=enabled"),
+            isActive: lines.contains("ActiveState=active"), hasFailed: lines.contains("ActiveState=failed"),
+            processID: lines.compactMap { Int($0.trimmingPrefix("MainPID=")) }.first { $0 != 0 })
+    }
+
+    /// Runs a command such as `restart`, which may have options, for the unit.
+    static func run(_ command: String, _ unit: String) async throws {
+        let result = await ProgramResult.of("systemctl", command.split(separator: " ").map(String.init) + [unit])
+        guard !result.isSuccess else { return }
+        let reason = result.errorLines.first.map { " (\($0))" } ?? ""
+        throw Failure("systemctl \(command) \(unit) has failed\(reason): see journalctl -u \(unit)", .unavailable)
+    }
+}
+
+enum Caddy {
+    static let program: String = "/usr/bin/caddy"
+    static let directory: String = "/etc/caddy"
+
+    /// Returns why Caddy would not accept this text as its Caddyfile, or nil if it would.
+    static func objection(to text: String) async -> String? {
+        let files = FileManager.default
+        let trial = files.temporaryDirectory.path + "/roost-setup-\(UUID())"
+        defer { try? files.removeItem(atPath: trial) }
+        do {
+            try files.createDirectory(
+                atPath: trial, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o700])
+            // Imports are relative to the Caddyfile, so the trial needs the same neighbours.
+            for name in (try? files.contentsOfDirectory(atPath: directory)) ?? [] where name != "Caddyfile" {
+                try files.createSymbolicLink(atPath: "\(trial)/\(name)", withDestinationPath: "\(directory)/\(name)")
+            }
+            try Data(text.utf8).write(to: URL(fileURLWithPath: trial + "/Caddyfile"))
+        } catch {
+            return "it cannot be tried in \(trial): \(error.localizedDescription)"
+        }
+        let result = await ProgramResult.of(program, ["adapt", "--config", trial + "/Caddyfile"])
+        return result.isSuccess ? nil : String(result.errorLines.last ?? "").replacing(trial, with: directory)
+    }
+}
