@@ -16,6 +16,10 @@ const NOT_PLAYED = {
   'It needs a provider with a login page. It creates a token and an account, as played routes do.': [
     'POST /api/login/finish', 'POST /admin/login/finish',
   ],
+  'It creates a token and a device, as a played login and its session do.': [
+    'POST /api/me/link-codes', 'PUT /api/me/link-codes/{link_id}', 'DELETE /api/me/link-codes/{link_id}',
+    'POST /api/link', 'POST /api/link/token',
+  ],
   'It needs a web site. It creates an upload that nobody sees before it is sent.': ['POST /api/previews'],
   'It decides only what is sent to push services and webhooks, which no SDK shows.': [
     'PUT /api/devices/{device_id}/push', 'DELETE /api/devices/{device_id}/push',

@@ -12,7 +12,7 @@ from team import REPOSITORY, User, request, succeed
 ROUTES = {
     "anybody": """
         GET /api/auth, GET /api/emoji, POST /api/register, POST /api/login, POST /api/login/begin,
-        POST /api/login/finish,
+        POST /api/login/finish, POST /api/link, POST /api/link/token,
         GET /api/invites/*, POST /api/password-reset, GET /openapi.json, GET /asyncapi.json""",
     "secret": "GET /files/*, PUT /files/*, POST /hooks/*, POST /mcp",
     "key": """
@@ -22,6 +22,7 @@ ROUTES = {
         GET /api/ws/*, POST /api/token, POST /api/logout, GET /api/me, PUT /api/me, DELETE /api/me,
         PUT /api/me/password, POST /api/me/totp, PUT /api/me/totp, DELETE /api/me/totp, GET /api/me/tokens,
         POST /api/me/tokens, DELETE /api/me/tokens/*, GET /api/settings, PUT /api/settings, POST /api/settings,
+        POST /api/me/link-codes, GET /api/me/link-codes/*, PUT /api/me/link-codes/*, DELETE /api/me/link-codes/*,
         GET /api/devices,
         DELETE /api/devices/*, GET /api/push, PUT /api/devices/*/push, DELETE /api/devices/*/push, GET /api/users,
         GET /api/presence/*, GET /api/blocks, PUT /api/blocks/*, DELETE /api/blocks/*, GET /api/conversations,

@@ -7,31 +7,32 @@ import pytest
 from company import assert_becomes, read_table, schedule
 from provider import SignedOn, new_subject, sign_on_company
 from team import PASSWORD, User, request, succeed
+from test_device_links import Link
 from test_mcp import Agent
 from test_moving import upload
 
 # Each row begins with a new member, and makes the changes that it names, in that order. `Person` has a method for each
 # change, and `Holdings` one for each column, which explains its words.
 RESULTS = read_table("""
-                           groups owner hook  invite sign_up login agent scheduled defaults files uploads profiles
-    nothing                kept   kept  works works  works   works works kept      kept     all   kept    all
-    disable                kept   kept  works no     no      no    no    kept      kept     none  kept    none
-    disable enable         kept   kept  works works  works   no    no    kept      kept     all   kept    all
-    remove                 gone   heir  no    no     no      no    no    gone      none     none  kept    none
-    remove_but_hooks       gone   heir  works no     no      no    no    gone      none     none  kept    none
-    remove enable          gone   heir  no    no     no      no    no    gone      all      old   kept    all
-    guest                  kept   heir  works no     no      works no    kept      kept     all   kept    groups
-    guest_out_of_defaults  kept   heir  works no     no      works no    kept      none     all   kept    groups
-    guest member           kept   heir  works no     no      works no    kept      all      all   kept    all
-    promote                kept   kept  works works  works   works works kept      kept     all   kept    admin
-    promote demote         kept   kept  works works  works   no    no    kept      kept     all   kept    all
-    promote remove enable  gone   heir  no    no     no      no    no    gone      all      old   kept    all
-    guest remove enable    gone   heir  no    no     no      no    no    gone      none     old   kept    self
-    link                   moved  moved works no     no      no    no    kept      kept     new   kept    all
-    delete                 gone   heir  works no     no      no    no    gone      none     none  kept    none
-    remove erase           gone   heir  no    no     no      no    no    gone      none     none  gone    none
-    backup remove restore  kept   kept  works works  no      no    no    kept      kept     all   kept    all
-    remove backup restore  gone   heir  no    no     no      no    no    gone      none     none  kept    none
+                           groups owner hook  invite sign_up login codes agent scheduled defaults files uploads profiles
+    nothing                kept   kept  works works  works   works works works kept      kept     all   kept    all
+    disable                kept   kept  works no     no      no    no    no    kept      kept     none  kept    none
+    disable enable         kept   kept  works works  works   no    no    no    kept      kept     all   kept    all
+    remove                 gone   heir  no    no     no      no    no    no    gone      none     none  kept    none
+    remove_but_hooks       gone   heir  works no     no      no    no    no    gone      none     none  kept    none
+    remove enable          gone   heir  no    no     no      no    no    no    gone      all      old   kept    all
+    guest                  kept   heir  works no     no      works works no    kept      kept     all   kept    groups
+    guest_out_of_defaults  kept   heir  works no     no      works works no    kept      none     all   kept    groups
+    guest member           kept   heir  works no     no      works works no    kept      all      all   kept    all
+    promote                kept   kept  works works  works   works works works kept      kept     all   kept    admin
+    promote demote         kept   kept  works works  works   no    no    no    kept      kept     all   kept    all
+    promote remove enable  gone   heir  no    no     no      no    no    no    gone      all      old   kept    all
+    guest remove enable    gone   heir  no    no     no      no    no    no    gone      none     old   kept    self
+    link                   moved  moved works no     no      no    no    no    kept      kept     new   kept    all
+    delete                 gone   heir  works no     no      no    no    no    gone      none     none  kept    none
+    remove erase           gone   heir  no    no     no      no    no    no    gone      none     none  gone    none
+    backup remove restore  kept   kept  works works  no      no    no    no    kept      kept     all   kept    all
+    remove backup restore  gone   heir  no    no     no      no    no    no    gone      none     none  kept    none
 """)
 
 
@@ -117,6 +118,8 @@ class Holdings:
         self.hook_url = user.call("POST", f"/conversations/{self.own}/incoming-hooks", {"name": "CI"})["url"]
         self.invite_code = user.call("POST", f"/conversations/{self.own}/invites")["code"]
         self.sign_up_code = user.call("POST", "/team/invites")["code"]
+        self.device_links = [Link(user), Link(user)]
+        self.device_links[1].claim()
         self.assistant = Agent(user)
         self.draft = str(uuid.uuid4())
         schedule(user, self.shared, self.draft)
@@ -133,6 +136,7 @@ class Holdings:
         self.colleague = User(self.acme, self.colleague.username)
         self.new_file = self.share(self.colleague)
         self.returned = self.person.sign_on()
+        self.claim_status = self.device_links[0].claim()[0]
 
     def see_groups(self):
         """A colleague's group has `kept` the account, has it `moved` to the linked one, or the person is `gone`."""
@@ -156,6 +160,10 @@ class Holdings:
     def see_login(self):
         """This is the token from before the changes."""
         return name_of(self.person.first.attempt("GET", "/me")[0], works=200, no=401)
+
+    def see_codes(self):
+        """These are a code for linking a device, and the ticket of another code that was claimed before the changes."""
+        return name_of([self.claim_status, self.device_links[1].collect()[0]], works=[200, 202], no=[404, 404])
 
     def see_agent(self):
         return name_of(self.assistant.statuses(), works={200}, no={401})
