@@ -98,6 +98,13 @@ extension Message {
     /// When nobody can read it any more, microseconds since 1970; nil: it stays.
     public var expiresAt: Int64? { details?.ttl.map { sentAt &+ Int64($0) * 1_000_000 } }
 
+    /// The `ttl` to show for a message that is deleted at `deadline`. A wrong clock can put `sentAt` after the deadline, but
+    /// clients rely on a message's expiring after it was sent.
+    package static func lifetime(from sentAt: Int64, until deadline: Int64) -> UInt32 {
+        guard deadline != sentAt else { return 0 }
+        return max(1, UInt32(clamping: (deadline &- sentAt) / 1_000_000))
+    }
+
     /// Bytes of the part that can be large, for limiting pages and frames.
     package var payloadBytes: Int {
         if case .members(let members)? = change?.kind { return 17 * members.users.count }

@@ -132,7 +132,7 @@ struct MessageReader {
         let allChanges: Changes = changes
         if query.changesEnd < .max { changes = Self.changes(changes, through: query.changesEnd) }
         if let expiresAt, expiresAt <= query.time || changes[.delete] == nil {
-            ttl = UInt32(clamping: (expiresAt - sentAt) / 1_000_000)
+            ttl = Message.lifetime(from: sentAt, until: expiresAt)
             if expiresAt <= query.time { changes[.delete] = (seq, ByteBuffer()) }
         }
         guard send.removedHash == nil || changes[.edit] != nil || changes[.delete] != nil || isCutOff else {

@@ -62,6 +62,49 @@ import Testing
         #expect(ada.accepted.values.allSatisfy { $0.sentAt < end + 5_000_000 }, "seed \(seed)")
     }
 
+    /// Nobody outvotes a single node, or nodes that are all wrong, so their stamps run ahead.
+    @Test(arguments: [1, 3], [false, true]) func deadlinesGoByTheClockOnceItIsCorrected(nodes: Int, restarts: Bool)
+        throws
+    {
+        let world = try World(seed: 1, nodes: nodes, partitions: 1)
+        let group = try world.conversation(.group, "ada", "bob")
+        let ada = try world.user("ada")
+        let rules = ChangeConversationCommand(group, by: ada, rules: RulesChange(slowSeconds: 2))
+        #expect(world.propose(Command(rules)) == .done)
+        func alerts() -> [String] { world.cluster.onNode(world.node(1)) { $0.stampAlerts.map(\.what) } ?? [] }
+        func setClocks(to offset: Int64) {
+            for id in world.cluster.nodeIDs { world.cluster.setWallOffset(id, offset) }
+            world.run(3_000)
+        }
+        setClocks(to: 240 * Self.hour)
+        try world.write(in: group, by: "bob")
+        #expect(alerts() == [])
+        setClocks(to: 0)
+        if restarts {
+            for id in world.cluster.nodeIDs { world.cluster.kill(id) }
+            try world.cluster.startAll()
+            #expect(world.run(20_000) { world.cluster.isServing })
+        }
+        #expect(alerts() == ["Timestamps are ahead of the clock"])
+
+        let now = SimulationClock.begin + Int64(world.cluster.executor.now / 1_000)
+        let invite = Invite(id: InviteID(.zero), creator: ada, createdAt: now, expiresAt: now + Self.hour)
+        #expect(world.propose(Command(ChangeInvitesCommand(of: group, by: ada, .create(invite)))) == .done)
+        #expect(try world.propose(Command(JoinCommand(group, as: world.user("cy"), by: invite.id))) == .done)
+        #expect(world.propose(Command(ChangeConversationCommand(group, by: ada, ttl: 5))) == .done)
+        let bob = try world.device("bob", "phone")
+        for _ in 1...2 {
+            let id = bob.send(to: group, "soon gone")
+            #expect(world.run(500) { bob.accepted[id] != nil })
+            world.run(2_000)
+        }
+        world.run(5_000)
+        let history = try world.read(HistoryRead(of: group, for: ada, before: nil, after: 0, limit: 50)).get()
+        #expect(history.count { $0.state?.isDeleted == true && $0.expiresAt != nil } == 2)
+        #expect(zip(history, history.dropFirst()).allSatisfy { $0.sentAt < $1.sentAt })
+        world.expectAgreement()
+    }
+
     /// What is old is told by the clocks of the majority: one that is ten days ahead removes nothing. Where that rule is
     /// broken on purpose, it does.
     @Test(arguments: [[], .floorByLocalClock] as [PlantedFaults])

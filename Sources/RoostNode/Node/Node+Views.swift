@@ -16,7 +16,7 @@ extension Node {
             problems: problems, recent: recent.view(recent.totals(context)), refused: startup.refusedPeers)
         // Combine what nodes report with what local leaders see.
         view.unfilledEverywhere = max(unfilled + fitness.unfilledElsewhere, view.filling.reduce(0) { $0 + $1.replicas })
-        view.alerts = features.all.flatMap(\.alerts)
+        view.alerts = features.all.flatMap(\.alerts) + stampAlerts
         view.repelsClients = disk.isStalled && !fitness.areOthersNoBetter
         view.replicationInFile = ring.replicationInFile
         (view.unsettled, view.awaited) = mover.unsettled

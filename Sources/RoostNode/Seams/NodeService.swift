@@ -296,7 +296,7 @@ package struct NodeView: Sendable {
         /// Most commits took more than 100 ms.
         package var isDiskSlow = false
     }
-    /// A service outside the cluster fails, and a setting is or may be to blame.
+    /// Something outside the cluster is wrong, such as a push service or a clock, and an operator may have to act.
     package struct Alert: Sendable, Equatable {
         package var what: String
         package var means: String

@@ -25,7 +25,8 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let conversation, let refusal = state.refusal(ofManaging: conversation, by: actor) {
-            guard state.mayInvite(actor, to: conversation), !state.isSilenced(actor, in: conversation, at: stamp) else {
+            guard state.mayInvite(actor, to: conversation), !state.isSilenced(actor, in: conversation, at: state.time)
+            else {
                 return .rejected(refusal)
             }
             if case .revoke(let id) = step, state.invite(id, to: conversation)?.creator != actor {
@@ -38,7 +39,7 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
             if all.contains(where: { $0.id == invite.id }) { return .rejected(.conflict) }
             // Those that have ended stay until their room is needed, so that they can be told from wrong codes.
             if all.count >= (conversation == nil ? Invite.maxSignUps : Invite.maxOfConversation) {
-                guard let ended = all.first(where: { !$0.admits(nil, at: stamp) }) else {
+                guard let ended = all.first(where: { !$0.admits(nil, at: state.time(at: stamp)) }) else {
                     return .rejected(.limitExceeded)
                 }
                 state.delete(ended, to: conversation, into: &output)
@@ -113,7 +114,7 @@ package struct JoinCommand: Sendable, Equatable, RevisedCommand, WireRecord {
             if let used, state.isCreatorBanned(of: used, to: conversation) { return .rejected(unknown) }
             if isMember { return .done }
         }
-        if used?.isExpired(at: stamp) == true { return .rejected(.inviteEnded) }
+        if used?.isExpired(at: state.time(at: stamp)) == true { return .rejected(.inviteEnded) }
         if isMember { return .done }
         let isOpen = state.conversations[position].isOpen || state.limits.planted.contains(.privateJoined)
         guard invite != nil || isOpen else { return .rejected(unknown) }
@@ -146,7 +147,7 @@ package struct UseSignUpInviteCommand: Sendable, Equatable, StoredCommand, WireR
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard var invite = state.invite(invite, to: nil) else { return .rejected(.unknownInvite) }
-        guard invite.admits(user, at: stamp) else { return .rejected(.inviteEnded) }
+        guard invite.admits(user, at: state.time(at: stamp)) else { return .rejected(.inviteEnded) }
         invite.use(toSignUp: user)
         if !state.limits.planted.contains(.signUpsUncounted) { state.write(invite, to: nil, into: &output) }
         return .done

@@ -54,9 +54,8 @@ extension PartitionState {
         output.changes.append(.delete(row))
     }
 
-    /// A `time` before that of the last entry counts as the time of that entry.
     func isSilenced(_ user: UserID, in conversation: ConversationID, at time: Int64) -> Bool {
-        position(of: conversation).map { conversations[$0].access[user].isSilenced(at: max(time, lastStamp)) } ?? false
+        position(of: conversation).map { conversations[$0].access[user].isSilenced(at: time) } ?? false
     }
 
     /// Why a member may not send a message now.
@@ -65,6 +64,8 @@ extension PartitionState {
         let restraint = conversation.access[sender]
         if restraint.isSilenced(at: now), !limits.planted.contains(.silenceIgnored) { return .rejected(.silenced) }
         guard conversation.slowsDown(sender), let last = restraint.wroteAt else { return nil }
+        // A pause that a wrong clock has dated in the future is over.
+        if now < lastStamp, last > now { return nil }
         let pause = Int64(conversation.access.rules.slowSeconds) * 1_000_000
         let left = min(pause, last &+ pause &- now)
         return left > 0 ? .tooSoon(milliseconds: UInt32(clamping: (left + 999) / 1_000)) : nil
@@ -74,7 +75,7 @@ extension PartitionState {
     mutating func notePause(of sender: UserID, at position: Int, into output: inout ApplyOutput) {
         guard conversations[position].slowsDown(sender), !limits.planted.contains(.slowModeIgnored) else { return }
         var restraint = conversations[position].access[sender]
-        restraint.wroteAt = conversations[position].lastMessageAt
+        restraint.wroteAt = time(at: conversations[position].lastMessageAt)
         write(restraint, at: position, into: &output)
     }
 }

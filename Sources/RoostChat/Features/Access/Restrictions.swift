@@ -37,8 +37,9 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
         guard let position = state.position(of: conversation), !users.isEmpty else { return .rejected(.invalid) }
         let users = users.sortedOnce
         guard mayRestrict(in: state.conversations[position]) else { return .rejected(.notAllowed) }
-        let changed = users.map { applied(to: state.conversations[position].access[$0], at: stamp) }
-        guard makeRoom(for: changed, in: &state, at: position, stamp: stamp, into: &output) else {
+        let now = state.time(at: stamp)
+        let changed = users.map { applied(to: state.conversations[position].access[$0], at: now) }
+        guard makeRoom(for: changed, in: &state, at: position, now: now, into: &output) else {
             return .rejected(.limitExceeded)
         }
         for restraint in changed { state.write(restraint, at: position, into: &output) }
@@ -68,7 +69,7 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
 
     /// Near the limit, drops the silences that have ended.
     private func makeRoom(
-        for changed: [Restraint], in state: inout PartitionState, at position: Int, stamp: Int64,
+        for changed: [Restraint], in state: inout PartitionState, at position: Int, now: Int64,
         into output: inout ApplyOutput
     ) -> Bool {
         let access = state.conversations[position].access
@@ -76,7 +77,7 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
         guard added > 0, access.restraints.count + added > Restraint.maxRestrictions else { return true }
         var count = added
         for restraint in access.restrictions {
-            if restraint.isBanned || restraint.isSilenced(at: stamp) || users.contains(restraint.user) {
+            if restraint.isBanned || restraint.isSilenced(at: now) || users.contains(restraint.user) {
                 count += 1
             } else {
                 state.write(Restraint(of: restraint.user, wroteAt: restraint.wroteAt), at: position, into: &output)

@@ -55,7 +55,7 @@ extension OpenAnswer {
     func mayContinue(in state: PartitionState) -> Bool {
         // A silence that had ended when the answer began has also ended by the time of the last entry.
         guard let position = state.position(of: id.conversation),
-            state.maySignal(sender, in: id.conversation, at: state.lastStamp),
+            state.maySignal(sender, in: id.conversation, at: state.time),
             state.mayPost(sender, in: id.conversation)
         else { return false }
         guard state.conversations[position].isDirect else { return true }

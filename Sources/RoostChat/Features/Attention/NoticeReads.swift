@@ -108,7 +108,7 @@ package struct NoticesRead: Sendable, Equatable, DeclaredRead, WireRecord {
             return NotificationRule(
                 member: .init(ConversationReader(of: state, for: user, in: replica), blocked: preferences.blocked),
                 mutedUntil: state.members.settings(of: user).mutedUntil,
-                level: state.notifyLevel(of: user, inAccount: preferences.level))
+                level: state.notifyLevel(of: user, inAccount: preferences.level), now: replica.time)
         }
     }
 

@@ -8,6 +8,8 @@ struct NotificationRule {
     /// Microseconds since 1970.
     var mutedUntil: Int64
     var level: NotifyLevel
+    /// The leader's clock. A message's `sentAt` may be ahead of it.
+    var now: Int64
 
     func notifies(of candidate: NotificationCandidate) -> Bool {
         Attention(to: candidate.subject, of: member) != .nothing && !member.blocked.contains(candidate.subject.sender)
@@ -16,7 +18,7 @@ struct NotificationRule {
 
     /// A mention gets through although the conversation is muted.
     func isMuted(_ candidate: NotificationCandidate) -> Bool {
-        candidate.sentAt < mutedUntil && !candidate.subject.mentionsMember
+        min(candidate.sentAt, now) < mutedUntil && !candidate.subject.mentionsMember
     }
 
     func isBelowLevel(_ candidate: NotificationCandidate) -> Bool {

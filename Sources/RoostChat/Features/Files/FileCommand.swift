@@ -40,11 +40,12 @@ package struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.step) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        state.resident[FileRecord.self].apply(self, index: state.appliedIndex, at: state.lastStamp, into: &output)
+        let now = FileTable.Time(state.time, in: state)
+        return state.resident[FileRecord.self].apply(self, index: state.appliedIndex, at: now, into: &output)
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.files.refusal(of: self, at: max(now, state.lastStamp)).map(CommandResult.rejected)
+        state.files.refusal(of: self, at: FileTable.Time(now, in: state)).map(CommandResult.rejected)
     }
 }
 

@@ -24,12 +24,32 @@ package struct FileTable: TableContents {
         return position < rows.count && rows[position].id == id ? position : nil
     }
 
-    /// Why the command would be refused at `now`; nil if it would not.
-    func refusal(of command: FileCommand, at now: Int64) -> Rejection? {
+    /// When a command is decided.
+    struct Time {
+        /// Microseconds since 1970.
+        let now: Int64
+        /// Whether earlier commands may have been decided at a later time, because a clock was ahead.
+        let hasGoneBack: Bool
+
+        init(_ now: Int64, in state: PartitionState) {
+            self.now = now
+            hasGoneBack = now < state.lastStamp
+        }
+    }
+
+    /// When the owner's bucket is full again, or now if it is. What a wrong clock has charged to the future does not count.
+    private func refillTime(of owner: UserID, at time: Time) -> Int64 {
+        guard time.hasGoneBack else { return max(chargedUntil[owner] ?? 0, time.now) }
+        let counted = rows.lazy.filter { $0.owner == owner && $0.chargedUntil <= time.now &+ FileRecord.day }
+        return counted.reduce(time.now) { max($0, $1.chargedUntil) }
+    }
+
+    /// Why the command would be refused at that time; nil if it would not.
+    func refusal(of command: FileCommand, at time: Time) -> Rejection? {
         switch (command.step, self[command.file]) {
         case (.announce(_, let owner, let cost), nil):
             guard (0...FileRecord.day).contains(cost) else { return .invalid }
-            return max(chargedUntil[owner] ?? 0, now) &+ cost > now &+ FileRecord.day ? .rateLimited : nil
+            return refillTime(of: owner, at: time) &+ cost > time.now &+ FileRecord.day ? .rateLimited : nil
         case (.announce, _), (.release, _), (.forget, _): return nil
         case (_, nil): return .unknownFile
         case (_, let record?) where record.stage == .removed: return .unknownFile
@@ -46,18 +66,17 @@ package struct FileTable: TableContents {
         }
     }
 
-    /// - Parameter now: the log's time, which never goes back.
     mutating func apply(
-        _ command: FileCommand, index: UInt64, at now: Int64, into output: inout ApplyOutput
+        _ command: FileCommand, index: UInt64, at time: Time, into output: inout ApplyOutput
     ) -> CommandResult {
-        let refusal = refusal(of: command, at: now)
+        let refusal = refusal(of: command, at: time)
         let position = position(of: command.file)
         if case .announce(let attachment, let owner, let cost) = command.step {
             if refusal == nil, position == nil {
                 let record = FileRecord(
-                    id: command.file, owner: owner, size: attachment.size, index: index, createdAt: now,
-                    chargedUntil: max(chargedUntil[owner] ?? 0, now) &+ cost)
-                chargedUntil[owner] = record.chargedUntil
+                    id: command.file, owner: owner, size: attachment.size, index: index, createdAt: time.now,
+                    chargedUntil: refillTime(of: owner, at: time) &+ cost)
+                chargedUntil[owner] = max(chargedUntil[owner] ?? .min, record.chargedUntil)
                 rows.insert(record, at: rows.lowerBound { $0.id < record.id })
                 output.changes.append(.write(record))
             } else {
@@ -65,7 +84,7 @@ package struct FileTable: TableContents {
                 output.changes.append(.entryStripped(index: index, hash: 0))
             }
         } else if refusal == nil, let position {
-            take(command.step, position, at: now, into: &output)
+            take(command.step, position, at: time.now, into: &output)
         }
         return refusal.map(CommandResult.rejected) ?? .done
     }

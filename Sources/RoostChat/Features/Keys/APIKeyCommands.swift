@@ -60,13 +60,14 @@ package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRec
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard state.partition == 0 else { return .rejected(.invalid) }
+        let now = state.time(at: stamp)
         var keys = state.apiKeys
         if let ended {
             guard let index = keys.firstIndex(where: { $0.id == ended }) else { return .rejected(.unknownKey) }
-            keys[index].expiresAt = min(keys[index].expiresAt ?? .max, stamp &+ Int64(graceSeconds) * 1_000_000)
+            keys[index].expiresAt = min(keys[index].expiresAt ?? .max, now &+ Int64(graceSeconds) * 1_000_000)
         }
         if let added { keys.append(added) }
-        keys.removeAll { !$0.isValid(at: stamp) }
+        keys.removeAll { !$0.isValid(at: now) }
         guard keys.count <= APIKey.capacity else { return .rejected(.limitExceeded) }
         state.resident[APIKeyList.self].write(APIKeyList(keys: keys), into: &output)
         return .done

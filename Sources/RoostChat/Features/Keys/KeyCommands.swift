@@ -83,7 +83,9 @@ package struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, Wi
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard var key = state.signingKeys.first(where: { $0.id == id }) else { return .rejected(.unknownKey) }
         guard key.activeAt == 0 else { return .done }
-        key.activeAt = max(stamp, 1)
+        // The key that became active last signs, so this time must not go back.
+        let latest = state.areStampsAhead ? SigningKey.signing(among: state.signingKeys)?.activeAt ?? 0 : 0
+        key.activeAt = max(state.time(at: stamp), latest &+ 1)
         state.resident[SigningKey.self].write(key, into: &output)
         output.signingKeysChanged = true
         return .done

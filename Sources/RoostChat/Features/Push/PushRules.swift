@@ -94,6 +94,8 @@ package struct PushRules: Sendable {
     /// The seqs of messages that the user has deleted for themselves.
     package var deleted: [UInt64] = []
     package var mutedUntil: Int64 = 0
+    /// When these rules were read from the state.
+    package var readAt: Int64 = .max
     package var level: NotifyLevel = .all
     /// Whether the badge counts the conversation's unread messages.
     package var countsInBadge: Bool = true
@@ -153,7 +155,7 @@ package struct PushRules: Sendable {
         var member = Attention.Member(mark.target.user)
         (member.start, member.read, member.hidden, member.blocked) = (joinedAfter, unreadAfter, deleted, blocked)
         member.thread = message.details?.thread.flatMap { lines[$0.root]?.participants[member.user] } ?? member.thread
-        return NotificationRule(member: member, mutedUntil: mutedUntil, level: level)
+        return NotificationRule(member: member, mutedUntil: mutedUntil, level: level, now: readAt)
     }
 
     func attention(to message: Message, _ lines: [UInt64: Line]) -> Attention {
@@ -197,6 +199,7 @@ extension PushState {
                 rules.shownLines = state.lineMarks(target).lines.filter(\.isShowing)
                 rules.deleted = settings.hidden
                 rules.mutedUntil = settings.mutedUntil
+                rules.readAt = now
                 rules.level = state.notifyLevel(of: user, inAccount: device.subscription.level)
                 rules.countsInBadge = settings.countsInBadge(at: now)
                 rules.blocked = recipient.blocked

@@ -72,6 +72,7 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
         }
         var record = state.devices(of: user)[place]
         subscription.since = record.push?.since ?? stamp
+        if state.areStampsAhead { subscription.since = min(subscription.since, state.time) }
         record.push = subscription
         state[user: user].devices[place] = record
         output.changes.append(.write(record))

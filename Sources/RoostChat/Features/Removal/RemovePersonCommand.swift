@@ -54,7 +54,7 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
         var begun = TeamRemoval(
             user: user, keepsHooks: removal.keepsHooks && unfinished?.keepsHooks != false,
             admins: (removal.admins + (unfinished?.admins ?? [])).sortedOnce)
-        begun.startedAt = stamp
+        begun.startedAt = state.time(at: stamp)
         guard state.unfinishedRemovals.count < Self.maxUnfinished, begun.admins.count <= Self.maxAdmins else {
             return .rejected(.limitExceeded)
         }
@@ -63,7 +63,7 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
         _ = ChangeAccountCommand(user, .disabled(true)).revised(for: TeamRemoval.since)
             .apply(to: &state, stamp: stamp, into: &output)
         guard var account = state.account(user) else { return .rejected(.unknownUser) }
-        account.security.invitesEndedAt = stamp
+        account.security.invitesEndedAt = state.time(at: stamp)
         account.security.resetLink?.id = nil
         account.agentTokens = []
         state.write(account, into: &output)

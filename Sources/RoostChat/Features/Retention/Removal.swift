@@ -6,7 +6,7 @@ package import RoostModel
 package struct Removal: TableRow {
     package var conversation: ConversationID
     package var seq: UInt64
-    /// Microseconds since 1970, by the log.
+    /// Microseconds since 1970.
     package var time: Int64
 
     package static let table = CheckedTable(34, "removals", key: ["conversation", "seq"], values: ["removed_at"])

@@ -28,10 +28,10 @@ package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecor
             state.conversations[position].retention.floor = seq
             if state.conversations[position].retention.markSeq == 0 {
                 state.conversations[position].retention.markSeq = seq
-                state.conversations[position].retention.markAt = stamp
+                state.conversations[position].retention.markAt = state.time(at: stamp)
             }
             output.changes.append(.conversation(state.conversations[position].row))
-            output.changes.append(.write(Removal(conversation: raise.conversation, seq: seq, time: state.lastStamp)))
+            output.changes.append(.write(Removal(conversation: raise.conversation, seq: seq, time: state.time)))
             output.changes.append(.stripped(conversation: raise.conversation, SeqRange(after: floor, through: seq)))
         }
         return .done
@@ -61,7 +61,7 @@ package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRec
                 // Ids of messages removed since the mark start their waiting period now.
                 let more = retention.floor > retention.markSeq
                 retention.markSeq = more ? retention.floor : 0
-                retention.markAt = more ? stamp : 0
+                retention.markAt = more ? state.time(at: stamp) : 0
             }
             state.conversations[position].retention = retention
             output.changes.append(.conversation(state.conversations[position].row))

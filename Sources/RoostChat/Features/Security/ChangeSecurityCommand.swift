@@ -35,7 +35,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard let former = state.account(user), !former.isDeleted else { return .rejected(.unknownUser) }
         var record = former
-        if let refusal = apply(to: &record, at: stamp) { return .rejected(refusal) }
+        if let refusal = apply(to: &record, at: state.time(at: stamp)) { return .rejected(refusal) }
         guard record != former else { return .done }
         state.write(record, into: &output)
         if record.revocations != former.revocations {
@@ -45,7 +45,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))
         }
         // Everybody sees that somebody is a guest. Of the rest, only the user's own sessions are told.
-        let person = Person(record).current(at: stamp)
+        let person = Person(record).current(at: state.time(at: stamp))
         if record.isGuest != former.isGuest {
             output.profiles.append(person)
             if revision >= News.since { state.oweTouch(of: user, cause: .profile, into: &output) }

@@ -49,8 +49,10 @@ struct WrongTries: Sendable, Equatable, WireRecord {
     }
 
     /// Returns the answer to a try that comes too soon.
-    fileprivate func delay(at time: Int64) -> CommandResult? {
+    fileprivate func delay(at time: Int64, in state: PartitionState) -> CommandResult? {
         guard count >= Self.free else { return nil }
+        // A try that a wrong clock has dated in the future does not hold up the next one, which is dated rightly.
+        if state.areStampsAhead, triedAt > time { return nil }
         let seconds = min(Self.maxDelaySeconds, 1 << Int64(min(count - Self.free, 20)))
         let milliseconds = UInt32(clamping: seconds * 1_000 - max(0, time &- triedAt) / 1_000)
         return milliseconds > 0 ? .tooSoon(milliseconds: milliseconds) : nil
@@ -77,19 +79,20 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
 
     /// A wrong or used code is refused as `unknownKey`.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        let now = state.time(at: stamp)
+        if let answer = earlyAnswer(in: state, at: now) { return answer }
         guard var record = state.account(user), var factor = record.security.factor else {
             return .rejected(.unknownKey)
         }
         let isRight = factor.use(self)
-        factor.tries.record(isRight: isRight, at: stamp)
+        factor.tries.record(isRight: isRight, at: now)
         record.security.factor = factor
         state.write(record, into: &output)
         return isRight ? .done : .rejected(.unknownKey)
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.account(user)?.security.factor?.tries.delay(at: now)
+        state.account(user)?.security.factor?.tries.delay(at: now, in: state)
     }
 }
 
@@ -107,16 +110,17 @@ package struct UseCodeAloneCommand: Sendable, Equatable, StoredCommand, WireReco
     package static var fields: some WireFields<Self> { FieldList({ $0.code }, Self.init(_:)) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        let now = state.time(at: stamp)
+        if let answer = earlyAnswer(in: state, at: now) { return answer }
         guard var record = state.account(code.user), let isRight = record.security.factor?.use(code) else {
             return .rejected(.unknownKey)
         }
-        record.security.triesWithoutPassword.record(isRight: isRight, at: stamp)
+        record.security.triesWithoutPassword.record(isRight: isRight, at: now)
         state.write(record, into: &output)
         return isRight ? .done : .rejected(.unknownKey)
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.account(code.user)?.security.triesWithoutPassword.delay(at: now)
+        state.account(code.user)?.security.triesWithoutPassword.delay(at: now, in: state)
     }
 }

@@ -41,15 +41,16 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let others: ArraySlice<VoiceCall> = state.voiceCalls(in: key.conversation)
         if others.contains(where: { $0.goesBy(key.id) }) { return .done }
-        var call: VoiceCall = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: stamp)
+        let now = state.time(at: stamp)
+        var call: VoiceCall = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: now)
         // A call leaves a message, so it is refused if that message would be.
         let message: SendCommand = call.message(CallSummary(.missed, isVideo: isVideo), order: .none)
-        if let refusal = state.refusal(of: message, at: stamp) { return refusal }
+        if let refusal = state.refusal(of: message, at: now) { return refusal }
 
         if var current = others.first(where: { $0.state != .ended }) {
             // The callee of a hidden call gets here only after lifting the block.
             current.isHidden = false
-            guard let taken = current.after(.answer, by: caller, answerID: key.id, at: stamp) else {
+            guard let taken = current.after(.answer, by: caller, answerID: key.id, at: now) else {
                 return .rejected(.conflict)
             }
             call = taken
@@ -58,7 +59,7 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
         } else if isBlocked(in: state) {
             call.isHidden = true
         } else if isCalleeBusy || isCalleeQuiet {
-            call = call.ended(isCalleeQuiet ? .missed : .busy, at: stamp)
+            call = call.ended(isCalleeQuiet ? .missed : .busy, at: now)
         }
         state.resident[VoiceCall.self].write(call, into: &output)
         return .done
@@ -94,7 +95,7 @@ package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        guard let call = changedCall(in: state, at: stamp) else { return .rejected(.ended) }
+        guard let call = changedCall(in: state, at: state.time(at: stamp)) else { return .rejected(.ended) }
         state.resident[VoiceCall.self].write(call, into: &output)
         return .done
     }
@@ -123,7 +124,8 @@ package struct TimeOutCallCommand: Sendable, Equatable, StoredCommand, WireRecor
             let end: Int64 = answer.at &+ Int64(duration) * 1_000_000
             state.resident[VoiceCall.self].write(call.ended(.answered, at: end), into: &output)
         } else if call.answer == nil {
-            state.resident[VoiceCall.self].write(call.ended(.missed, at: stamp), into: &output)
+            let missed = call.ended(.missed, at: state.time(at: stamp))
+            state.resident[VoiceCall.self].write(missed, into: &output)
         }
         return .done
     }

@@ -141,7 +141,7 @@ extension SendPreview {
     init(of send: SendCommand, in state: PartitionState, known: some KnownMessages, at now: Int64) {
         // Who may edit a message is decided later, with a look at it.
         let isEditByMember = send.change != nil && state.isMember(send.sender, of: send.conversation)
-        var refusal = isEditByMember ? nil : state.refusal(of: send, at: max(now, state.lastStamp))
+        var refusal = isEditByMember ? nil : state.refusal(of: send, at: now)
         // Slow mode is left to the proposal, whose answer tells the sender how long to wait.
         if case .tooSoon = refusal { refusal = nil }
         let result = state.answer(toRepeated: send, known: known) ?? refusal

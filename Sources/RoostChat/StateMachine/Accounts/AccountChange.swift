@@ -82,7 +82,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             }
             // Otherwise the tokens would work again when the account is enabled.
             if disabled, !record.disabled {
-                record.dateRevocations(state.lastStamp)
+                record.dateRevocations(state.time)
                 record.revocations.revokeAll()
             }
             record.disabled = disabled
@@ -117,7 +117,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         case .quietHours(let hours): record.quiet.hours = hours
         case .notify(let level): record.quiet.level = level
         case .addAgent(let token):
-            record.agentTokens = former.agentTokens(validAt: stamp) + [token]
+            record.agentTokens = former.agentTokens(validAt: state.time(at: stamp)) + [token]
             guard record.agentTokens.count <= AgentToken.maxOfUser else { return .rejected(.limitExceeded) }
         case .removeAgent(let id):
             record.agentTokens.removeAll { $0.id == id }
@@ -128,7 +128,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             (record.signOn.subject, record.signOn.name) = (subject ?? former.signOn.subject, name ?? former.signOn.name)
         case .deleted(let cleanup):
             record.cleanup = record.cleanup ?? cleanup
-            record.dateRevocations(state.lastStamp)
+            record.dateRevocations(state.time)
             if !record.disabled { record.revocations.revokeAll() }
             record.disabled = true
             record.isDeleted = true
@@ -155,7 +155,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         if change == .cleanedUp { output.hasAccountsToErase = true }
         state.write(record, into: &output)
         state.cleanups[user] = record.cleanup
-        let person: Person = shown(record).current(at: stamp)
+        let person: Person = shown(record).current(at: state.time(at: stamp))
         if looksDifferent || record.quiet != former.quiet { output.profiles.append(person) }
         if record.blocked != former.blocked || record.quiet.level != former.quiet.level, !record.isDeleted {
             output.ownSettings.append(person)

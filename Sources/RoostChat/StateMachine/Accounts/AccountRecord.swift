@@ -117,8 +117,8 @@ extension AccountRecord {
 
     /// Call this before revoking. An identity provider knows nothing of generations, so those of its users are times in
     /// microseconds, and its tokens belong to the generation of their `iat`.
-    package mutating func dateRevocations(_ stamp: Int64) {
-        if identity != nil { revocations.skip(to: UInt64(clamping: stamp)) }
+    package mutating func dateRevocations(_ time: Int64) {
+        if identity != nil { revocations.skip(to: UInt64(clamping: time)) }
     }
 
     /// For answers. Apps show it where there is no name, and nobody can register it.

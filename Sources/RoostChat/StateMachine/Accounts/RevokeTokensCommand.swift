@@ -12,8 +12,9 @@ package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireReco
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard var account = state[user: user].record else { return .rejected(.unknownUser) }
-        let now = stamp / 1_000_000
-        account.dateRevocations(stamp)
+        let time = state.time(at: stamp)
+        let now = time / 1_000_000
+        account.dateRevocations(time)
         switch revocation {
         case .token(let token): account.revocations.revoke(token, now: now)
         case .all: account.revocations.revokeAll()

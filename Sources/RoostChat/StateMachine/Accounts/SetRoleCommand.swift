@@ -26,7 +26,7 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
         record.security.resetLink?.id = nil
         if revision >= 5 {
             record.security.wasAdmin = role == .user
-            if role == .admin { output.ownSettings.append(Person(record).current(at: stamp)) }
+            if role == .admin { output.ownSettings.append(Person(record).current(at: state.time(at: stamp))) }
         }
         state.write(record, into: &output)
         guard role == .user, !state.limits.planted.contains(.demotedKeepsTokens) else { return .done }

@@ -30,7 +30,8 @@ package struct ChangeBatch {
     /// Notes when the change was chosen. Returns false if its user has chosen later on another device.
     private mutating func takesEffect(_ change: SendCommand, arrivedAt time: Int64) -> Bool {
         guard var choice = ChoiceTime(of: change, arrivedAt: time) else { return true }
-        if let present = times[choice.user] ?? stored[choice.user]?.time, choice.chosenAt < present.chosenAt {
+        let present = times[choice.user] ?? stored[choice.user]?.time
+        if let present, choice.chosenAt < present.chosenAt, !present.chosenAt.isFromWrongClock(now: time) {
             guard choice.device == present.device || change.terms?.ageMilliseconds ?? 0 == 0 else { return false }
             choice.chosenAt = present.chosenAt
         }

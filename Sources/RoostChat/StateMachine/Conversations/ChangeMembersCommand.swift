@@ -37,9 +37,10 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
 
     /// All or nothing. A change that is already in effect is not an error, so retries succeed.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        let now = state.time(at: stamp)
+        if let answer = earlyAnswer(in: state, at: now) { return answer }
         guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
-        let change = effect(on: state.conversations[position], at: stamp)
+        let change = effect(on: state.conversations[position], at: now)
         if change != MembersChange() { state.carryOut(change, by: actor, at: position, stamp: stamp, into: &output) }
         return .done
     }

@@ -21,9 +21,10 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
 
     /// A known device keeps its start time and is marked as seen. At the limit, an expired device makes room.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let refusal = earlyAnswer(in: state, at: stamp) { return refusal }
+        let now = state.time(at: stamp)
+        if let refusal = earlyAnswer(in: state, at: now) { return refusal }
         if let position = state.place(of: device, of: user) {
-            state.see(position, of: user, token, at: stamp, into: &output)
+            state.see(position, of: user, token, at: now, into: &output)
             // A link has registered the device before its first session could choose a start time.
             state.changeDevices(of: user, into: &output) { record in
                 guard record.device == device, record.origin?.awaitsStart == true else { return }
@@ -32,9 +33,9 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
             }
             return .done
         }
-        var record = DeviceRecord(user: user, device: device, startAt: startAt, createdAt: stamp)
-        if let token { _ = record.tokens.note(token, now: stamp / 1_000_000) }
-        if state.devices(of: user).count >= state.limits.devicesPerUser, let oldest = expired(in: state, at: stamp) {
+        var record = DeviceRecord(user: user, device: device, startAt: startAt, createdAt: now)
+        if let token { _ = record.tokens.note(token, now: now / 1_000_000) }
+        if state.devices(of: user).count >= state.limits.devicesPerUser, let oldest = expired(in: state, at: now) {
             state.forget(oldest, of: user, into: &output)
         }
         let position = state[user: user].devices.lowerBound { $0.device < device }
@@ -54,10 +55,10 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
     }
 
     /// The index of the least recently seen device, if it has expired.
-    private func expired(in state: PartitionState, at stamp: Int64) -> Int? {
+    private func expired(in state: PartitionState, at now: Int64) -> Int? {
         let devices = state.devices(of: user)
         guard let oldest = devices.indices.min(by: { devices[$0].seenAt < devices[$1].seenAt }),
-            stamp &- devices[oldest].seenAt > state.limits.deviceExpiry
+            now &- devices[oldest].seenAt > state.limits.deviceExpiry
         else { return nil }
         return oldest
     }
@@ -75,7 +76,7 @@ package struct SeeDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         for sighting in devices {
             guard let position = state.place(of: sighting.device, of: sighting.user) else { continue }
-            state.see(position, of: sighting.user, at: stamp, into: &output)
+            state.see(position, of: sighting.user, at: state.time(at: stamp), into: &output)
         }
         return .done
     }

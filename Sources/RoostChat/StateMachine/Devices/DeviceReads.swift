@@ -107,7 +107,9 @@ package struct SessionRead: Sendable, Equatable, DeclaredRead {
             record.seenAt >= replica.time - state.limits.sightingInterval, record.origin?.awaitsStart != true,
             token.map({ record.tokens.contains($0.id) }) ?? true
         else { return .answer(nil) }
-        return .answer(SessionGrant(generation: generation, role: account.role, startAt: record.startAt))
+        // A start in the future would skip messages, and delivering too much is safer than too little.
+        let startAt = record.startAt.isFromWrongClock(now: replica.time) ? 0 : record.startAt
+        return .answer(SessionGrant(generation: generation, role: account.role, startAt: startAt))
     }
 }
 

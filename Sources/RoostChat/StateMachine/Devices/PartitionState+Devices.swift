@@ -13,12 +13,12 @@ extension DroppedDevices {
 /// that. It is evicted earlier only by `Command.evicting`.
 extension PartitionState {
     mutating func see(
-        _ position: Int, of user: UserID, _ token: TokenStamp? = nil, at stamp: Int64, into output: inout ApplyOutput
+        _ position: Int, of user: UserID, _ token: TokenStamp? = nil, at now: Int64, into output: inout ApplyOutput
     ) {
         var record = devices(of: user)[position]
-        let isNew = token.map { record.tokens.note($0, now: stamp / 1_000_000) } ?? false
-        guard isNew || record.seenAt < stamp else { return }
-        record.seenAt = max(record.seenAt, stamp)
+        let isNew = token.map { record.tokens.note($0, now: now / 1_000_000) } ?? false
+        guard isNew || record.seenAt < now else { return }
+        record.seenAt = max(record.seenAt, now)
         self[user: user].devices[position] = record
         output.changes.append(.write(record))
     }

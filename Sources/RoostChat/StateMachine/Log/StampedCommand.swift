@@ -17,6 +17,11 @@ package struct StampedCommand: Sendable, Equatable {
     package var limits: CommandLimits?
     package var call: CallIdentity?
     package var command: Command
+    /// The leader's clock, if the stamp is too far ahead of it. The entry's deadlines go by this time.
+    package var clockTime: Int64?
+    /// The protocol version that introduced `clockTime`.
+    package static let clockTimeSince: UInt16 = 6
+
     package init(stamp: Int64, limits: CommandLimits? = nil, call: CallIdentity? = nil, command: Command) {
         (self.stamp, self.limits, self.call, self.command) = (stamp, limits, call, command)
     }
@@ -37,26 +42,28 @@ extension ProposedCommand: WireValue, BinaryCodable {
 extension StampedCommand: WireValue, BinaryCodable {
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeInteger(stamp)
-        buffer.writeOptional(limits)
+        Widened(limits, clockTime).encode(into: &buffer)
         ProposedCommand(call: call, command).encode(into: &buffer)
     }
 
     /// Encodes a stamped command around a proposal's bytes, without decoding them.
     package static func encode(
-        stamp: Int64, limits: CommandLimits?, proposed: ByteBuffer, into buffer: inout ByteBuffer
+        stamp: Int64, clockTime: Int64? = nil, limits: CommandLimits?, proposed: ByteBuffer,
+        into buffer: inout ByteBuffer
     ) {
         buffer.reserveCapacity(minimumWritableBytes: 32 + proposed.readableBytes)
         buffer.writeInteger(stamp)
-        buffer.writeOptional(limits)
+        Widened(limits, clockTime).encode(into: &buffer)
         buffer.writeImmutableBuffer(proposed)
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         let stamp: Int64 = try buffer.readFixed()
-        let limits = try buffer.readOptional("limits", of: CommandLimits.self)
+        let context = try Widened<CommandLimits, Int64>(reading: &buffer)
         let proposed = try ProposedCommand(reading: &buffer)
-        self.init(stamp: stamp, limits: limits, call: proposed.call, command: proposed.command)
+        self.init(stamp: stamp, limits: context.first, call: proposed.call, command: proposed.command)
+        clockTime = context.second
     }
 }
 extension StampedCommand {

@@ -29,9 +29,10 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     /// The send that it prepares. The command is refused with `idReused` if a message already has that send's id.
     var plannedSend: SendCommand? { get }
 
-    /// Decides it from the state and its fields alone. `stamp` is the time of its entry.
+    /// Decides it from the state and its fields alone. `stamp` orders its entry, and may lie in the future. To set or
+    /// judge a deadline, use `state.time(at: stamp)`.
     func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    /// The answer, if the leader can tell it without an entry. `now` is the entry's would-be stamp.
+    /// The answer, if the leader can tell it without an entry. `now` is the time by which the entry would go.
     func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult?
 
     /// What stays of its entry at or below the log's base. Replicas ask at different times, so what is dead

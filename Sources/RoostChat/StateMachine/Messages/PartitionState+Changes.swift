@@ -92,7 +92,7 @@ extension PartitionState {
         let isRemoval = change.kind == .delete || change.kind == .hide
         // As with a message, the sender's other devices would not get it.
         if !isRemoval, conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
-        if !isRemoval, conversation.access[command.sender].isSilenced(at: max(now, lastStamp)) { return .silenced }
+        if !isRemoval, conversation.access[command.sender].isSilenced(at: now) { return .silenced }
         let isAuthor = message.sender == command.sender
         guard change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) else { return .notAllowed }
         let mayModerate: Bool = MessageChange.Kind.delete.isAllowed(

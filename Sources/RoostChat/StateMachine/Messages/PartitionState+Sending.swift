@@ -29,16 +29,16 @@ extension PartitionState {
     private mutating func answerWithoutEvent(
         to command: SendCommand, hash: UInt64, index: UInt64, known: some KnownMessages, into output: inout ApplyOutput
     ) -> CommandResult? {
-        if let time = command.importedTime {
+        if let sentAt = command.importedTime {
             return answer(toKnown: command, hash: hash, before: index, known: known)
-                ?? refusal(ofImporting: command, sentAt: time, stamp: lastStamp).map(CommandResult.rejected)
+                ?? refusal(ofImporting: command, sentAt: sentAt, stamp: lastStamp).map(CommandResult.rejected)
         }
         guard command.change == nil else { return nil }
         if let result = answer(toKnown: command, hash: hash, before: index, known: known) {
             takeTurn(command, index: index, into: &output)
             return result
         }
-        let refusal = refusal(of: command, at: lastStamp)
+        let refusal = refusal(of: command, at: time)
         // It will be sent again, and later sends must not overtake it.
         if case .tooSoon = refusal { return refusal }
         return takeTurn(command, index: index, into: &output) ? refusal : .rejected(.outOfOrder)
@@ -77,7 +77,8 @@ extension PartitionState {
             partition: partition, conversation: command.conversation, sender: command.sender, id: command.id),
             row.index < index, row.seq > floor
         {
-            first = (row.seq, row.sentAt, row.contentHash, row.expiresAt > 0 ? row.expiresAt : nil)
+            let lifetime = row.expiresAt > 0 ? Message.lifetime(from: row.sentAt, until: row.expiresAt) : nil
+            first = (row.seq, row.sentAt, row.contentHash, lifetime.map { row.sentAt + Int64($0) * 1_000_000 })
         } else {
             return nil
         }
@@ -156,6 +157,10 @@ extension PartitionState {
         }
         let number = conversations[position].lastNumber
         var details = details(of: command, at: position)
+        // The node deletes the message by the clock, even if `sentAt` lies in the future.
+        let start = command.importedTime ?? time(at: sentAt)
+        let deadline: Int64? = isMessage ? details?.ttl.map { start + Int64($0) * 1_000_000 } : nil
+        if let deadline, start != sentAt { details?.ttl = Message.lifetime(from: sentAt, until: deadline) }
         let expiresAt: Int64? = isMessage ? details?.ttl.map { sentAt + Int64($0) * 1_000_000 } : nil
         let result: CommandResult = .sent(
             conversation: command.conversation, seq: seq, sentAt: sentAt, expiresAt: expiresAt)
@@ -168,7 +173,7 @@ extension PartitionState {
             conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
             sender: command.sender, contentHash: hash, number: number, target: command.change?.target ?? 0,
             lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
-            mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: expiresAt ?? 0)
+            mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: deadline ?? 0)
         output.changes.append(.message(row))
         if isMessage, mark < seq, details?.thread == nil,
             details?.isReminder(from: command.sender, in: command.conversation) != true

@@ -23,6 +23,8 @@ package struct PartitionState {
     package private(set) var lastEventIndex: UInt64
     /// The newest HLC stamp in the log up to `appliedIndex`, in microseconds.
     package internal(set) var lastStamp: Int64
+    /// The `clockTime` of the entry that is being applied, or else of the last one.
+    private(set) var entryClockTime: Int64?
 
     /// Nil if everything is in memory.
     let source: (any StateSource)?
@@ -84,6 +86,7 @@ package struct PartitionState {
         guard index > appliedIndex else { return }
         pass(index: index, term: term)
         lastStamp = max(lastStamp, stamped.stamp)
+        entryClockTime = stamped.clockTime
         if stamped.command.mayBeEvent { lastEventIndex = index }
         expireSendOrders(into: &output)
         let own = limits
@@ -120,7 +123,7 @@ package struct PartitionState {
 
     /// The leader's early check against the applied state. Returns the answer if no entry is needed, otherwise nil. A
     /// refusal is valid only as of `appliedIndex`: an unapplied entry may be an earlier attempt of the same command, so
-    /// the caller should append while there are any. `now` is the entry's would-be stamp, in microseconds.
+    /// the caller should append while there are any. `now` is the time by which the entry would go, in microseconds.
     package func rejection(
         of command: Command, call: CallIdentity? = nil, known: some KnownMessages, at now: Int64? = nil
     ) -> CommandResult? {
@@ -131,8 +134,8 @@ package struct PartitionState {
             guard command.as(RegisterDeviceCommand.self) != nil else { return nil }
         }
         return switch command {
-        case .send(let command): answer(to: command, known: known, at: max(now ?? 0, lastStamp))
-        case .other(let command): command.earlyAnswer(in: self, at: now ?? lastStamp)
+        case .send(let command): answer(to: command, known: known, at: now ?? time)
+        case .other(let command): command.earlyAnswer(in: self, at: now ?? time)
         }
     }
 

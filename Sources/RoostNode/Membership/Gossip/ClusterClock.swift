@@ -69,4 +69,16 @@ extension Partition {
     /// The time for stamps, expiry and retention. See `ClusterClock`.
     var clusterTime: Int64 { node.onCore { $0.clock.time } }
     var removalTime: Int64? { node.onCore { $0.clock.removalTime } }
+
+    /// The time by which a new entry's deadlines would go: its stamp, unless that is too far ahead of the clock.
+    var deadlineTime: Int64 {
+        let now = clusterTime
+        let lastStamp = inPlace(&state) { $0.lastStamp }
+        return isAhead(lastStamp, of: now) ? now : max(now, lastStamp)
+    }
+
+    /// Whether a stamp is further ahead of `now` than clocks may differ.
+    func isAhead(_ stamp: Int64, of now: Int64) -> Bool {
+        stamp &- now > Int64(context.configuration.timing.clockBoundMilliseconds) * 1_000
+    }
 }

@@ -9,7 +9,7 @@ extension Partition {
         let target = ChangeDesk.Target(conversation: command.conversation, seq: change.target)
         proposals.begin(origin)
         let job = ChangeDesk.Job(
-            command: command, change: change, origin: origin, arrivedAt: max(clusterTime, state.lastStamp))
+            command: command, change: change, origin: origin, arrivedAt: deadlineTime)
         guard desk.add(job, to: target) else {
             return reply(.rejected(.rateLimited), to: origin)
         }
@@ -94,7 +94,7 @@ extension Partition {
                 if covered == identity { accepted.append(job) } else { reply(.rejected(.idReused), to: job.origin) }
             } else if let refusal = state.refusal(
                 of: job.command, job.change, of: job.command.isExpiry || job.change.kind == .hide ? message : readable,
-                at: now)
+                at: deadlineTime)
             {
                 reply(.rejected(refusal), to: job.origin)
             } else if accepted.isEmpty, !mayDeliver(job.command) {
@@ -107,7 +107,10 @@ extension Partition {
             }
         }
         if abandonsDistrusted() { return giveUp(accepted, of: target) }
-        guard let origin = accepted.last?.origin, let command = entry(for: batch, stored, hasExpired: readable == nil)
+        // While stamps are ahead, a message is deleted before the `expiresAt` that it shows.
+        let isDue = accepted.last?.command.isExpiry == true && message.map { isAhead($0.sentAt, of: now) } == true
+        guard let origin = accepted.last?.origin,
+            let command = entry(for: batch, stored, hasExpired: readable == nil || isDue)
         else { return settle(target) }
         desk.began(target, origin, with: accepted.dropLast().map(\.origin))
         proposals.end(origin)

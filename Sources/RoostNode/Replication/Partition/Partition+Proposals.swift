@@ -87,7 +87,7 @@ extension Partition {
     private func precheck(_ candidate: Candidate) -> Bool {
         let origin = candidate.origin
         let known = filter
-        let now = clusterTime
+        let now = deadlineTime
         let early = inPlace(&state) {
             $0.rejection(of: candidate.proposed.command, call: candidate.proposed.call, known: known, at: now)
         }
@@ -160,10 +160,13 @@ extension Partition {
         let batch = proposals.takeGathered()
         guard !batch.isEmpty else { return }
         let wall = clusterTime
+        let recordsClock =
+            isAhead(hlc.last, of: wall) && node.onCore { $0.links.spoken } >= StampedCommand.clockTimeSince
         let payloads = batch.map { item in
             var payload = ByteBufferAllocator().buffer(capacity: item.command.readableBytes + 32)
             StampedCommand.encode(
-                stamp: hlc.tick(wall: wall), limits: item.limits, proposed: item.command, into: &payload)
+                stamp: hlc.tick(wall: wall), clockTime: recordsClock ? wall : nil, limits: item.limits,
+                proposed: item.command, into: &payload)
             return payload
         }
         let term = inPlace(&raft) { $0.term }

@@ -71,7 +71,7 @@ extension Partition {
             return
         }
         let refusal = state.rejection(
-            of: proposed.command, call: proposed.call, known: filter, at: clusterTime)
+            of: proposed.command, call: proposed.call, known: filter, at: deadlineTime)
         if abandonsDistrusted() { return refuse(origin) }
         if let answer = refusal {
             reply(answer, to: origin)
