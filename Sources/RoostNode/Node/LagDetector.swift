@@ -3,6 +3,9 @@
 struct LagDetector: Sendable {
     /// A lag ends after this many punctual ticks, because the other nodes may need this one to lead.
     private static let recovery: Int = 3
+    /// While most nodes lag, a lag ends only after this many. Otherwise each node would seem fit for a moment in turn,
+    /// and all leaderships would move to it.
+    private static let recoveryAmongLagging: Int = 20
 
     /// The node lags once it has stood still for this many periods of 100 ms, without recovering in between.
     private let limit: Int
@@ -14,13 +17,15 @@ struct LagDetector: Sendable {
     var isLagging: Bool { lostPeriods >= limit }
 
     /// Returns true if `isLagging` has changed.
-    /// - Parameter lag: by how many periods the tick is late.
-    mutating func tick(lag: Int) -> Bool {
+    /// - Parameters:
+    ///   - lag: by how many periods the tick is late.
+    ///   - othersLag: whether too few of the other nodes are fit to lead.
+    mutating func tick(lag: Int, othersLag: Bool = false) -> Bool {
         let wasLagging: Bool = isLagging
         punctualTicks = lag > 0 ? 0 : punctualTicks + 1
         // A single pause is over by the time it is noticed, so it never reaches the limit.
         if lag > 0 { lostPeriods += min(lag + 1, limit - 1) }
-        if punctualTicks >= Self.recovery { lostPeriods = 0 }
+        if punctualTicks >= (wasLagging && othersLag ? Self.recoveryAmongLagging : Self.recovery) { lostPeriods = 0 }
         return isLagging != wasLagging
     }
 }

@@ -42,7 +42,7 @@ extension Node {
             // A late event loop may have missed the answer to a probe.
             gossip.tell(.localHealth(penalty: lag))
         }
-        let hasLagChanged = lagDetector.tick(lag: lag)
+        let hasLagChanged = lagDetector.tick(lag: lag, othersLag: lagDetector.isLagging && fitness.areOthersNoBetter)
         if hasLagChanged { reviewFitness() }
         if hasLagChanged || lagDetector.isLagging {
             replicas.tell(.clusterLags(lagDetector.isLagging && fitness.areOthersNoBetter))
