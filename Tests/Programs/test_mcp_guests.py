@@ -29,9 +29,11 @@ def guest(team, name):
 
 
 def test_a_guest_is_marked_wherever_an_agent_sees_a_name(team, guest, name):
-    group, agent = team.boss.group("Customer", guest), Agent(team.boss, scope="write")
+    member = team.hire()
+    group = member.group("Customer", guest)
+    agent = Agent(member, scope="write")
     seq = guest.send(group, "offer")
-    team.boss.send(group, "thanks", reply_to=seq)
+    member.send(group, "thanks", reply_to=seq)
     Agent(guest, scope="write").use("react", conversation=group, seq=seq, emoji="👍")
     first, second = agent.use("read_messages", conversation=group)["messages"][-2:]
     sent = agent.use("send_message", to_user=f"@{guest.username}", text=f"@{guest.username}")
