@@ -48,13 +48,19 @@ class ProxyTests(DeployTest):
 
     def check_nginx(self, path, changes):
         self.start_cluster(path)
-        self.adapt("proxy/nginx.conf", {"listen 443": f"listen 127.0.0.1:{self.port}"} | changes | self.replacements)
+        plain_port = self.free_port()
+        ports = {"listen 80": f"listen 127.0.0.1:{plain_port}", "listen 443": f"listen 127.0.0.1:{self.port}"}
+        self.adapt("proxy/nginx.conf", ports | changes | self.replacements)
         paths = "".join(f"{kind}_temp_path {kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         (self.directory / "main.conf").write_text(
             "daemon off; master_process off; pid nginx.pid; events {} "
             f"http {{ access_log off; {paths} include nginx.conf; }}")
         self.start("nginx", "nginx", "-e", "stderr", "-p", self.directory, "-c", "main.conf")
         self.check_proxy()
+        plain = http.client.HTTPConnection("127.0.0.1", plain_port, timeout=PATIENCE)
+        self.addCleanup(plain.close)
+        plain.request("GET", f"{path}/?a=b", headers={"Host": HOST})
+        self.assertEqual(plain.getresponse().getheader("Location"), f"https://{HOST}{path}/?a=b")
 
     @needs("caddy")
     def test_caddy(self):
