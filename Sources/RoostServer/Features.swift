@@ -59,6 +59,7 @@ package final class Services: Sendable {
     package let log: RecentLog
     package let logger: Logger
     package let limits: CallLimits
+    package let proxyWatch: ProxyWatch
     package let tokens: TokenAuthority
     package let gate: AccountGate
     package let accounts: Accounts
@@ -73,6 +74,7 @@ package final class Services: Sendable {
         (self.node, self.dataDirectory, self.core, self.outbound) = (node, dataDirectory, core, outbound)
         (self.certificates, self.log, self.logger) = (certificates, log, logger)
         limits = CallLimits(node: node)
+        proxyWatch = ProxyWatch(node: node, logger: logger)
         tokens = TokenAuthority(node: node)
         gate = AccountGate(node: node)
         let security = node.configuration.security

@@ -724,6 +724,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/blocked-sockets.js"
+        };
+        return (struct web_file){"Web/chat/blocked-sockets.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/calls/actions.js"
         };
         return (struct web_file){"Web/chat/calls/actions.js", bytes, sizeof bytes};

@@ -20,6 +20,21 @@ import Testing
         #expect(spaces == [.ok, .warning, .failure])
     }
 
+    @Test func aWarningCanBeSilencedButAFailureCannot() {
+        var file = ClusterConfig(cluster: "test", replication: 1, nodes: [])
+        let syncs = [2.0, 50, 400].map { Finding.sync(milliseconds: $0, electionMilliseconds: 600) }
+        #expect(syncs.map { $0.isSilenced(by: file) } == [false, false, false])
+        file.silencedWarnings = [.slowSync]
+        #expect(syncs.map { $0.isSilenced(by: file) } == [false, true, false])
+    }
+
+    @Test func theServiceMustNameANodeOfThisMachine() {
+        #expect(Finding.serviceNode("node-1", certified: nil, local: ["node-2", "node-1"]) == nil)
+        #expect(Finding.serviceNode("node-1", certified: nil, local: nil) == nil)
+        let wrong = Finding.serviceNode("node-1", certified: nil, local: ["node-2"])
+        #expect(wrong?.severity == .failure && wrong?.remedy?.hasPrefix("Set ROOST_NODE=node-2") == true)
+    }
+
     @Test func theNodeNeedsFilesBesidesItsConnections() {
         #expect(Finding.openFiles(limit: 1_024, of: "it", maxConnections: 1_000).severity == .warning)
         #expect(Finding.openFiles(limit: 2_048, of: "it", maxConnections: 1_000).severity == .ok)

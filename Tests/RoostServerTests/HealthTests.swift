@@ -103,6 +103,25 @@ import Testing
         #expect(try cluster.said() == ["error: Pushes fail on node-1 and node-3", "warning: Pushes fail on node-2"])
     }
 
+    @Test func theNewestBackupOfAnyNodeCounts() throws {
+        /// The ages are in days, and nil stands for a node that knows of no backup.
+        func said(ages: [Double?], dead: [String] = [], reachable: Bool = true) throws -> [String] {
+            let now: Double = 1_000 * 86_400
+            var reports = Cluster(dead: dead).reports
+            reports[1].cluster?.exposure = .init(reachable: reachable, untrustedProxy: false, droppedUpgrade: false)
+            for (index, age) in ages.enumerated() {
+                reports[index].metrics = .init(roostLastBackupTimestampSeconds: age.map { now - $0 * 86_400 } ?? 0)
+            }
+            return Health(try #require(ClusterPicture(asked: "node-1", at: now, reports))).findings.map(\.what)
+        }
+        #expect(try said(ages: [nil, 30, 1.9]) == [])
+        #expect(try said(ages: [nil, 30, 40]) == ["The last backup is 30 days old"])
+        #expect(try said(ages: [-300, 30, nil]) == ["The last backup is 30 days old"])
+        #expect(try said(ages: [nil, nil, nil]) == ["The cluster has no backup"])
+        #expect(try said(ages: [nil, nil, nil], reachable: false) == [])
+        #expect(try said(ages: [nil, 30], dead: ["node-3"]) == ["node-3 is down"])
+    }
+
     @Test func partitionsThatNobodyDescribesHaveNoCopies() throws {
         var cluster = Cluster(nodes: 2, replication: 1, dead: ["node-1"], leaderless: [0])
         cluster.reports[0].partitions = nil
@@ -215,8 +234,8 @@ import Testing
             "nodes":[{"id":"n1","host":"127.0.0.1",
             "client_port":8001,"peer_port":7001,"admin_port":9001,"data_dir":"n1"\(address)}]}
             """
-        #expect(
-            try ConfigFile.parse(Array(text.utf8), name: "cluster.json", directory: "/tmp").admitsStrangers == admits)
+        let config = try ConfigFile.parse(Array(text.utf8), name: "cluster.json", directory: "/tmp")
+        #expect((config.admitsAnybody && config.servesOtherMachines) == admits)
     }
 
     @Test func theNodeServesItsJudgementOfItsOwnReport() async throws {

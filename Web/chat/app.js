@@ -1,4 +1,5 @@
 import './sign-in.js'
+import { blockedText, followBlockedSockets } from './blocked-sockets.js'
 import { forgetDrafts } from './chat/drafts.js'
 import { Roost } from './client.js'
 import { write } from './dom.js'
@@ -18,6 +19,7 @@ import { followUpdates } from './updates.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
+const stuck = document.getElementById('stuck')
 
 const resetCode = () => /^#reset=([\w-]+)/.exec(location.hash)?.[1]
 const hasLinkCode = () => location.hash.startsWith('#link=')
@@ -28,8 +30,9 @@ async function begin() {
   if (/[?&](code|error)=/.test(location.search)) await (await import('./provider-login.js')).finish(signIn)
   if (resetCode()) await (await import('./team/reset.js')).resetPassword(signIn, resetCode())
   if (hasLinkCode()) await (await import('./devices/claim.js')).followLink(signIn)
+  const stopExplaining = explainBlockedSockets()
   try {
-    await roost.connect()
+    await roost.connect().finally(stopExplaining)
   } catch (error) {
     if (error.code !== 'unauthorized') return write(waiting, explain(error))
     // Only an expiry leaves the drafts, and they go if somebody else signs in next.
@@ -41,6 +44,20 @@ async function begin() {
   expectSession(true)
   await signIn.followInvite()
   await import('./page.js')
+}
+
+/** Until the first connection, the advice to check one's own connection gives way if a proxy is to blame. */
+function explainBlockedSockets() {
+  const advice = stuck.textContent
+  const show = isBlocked => {
+    write(stuck, isBlocked ? blockedText() : advice)
+    stuck.classList.toggle('certain', isBlocked)
+  }
+  const stop = followBlockedSockets(show)
+  return () => {
+    stop()
+    show(false)
+  }
 }
 
 /**

@@ -38,6 +38,7 @@ struct DoctorCommand: AsyncParsableCommand {
 
         var sections = [("this machine", [Finding.clock(isSynchronized: MachineChecks.clockIsSynchronized)])]
         sections[0].1 += file.warnings.map { Finding("configuration: \($0)").warn("Correct cluster.json.") }
+        if let finding = serviceFinding(file, nodes) { sections[0].1.append(finding) }
         if !Release.isOptimised {
             sections[0].1.append(Finding(Release.slowBuildWarning).warn(Release.slowBuildRemedy))
         }
@@ -59,8 +60,21 @@ struct DoctorCommand: AsyncParsableCommand {
         if !calls.isEmpty { sections.append(("calls", calls)) }
         sections.append(("cluster \(file.cluster)", cluster))
 
-        let texts = sections.map { title, findings in ([title] + findings.map(\.lines)).joined(separator: "\n") }
+        let texts = sections.compactMap { title, findings in
+            let lines = findings.filter { !$0.isSilenced(by: file) }.map(\.lines)
+            return lines.isEmpty ? nil : ([title] + lines).joined(separator: "\n")
+        }
         Console.out(texts.joined(separator: "\n\n"))
         if sections.flatMap(\.1).contains(where: { $0.severity == .failure }) { throw ExitCode.failure }
+    }
+
+    /// Checks `ROOST_NODE`, unless it names a node that is described by options instead of the file.
+    private func serviceFinding(_ file: ClusterConfig, _ nodes: [ClusterConfig.Node]) -> Finding? {
+        guard let name = ConfigFile.serviceVariables(beside: config.path)["ROOST_NODE"],
+            let named = file.node(NodeID(name))
+        else { return nil }
+        return .serviceNode(
+            name, certified: NodeCertificates.otherOwner(than: named, in: file),
+            local: id == nil ? nodes.map(\.id.name) : nil)
     }
 }

@@ -18,6 +18,8 @@ struct Finding: Equatable {
     let text: String
     private(set) var severity = Severity.ok
     private(set) var remedy: String?
+    /// Set for a warning about this machine that the operator can silence.
+    private var standing: StandingWarning?
 
     init(_ text: String) { self.text = text }
 
@@ -26,10 +28,20 @@ struct Finding: Equatable {
     func warn(if condition: Bool = true, _ remedy: String) -> Finding { condition ? with(.warning, remedy) : self }
     func fail(if condition: Bool = true, _ remedy: String) -> Finding { condition ? with(.failure, remedy) : self }
 
+    func warn(_ warning: StandingWarning, if condition: Bool = true, _ remedy: String) -> Finding {
+        guard condition else { return self }
+        var finding = with(.warning, "\(remedy) \(warning.howToSilence)")
+        finding.standing = warning
+        return finding
+    }
+
+    func isSilenced(by config: ClusterConfig) -> Bool { standing.map(config.silencedWarnings.contains) == true }
+
     private func with(_ severity: Severity, _ remedy: String) -> Finding {
         var finding = self
         finding.severity = severity
         finding.remedy = remedy
+        finding.standing = nil
         return finding
     }
 }
@@ -39,12 +51,30 @@ struct Finding: Equatable {
 extension Finding {
     static func clock(isSynchronized: Bool) -> Finding {
         Finding("clock: \(isSynchronized ? "" : "not known to be ")synchronized")
-            .warn(if: !isSynchronized, "Run an NTP client on this machine, such as systemd-timesyncd or chrony.")
+            .warn(
+                .clockSync, if: !isSynchronized,
+                "Run an NTP client on this machine, such as systemd-timesyncd or chrony.")
+    }
+
+    /// Compares the node that the service would start with what this machine has. Nil if nothing contradicts it.
+    /// - Parameters:
+    ///   - named: the value of `ROOST_NODE`.
+    ///   - certified: the node whose certificate is here, if that is another one.
+    ///   - local: the nodes whose host is this machine, if that is known.
+    static func serviceNode(_ named: String, certified: String?, local: [String]?) -> Finding? {
+        let says = "service: roost.env says ROOST_NODE=\(named), but"
+        if let certified {
+            return Finding("\(says) the certificate here is \(certified)'s")
+                .fail("Set ROOST_NODE=\(certified). If this machine really is \(named), it was given the wrong files.")
+        }
+        guard let local, let first = local.first, !local.contains(named) else { return nil }
+        return Finding("\(says) this machine has the address of \(first)")
+            .fail("Set ROOST_NODE=\(first), or correct the hosts in cluster.json.")
     }
 
     static func sync(milliseconds: Double, electionMilliseconds: Int) -> Finding {
         Finding("disk: a sync takes \(String(format: "%.1f", milliseconds)) ms")
-            .warn(if: milliseconds > 20, "Every message waits for a sync. Put data_dir on a local SSD.")
+            .warn(.slowSync, if: milliseconds > 20, "Every message waits for a sync. Put data_dir on a local SSD.")
             .fail(
                 if: milliseconds > Double(electionMilliseconds) / 2,
                 "Elections wait for syncs and may time out. Use a faster disk, or raise timing.election_ms.")
@@ -73,7 +103,7 @@ extension Finding {
         let needed = maxConnections + 512
         return Finding("limits: \(process) may open \(limit) files")
             .warn(
-                if: limit < needed,
+                .openFiles, if: limit < needed,
                 "limits.max_connections needs \(needed). Raise LimitNOFILE (systemd) or ulimit -Hn.")
     }
 
@@ -113,6 +143,7 @@ extension Finding {
         let judged = overview["health"].flatMap { try? JSONDecoder().decode(Health.self, from: data($0)) }
         var health = judged ?? Health(picture)
         health.add(picture.differences(to: file))
+        health.silence(file.silencedWarnings)
 
         let troubled = Set(health.findings.filter { [.critical, .error].contains($0.level) }.compactMap(\.node))
         let well = nodes.compactMap { node -> Finding? in

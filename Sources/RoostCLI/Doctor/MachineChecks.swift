@@ -83,7 +83,7 @@ struct MachineChecks {
         if !config.security.peerTLS {
             findings.append(
                 Finding("certificate: nodes talk to each other in plain text")
-                    .warn("Remove security.peer_tls unless you trust everybody on the network."))
+                    .warn(.plainPeers, "Remove security.peer_tls unless you trust everybody on the network."))
         } else if config.security.localAuthority != nil, !files.isThere {
             findings.append(Finding("certificate: the node creates its own when it starts"))
             config.security.peerTLS = false

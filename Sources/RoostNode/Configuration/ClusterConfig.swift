@@ -217,6 +217,8 @@ package struct ClusterConfig: Sendable, Equatable {
     package var searches = true
     /// What the operator should know about the file, such as keys that have no effect.
     package var warnings: [String] = []
+    /// The warnings that the operator has considered, and does not want to see.
+    package var silencedWarnings: Set<StandingWarning> = []
     /// For simulations; nothing reads it from a file.
     package var planted: PlantedFaults = []
     /// See `StateLimits`. Simulations lower it, so that small conversations are heavy.

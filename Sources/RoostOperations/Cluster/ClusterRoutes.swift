@@ -111,6 +111,15 @@ struct ClusterRoutes: FeaturePart {
                 $0.field("replication", view.replicationInFile ?? view.replication)
                 $0.array("nodes", node.configuration.nodes) { $0.value($1.id.name) }
             }
+            $0.object("exposure") {
+                let config = node.configuration
+                let exposure = NodeReport.Exposure(
+                    of: config.node(node.nodeID), in: config, seen: services.proxyWatch.observations)
+                $0.field("reachable", exposure.reachable)
+                $0.field("untrusted_proxy", exposure.untrustedProxy)
+                $0.field("proxy_address", exposure.proxyAddress)
+                $0.field("dropped_upgrade", exposure.droppedUpgrade)
+            }
             $0.object("recent") {
                 $0.field("elections", view.recent.elections)
                 $0.field("unavailable_sends", view.recent.unavailableSends)

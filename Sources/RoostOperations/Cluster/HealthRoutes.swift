@@ -63,6 +63,7 @@ struct HealthRoutes: FeaturePart {
         }
         var health = Health(picture)
         health.add(await node.within(milliseconds: Self.milliseconds) { await node.registrationFindings(in: picture) })
+        health.silence(node.configuration.silencedWarnings)
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let judgement = ByteBuffer(bytes: try encoder.encode(health))

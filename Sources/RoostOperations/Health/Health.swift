@@ -1,3 +1,5 @@
+package import RoostNode
+
 /// The one judgement of a cluster, which the dashboard and `roost doctor` both show. It is a pure function of what the
 /// nodes report.
 package struct Health: Codable, Sendable, Equatable {
@@ -20,6 +22,8 @@ package struct Health: Codable, Sendable, Equatable {
         /// The member that it is about.
         package var node: String?
         package var command: String?
+        /// The name by which `silence_warnings` can hide it. It is text, so that names of later versions can be read.
+        package var name: String?
 
         init(_ level: Level, _ what: String, means: String = "", first: String, node: String? = nil, run: String? = nil)
         {
@@ -29,6 +33,11 @@ package struct Health: Codable, Sendable, Equatable {
             self.first = first
             self.node = node
             command = run
+        }
+
+        init(_ warning: StandingWarning, _ what: String, means: String, first: String, run: String? = nil) {
+            self.init(.warning, what, means: means, first: "\(first) \(warning.howToSilence)", run: run)
+            name = warning.rawValue
         }
     }
 
@@ -44,9 +53,14 @@ package struct Health: Codable, Sendable, Equatable {
             found += picture.setupFindings
         }
         found += picture.members.flatMap { $0.machineFindings(in: picture) }
+        if picture.isFounded { found += picture.proxyFindings + picture.backupFindings }
         findings = []
         copies = picture.copies
         add(found)
+    }
+
+    package mutating func silence(_ warnings: Set<StandingWarning>) {
+        findings.removeAll { $0.name.flatMap(StandingWarning.init).map(warnings.contains) == true }
     }
 
     /// Leaves out what has been said already. Equally grave findings keep their order.

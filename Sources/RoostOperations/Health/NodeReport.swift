@@ -23,6 +23,7 @@ struct NodeReport: Decodable {
         var recent: Recent?
         var refused: [Refused]?
         var alerts: [Alert]?
+        var exposure: Exposure?
     }
     struct Alert: Decodable, Equatable {
         var what: String
@@ -90,6 +91,7 @@ struct NodeReport: Decodable {
     }
     struct Metrics: Decodable {
         var roostClockSkewSeconds: Double?
+        var roostLastBackupTimestampSeconds: Double?
     }
 
     var nodeId: String

@@ -5,8 +5,8 @@ extension ClusterPicture {
         switch own.status {
         case "founding":
             let first =
-                "Start every node of cluster.json. If the cluster exists already and \(asked) is new to it, "
-                + "start \(asked) with --join instead."
+                "Start every node of cluster.json. If one does not start, check ROOST_NODE and run roost doctor on its "
+                + "machine. If the cluster exists already and \(asked) is new to it, start \(asked) with --join instead."
             return [.init(.critical, "The cluster is not founded yet", means: waits, first: first, node: asked)]
         case "starting":
             let first = "Give it a few seconds. If it keeps waiting, start the nodes that are down."

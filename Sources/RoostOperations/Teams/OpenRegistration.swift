@@ -1,27 +1,23 @@
-internal import Foundation
 internal import RoostChat
 internal import RoostCore
 internal import RoostNode
 internal import RoostServer
 
 extension ClusterConfig {
-    /// Whether people on other machines can make themselves an account, unless a team says otherwise.
-    var admitsStrangers: Bool {
-        let hosts: [String] =
-            nodes.map(\.boundHost) + nodes.compactMap { $0.clientURL.flatMap { URL(string: $0)?.host } }
-        return auth.isRegistrationOpen && auth.allowsPasswords && !hosts.allSatisfy(ConfigFile.isLoopback)
-    }
+    /// Whether anybody who reaches a node can make themselves an account, unless a team says otherwise.
+    var admitsAnybody: Bool { auth.isRegistrationOpen && auth.allowsPasswords }
 }
 
 extension NodeService {
     /// Finds nothing while it is unknown whether there is a team.
     func registrationFindings(in picture: ClusterPicture) async -> [Health.Finding] {
-        guard configuration.admitsStrangers, picture.isFounded, !picture.leaderless.contains(0) else { return [] }
+        guard configuration.admitsAnybody, picture.isReachable else { return [] }
+        guard picture.isFounded, !picture.leaderless.contains(0) else { return [] }
         let hasTeam: Bool? = try? await ask(TeamRead(mayBeStale: true)) != nil
         guard hasTeam == false else { return [] }
         return [
             Health.Finding(
-                .warning, "Anybody who can reach this cluster can sign up",
+                .openRegistration, "Anybody who can reach this cluster can sign up",
                 means: "Registration is open, there is no team, and the nodes serve other machines.",
                 first: "Set up a team, whose admins decide who gets in, or set auth.registration to \"closed\".",
                 run: "roost team setup --name NAME")

@@ -47,6 +47,8 @@ struct AccountRoutes: FeaturePart {
             $0.field("team", team?.nameAndLogo)
             if team?.membersInvite == true { $0.field("members_invite", true) }
             $0.field("previews", node.configuration.features.previews.isEnabled)
+            // A browser does not tell its scripts why a WebSocket has failed.
+            if services.proxyWatch.observations.dropsUpgrade { $0.field("websockets_blocked", true) }
             $0.issuers(of: auth)
         }
     }

@@ -8,13 +8,13 @@ internal import RoostStorageAPI
 /// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay
 /// messages. The queue is bounded and fair, so a flood only slows down its sender.
 package final class PasswordHasher: Sendable {
-    /// An address; on loopback, where all clients of a proxy have the same one, an account.
+    /// An address; on loopback, where all clients of a proxy that names none have the same one, an account.
     package enum Asker: Hashable {
         case address(ClientAddress)
         case account(UserID?)
 
         package init(_ address: ClientAddress, _ user: UserID?) {
-            self = address.isLoopback ? .account(user) : .address(address)
+            self = address.limited.isLoopback ? .account(user) : .address(address.limited)
         }
     }
 

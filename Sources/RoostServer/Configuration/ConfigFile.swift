@@ -23,11 +23,17 @@ package enum ConfigFile {
         let url = URL(fileURLWithPath: path)
         let directory = url.standardizedFileURL.deletingLastPathComponent().path
         // systemd gives these to the service, and a command in a shell needs the same.
-        let beside = (try? read(directory + "/roost.env", atMost: maxBytes)).map(ConfigReferences.variables) ?? [:]
+        let beside = serviceVariables(beside: path)
         return try parse(
             try read(path, atMost: maxBytes), name: url.lastPathComponent, directory: directory,
             environment: ProcessInfo.processInfo.environment.merging(beside) { own, _ in own }, features: features,
             for: reader)
+    }
+
+    /// The variables of the `roost.env` in the directory of a cluster file. Empty if that cannot be read.
+    package static func serviceVariables(beside path: String) -> [String: String] {
+        let directory = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
+        return (try? read(directory + "/roost.env", atMost: maxBytes)).map(ConfigReferences.variables) ?? [:]
     }
 
     /// The text of a small file, in UTF-8.
@@ -86,6 +92,11 @@ package enum ConfigFile {
         if let security = try root.take("security")?.section() {
             try SecurityKeys.read(security, into: &config.security)
             try security.finish(reading: ConfigKnobs.security, into: &config.security)
+        }
+        if let value = root.take("silence_warnings") {
+            let rule = "must be one of " + StandingWarning.allCases.map(\.rawValue).joined(separator: ", ")
+            let names = try value.strings(rule) { StandingWarning(rawValue: $0) != nil }
+            config.silencedWarnings = Set(names.compactMap(StandingWarning.init))
         }
         try root.finish()
         config.warnings += NodeKeys.warnings(about: nodes)

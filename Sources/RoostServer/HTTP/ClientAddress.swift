@@ -9,6 +9,19 @@ package struct ClientAddress: Hashable, Sendable {
     package let text: String
     let isIPv4: Bool
     let isLoopback: Bool
+    private var origin = Origin.itself
+
+    private indirect enum Origin: Sendable {
+        case itself
+        case forwarded(ClientAddress)
+    }
+
+    /// The address for the limits from which loopback is exempt. It differs only behind an untrusted local proxy, where
+    /// it is the client that the proxy names. That claim can only add limits, so nothing else may rely on it.
+    var limited: ClientAddress {
+        get { if case .forwarded(let client) = origin { client } else { self } }
+        set { origin = .forwarded(newValue) }
+    }
 
     package static func == (a: ClientAddress, b: ClientAddress) -> Bool { a.network == b.network }
     package func hash(into hasher: inout Hasher) { hasher.combine(network) }

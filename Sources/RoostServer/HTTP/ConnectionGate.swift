@@ -15,6 +15,8 @@ struct ConnectionLimits: Sendable {
     var anonymousPerSecond = 0
     /// Whether these three hold on loopback, where a proxy makes all connections.
     var includesLoopback = false
+    /// Whether the clients of an untrusted proxy on loopback are limited by the addresses that it names.
+    var limitsLocalProxyClients = false
     /// TLS handshakes allowed just to send a refusal, both at once and per second.
     var refusals = 64
     /// The port is also full when the process has no files to spare.
@@ -35,6 +37,7 @@ extension ConnectionLimits {
         total = limits.maxConnections
         perAddress = limits.maxConnectionsPerAddress
         newPerSecond = limits.handshakesPerSecondAddress
+        limitsLocalProxyClients = !includesLoopback
     }
 
     /// Whether limits by address hold for this one.
@@ -65,6 +68,19 @@ final class ConnectionGate: Sendable {
         var handshakes: BucketTable<ClientAddress>
         var refusing = 0
         var refusals = TokenBucket()
+
+        /// Counts a connection for an address, or else returns the seconds after which its client may retry.
+        mutating func count(_ address: ClientAddress, atMost limit: Int, now: UInt64) -> Int? {
+            if limit > 0, byAddress[address, default: 0] >= limit { return Int.random(in: ConnectionGate.retryAfter) }
+            if let wait = handshakes.take(address, now: now) { return Int(clamping: wait / 1_000_000_000) + 1 }
+            byAddress[address, default: 0] += 1
+            return nil
+        }
+
+        mutating func release(_ address: ClientAddress) {
+            guard let count = byAddress[address] else { return }
+            byAddress[address] = count > 1 ? count - 1 : nil
+        }
     }
 
     private let limits: ConnectionLimits
@@ -88,14 +104,8 @@ final class ConnectionGate: Sendable {
             guard !isFull || state.waiting.count > 0 else {
                 return (.refused(retryAfter: Int.random(in: Self.retryAfter)), nil)
             }
-            if isCounted {
-                if limits.perAddress > 0, state.byAddress[address, default: 0] >= limits.perAddress {
-                    return (.refused(retryAfter: Int.random(in: Self.retryAfter)), nil)
-                }
-                if let wait = state.handshakes.take(address, now: now) {
-                    return (.refused(retryAfter: Int(clamping: wait / 1_000_000_000) + 1), nil)
-                }
-                state.byAddress[address, default: 0] += 1
+            if isCounted, let seconds = state.count(address, atMost: limits.perAddress, now: now) {
+                return (.refused(retryAfter: seconds), nil)
             }
             state.open += 1
             return (.entered, isFull ? state.waiting.popFirst() : nil)
@@ -112,9 +122,19 @@ final class ConnectionGate: Sendable {
         let isCounted = isCounted(address)
         state.withLockedValue { state in
             state.open -= 1
-            guard isCounted, let count = state.byAddress[address] else { return }
-            state.byAddress[address] = count > 1 ? count - 1 : nil
+            if isCounted { state.release(address) }
         }
+    }
+
+    /// Counts a proxy's connection as one of its client's, until it closes.
+    /// - Returns: nil, or the seconds after which a client that is over its limits may retry.
+    func assign(_ channel: any Channel, to client: ClientAddress, now: UInt64) -> Int? {
+        guard isCounted(client) else { return nil }
+        let refusal = state.withLockedValue { $0.count(client, atMost: limits.perAddress, now: now) }
+        if refusal == nil {
+            channel.closeFuture.whenComplete { _ in self.state.withLockedValue { $0.release(client) } }
+        }
+        return refusal
     }
 
     /// Gives a refused connection a place until it is closed, if there is plenty of room, so that its refusal can wait.
@@ -174,7 +194,7 @@ final class OverloadedHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {}
 }
 
-/// Answers 503 to the first request on a TLS connection that is over the limit.
+/// Answers 503 to a request whose connection is over the limit, if it uses TLS or comes through a proxy.
 struct OverloadedService: HTTPService {
     let retryAfter: Int
 

@@ -9,6 +9,8 @@ package struct HTTPCall: Sendable {
     var body = HTTPBody.whole(ByteBuffer())
     /// The caller's address.
     var address = ClientAddress(nil)
+    /// The other end of the connection, which is the caller or a proxy.
+    var peer = ClientAddress(nil)
     let credential = CredentialMark(false)
 
     var path: Substring { head.path }

@@ -31,6 +31,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     let overhead = OverheadLimit()
     private let service: any HTTPService
     private let port: HTTPPort
+    private let gate: ConnectionGate?
     private let peer: ClientAddress
     private let writer: ResponseWriter
     private var pace: ConnectionPace
@@ -55,6 +56,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     init(service: any HTTPService, port: HTTPPort, gate: ConnectionGate?, pace: AnonymousPace, peer: ClientAddress) {
         self.service = service
         self.port = port
+        self.gate = gate
         self.peer = peer
         self.pace = ConnectionPace(pace, peer: peer)
         writer = ResponseWriter(origins: port.origins)
@@ -209,7 +211,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         if head.method != .GET || !body.isWhole { setReading(false, context) }
         let eventLoop = context.eventLoop
         let bound = NIOLoopBound((handler: self, context: context), eventLoop: eventLoop)
-        var call = HTTPCall(head: head, address: port.proxies.caller(by: peer, head.headers))
+        var call = HTTPCall(head: head, address: port.caller(by: peer, head.headers), peer: peer)
+        let service = refusal(of: call, context) ?? service
         pace.begin(call)
         if body.isWhole {
             call.body = .whole(body.take())
@@ -222,8 +225,18 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         let executor = service.isLight(head) ? LoopExecutor(eventLoop) : nil
         work = Task(executorPreference: executor, priority: port.priority) { [call, service] in
             let answer = if let preflight { HTTPAnswer.reply(preflight) } else { await service.answer(call) }
-            eventLoop.execute { bound.value.handler.deliverInTurn(answer, to: call.address, bound.value.context) }
+            let caller = call.address.limited
+            eventLoop.execute { bound.value.handler.deliverInTurn(answer, to: caller, bound.value.context) }
         }
+    }
+
+    /// Applies the limits on connections to a proxy's client. A proxy shares its connections between clients, or opens
+    /// one for each request. Only a connection that asks for an upgrade belongs to one client until it closes.
+    private func refusal(of call: HTTPCall, _ context: ChannelHandlerContext) -> (any HTTPService)? {
+        let client = call.address.limited
+        guard client != peer, call.head.headers.contains(name: "upgrade") else { return nil }
+        let seconds = gate?.assign(context.channel, to: client, now: context.eventLoop.now.uptimeNanoseconds)
+        return seconds.map { OverloadedService(retryAfter: $0) }
     }
 
     private func deliverInTurn(_ answer: HTTPAnswer, to caller: ClientAddress, _ context: ChannelHandlerContext) {

@@ -16,6 +16,15 @@ package struct HTTPPort: Sendable {
     var tls: ListenerTLS?
     /// Of the tasks that answer calls. Dispatch runs `.background` on threads that give way, as in `Scheduling`.
     var priority: TaskPriority?
+
+    /// Who has made a request that arrives from `peer`.
+    func caller(by peer: ClientAddress, _ headers: HTTPHeaders) -> ClientAddress {
+        var caller = proxies.caller(by: peer, headers)
+        if connections.limitsLocalProxyClients, let client = proxies.client(ofUntrustedLocal: peer, headers) {
+            caller.limited = client
+        }
+        return caller
+    }
 }
 
 /// Listens on one address and passes requests to a service.

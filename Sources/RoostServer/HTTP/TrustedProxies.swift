@@ -34,8 +34,16 @@ struct TrustedProxies: Sendable {
 
     /// The client: the last address in `X-Forwarded-For` that is not a trusted proxy. Earlier ones may be forged.
     func caller(by connection: ClientAddress, _ headers: HTTPHeaders) -> ClientAddress {
-        guard contains(connection) else { return connection }
-        var caller = connection
+        contains(connection) ? lastUntrusted(in: headers) ?? connection : connection
+    }
+
+    /// The client that a proxy on this machine names, if that proxy is not trusted. Nil for any other request.
+    func client(ofUntrustedLocal connection: ClientAddress, _ headers: HTTPHeaders) -> ClientAddress? {
+        connection.isLoopback && !contains(connection) ? lastUntrusted(in: headers) : nil
+    }
+
+    private func lastUntrusted(in headers: HTTPHeaders) -> ClientAddress? {
+        var caller: ClientAddress?
         for item in headers["x-forwarded-for"].flatMap({ $0.split(separator: ",") }).reversed() {
             guard let address = Self.forwarded(item) else { break }
             caller = address

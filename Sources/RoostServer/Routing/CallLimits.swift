@@ -69,6 +69,7 @@ package final class CallLimits: Sendable {
 
     /// The part of `admitLogin` that also holds without a password.
     package func admitLogin(from address: ClientAddress) throws(Problem) {
+        let address = address.limited
         let now = node.now()
         if isLimited(address), let wait = tables.withLockedValue({ $0.logins.take(address, now: now) }) {
             throw .rateLimited("too many logins (limits.logins_per_minute_address)", wait)
@@ -93,6 +94,7 @@ package final class CallLimits: Sendable {
     }
 
     package func admitRegistration(from address: ClientAddress) throws(Problem) {
+        let address = address.limited
         guard isLimited(address) else { return }
         let now = node.now()
         if let wait = tables.withLockedValue({ $0.registrations.take(address, now: now) }) {

@@ -6,6 +6,7 @@ package struct ClientAPI: HTTPService {
     let router: Router
     private let node: any NodeService
     private let admission: WebSocketAdmission
+    private let proxyWatch: ProxyWatch
     private let chat: WebPages
     /// The path of `client_url`. A proxy may pass it on or take it off.
     private let base: Substring
@@ -36,6 +37,7 @@ package struct ClientAPI: HTTPService {
         self.node = node
         router = Router(routes, behind: middleware, logger: services.logger)
         admission = WebSocketAdmission(services)
+        proxyWatch = services.proxyWatch
         chat = .chat(web)
         base = node.configuration.node(node.nodeID)?.clientPath ?? ""
     }
@@ -50,6 +52,7 @@ package struct ClientAPI: HTTPService {
     }
 
     package func answer(_ call: HTTPCall) async -> HTTPAnswer {
+        proxyWatch.noteRequest(call)
         if !base.isEmpty, call.path == base {
             let location = "\(base)/\(call.head.uri.dropFirst(base.count))"
             return .reply(Response(status: .temporaryRedirect, headers: ["location": location]))
@@ -75,6 +78,7 @@ package struct ClientAPI: HTTPService {
             guard case .reply(let response) = answer, target.begins(with: "/api/") else { return answer }
             return .reply(await response.compressed(for: call.head))
         }
+        proxyWatch.noteHandshake(call)
         return await node.withinHTTPTimeout { await admission.answer(call) }
     }
 }

@@ -62,6 +62,12 @@ package final class NodeCertificates: Sendable {
         if access(files.certificate, F_OK) != 0, errno == EACCES {
             throw CertificateError("\(files.directory) can't be read: make the node's user its owner (chown -R)")
         }
+        if let owner = Self.otherOwner(than: own, in: config) {
+            throw CertificateError(
+                "this node is started as \(own.id), but the certificate here is \(owner)'s: set ROOST_NODE=\(owner) in "
+                    + "roost.env, or use --id \(owner). If this machine really is \(own.id), it was given the wrong "
+                    + "files, and needs \(files.certificate)")
+        }
         guard files.isThere else {
             throw CertificateError(
                 "\(files.certificate) is missing: create it on the machine with the cluster's CA, with \"roost certs issue --id "
@@ -70,6 +76,16 @@ package final class NodeCertificates: Sendable {
         peer = try PeerTLS(files)
         // No reason not to start: files can be replaced, and clocks set, while it runs.
         for item in inUse { judge(item, Date()) }
+    }
+
+    /// The node that this machine was prepared for, if that is not `own`: the only one whose certificate is here.
+    package static func otherOwner(than own: ClusterConfig.Node, in config: ClusterConfig) -> String? {
+        guard config.security.peerTLS, config.security.localAuthority == nil else { return nil }
+        let present = config.nodes.map {
+            CertificateFiles(directory: $0.certificates(config.security), name: $0.id.name)
+        }
+        .filter(\.isThere).map(\.name)
+        return present.count == 1 && present != [own.id.name] ? present.first : nil
     }
 
     private static func listener(

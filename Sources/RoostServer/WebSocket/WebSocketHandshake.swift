@@ -23,9 +23,13 @@ enum WebSocketHandshake {
         return headers
     }
 
+    static func asksForUpgrade(_ head: HTTPRequestHead) -> Bool {
+        tokens(head, "upgrade").contains("websocket") && tokens(head, "connection").contains("upgrade")
+    }
+
     /// The client's key.
     private static func key(of head: HTTPRequestHead) throws(Problem) -> String {
-        guard tokens(head, "upgrade").contains("websocket"), tokens(head, "connection").contains("upgrade") else {
+        guard asksForUpgrade(head) else {
             throw Problem(.upgradeRequired, "upgrade_required", "this path speaks WebSocket")
                 .adding(["upgrade": "websocket", "connection": "upgrade"])
         }

@@ -1,3 +1,4 @@
+import { blockedText, followBlockedSockets } from '../blocked-sockets.js'
 import { Follower, element } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
@@ -19,11 +20,16 @@ export class ConnectionNotice extends Follower {
   #timer = null
   #notice
   #storageError = null
+  #isBlocked = false
 
   connectedCallback() {
     this.untilRemoved(roost.on('status', () => this.#watch()), roost.subscribe(({ storageError }) => {
       if (storageError === this.#storageError) return
       this.#storageError = storageError
+      this.#show(this.#notice)
+    }))
+    this.untilRemoved(followBlockedSockets(isBlocked => {
+      this.#isBlocked = isBlocked
       this.#show(this.#notice)
     }))
     this.#watch()
@@ -48,7 +54,7 @@ export class ConnectionNotice extends Follower {
     this.replaceChildren()
     if (!notice) return
     const [text, action, run] = notice
-    this.append(element('p', {}, text))
+    this.append(element('p', {}, notice === NOTICES.offline && this.#isBlocked ? blockedText() : text))
     if (action) this.append(element('button', { type: 'button', className: 'link', onclick: run }, action))
   }
 }

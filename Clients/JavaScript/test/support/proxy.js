@@ -13,6 +13,8 @@ export class Proxy {
   hangs = _path => false
   /** `[real, shown]`: it offers the web chat under another version, as a node does after an upgrade. */
   versions = null
+  /** Whether it forwards a WebSocket's handshake without the upgrade, as nginx does unless it is told otherwise. */
+  dropsUpgrade = false
   #sockets = new Set()
   #server = createServer((request, response) => this.#pass(request, response))
     .on('upgrade', (request, socket) => this.#upgrade(request, socket))
@@ -55,6 +57,10 @@ export class Proxy {
 
   #upgrade(request, socket) {
     const node = connect(this.port, '127.0.0.1')
+    if (this.dropsUpgrade) {
+      delete request.headers.upgrade
+      request.headers.connection = 'close'
+    }
     const headers = Object.entries(request.headers).map(([name, value]) => `${name}: ${value}\r\n`).join('')
     node.write(`GET ${this.#stripped(request)} HTTP/1.1\r\n${headers}\r\n`)
     for (const [from, to] of [[socket, node], [node, socket]]) from.on('error', () => to.destroy()).pipe(to)

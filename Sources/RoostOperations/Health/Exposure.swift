@@ -1,0 +1,37 @@
+internal import Foundation
+internal import RoostNode
+internal import RoostServer
+
+extension NodeReport {
+    /// How clients get to one node, judged from its configuration and its recent requests.
+    struct Exposure: Decodable, Equatable {
+        /// Whether people on other machines can reach the cluster.
+        var reachable: Bool
+        /// Whether there is a proxy that `security.trusted_proxies` does not list.
+        var untrustedProxy: Bool
+        /// That proxy's address, if it is on the node's machine and has forwarded a request.
+        var proxyAddress: String?
+        /// Whether WebSocket handshakes arrive without their upgrade.
+        var droppedUpgrade: Bool
+    }
+}
+
+extension NodeReport.Exposure {
+    init(of node: ClusterConfig.Node?, in config: ClusterConfig, seen: ProxyWatch.Observations) {
+        let security = config.security
+        // Only a proxy can serve an https:// URL for a node that has no certificate.
+        let needsProxy = node?.clientURL?.lowercased().hasPrefix("https:") == true && security.clientCertificate == nil
+        self.init(
+            reachable: config.servesOtherMachines || seen.hasRemoteClients,
+            untrustedProxy: seen.untrustedProxy != nil || needsProxy && security.trustedProxies.isEmpty,
+            proxyAddress: seen.untrustedProxy, droppedUpgrade: seen.dropsUpgrade)
+    }
+}
+
+extension ClusterConfig {
+    /// Whether the file itself shows that the cluster has clients on other machines.
+    var servesOtherMachines: Bool {
+        let hosts = nodes.map(\.boundHost) + nodes.compactMap { $0.clientURL.flatMap { URL(string: $0)?.host } }
+        return !hosts.allSatisfy(ConfigFile.isLoopback) || !security.trustedProxies.isEmpty
+    }
+}

@@ -1,0 +1,106 @@
+internal import Logging
+internal import NIOConcurrencyHelpers
+internal import NIOHTTP1
+internal import RoostNode
+
+/// Notices from the requests at the client port that a proxy in front of it is set up wrongly, and logs that.
+///
+/// It keeps only the last occurrence of each mistake, in memory. After a restart, the next request shows it again.
+package final class ProxyWatch: Sendable {
+    /// What recent requests have shown.
+    package struct Observations: Equatable, Sendable {
+        /// The address of a proxy on this machine that `security.trusted_proxies` does not list.
+        package var untrustedProxy: String?
+        /// Whether that proxy has forwarded a request from another machine.
+        package var hasRemoteClients: Bool
+        /// Whether WebSocket handshakes arrive without their upgrade.
+        package var dropsUpgrade: Bool
+    }
+
+    /// The way by which a request came. A program that bypasses a local proxy has its address, but not its header.
+    private struct Route: Equatable {
+        var peer: ClientAddress
+        var isForwarded: Bool
+    }
+
+    /// All times are of `NodeService.now`, in nanoseconds.
+    private struct State {
+        var untrusted: (proxy: String, at: UInt64)?
+        var remoteClientAt: UInt64?
+        var dropped: (route: Route, at: UInt64)?
+        var droppedLoggedAt: UInt64?
+    }
+
+    private static let minute: UInt64 = 60_000_000_000
+    /// How long a proxy is remembered after its last request. It outlasts a quiet weekend.
+    private static let proxyMemory: UInt64 = 3 * 24 * 60 * minute
+    /// How long a dropped upgrade is remembered, unless a later handshake by the same route is complete.
+    private static let upgradeMemory: UInt64 = 60 * minute
+    /// The least time between two log lines about dropped upgrades, which anybody can provoke.
+    private static let logInterval: UInt64 = 10 * minute
+
+    private let node: any NodeService
+    private let proxies: TrustedProxies
+    private let logger: Logger
+    private let state = NIOLockedValueBox(State())
+
+    init(node: any NodeService, logger: Logger) {
+        self.node = node
+        self.logger = logger
+        proxies = TrustedProxies(node.configuration.security.trustedProxies) ?? TrustedProxies()
+    }
+
+    package var observations: Observations {
+        let state = state.withLockedValue { $0 }
+        let now = node.now()
+        return Observations(
+            untrustedProxy: Self.isRecent(state.untrusted?.at, Self.proxyMemory, now) ? state.untrusted?.proxy : nil,
+            hasRemoteClients: Self.isRecent(state.remoteClientAt, Self.proxyMemory, now),
+            dropsUpgrade: Self.isRecent(state.dropped?.at, Self.upgradeMemory, now))
+    }
+
+    /// Looks at any request for the sign of an untrusted local proxy.
+    func noteRequest(_ call: HTTPCall) {
+        guard let client = proxies.client(ofUntrustedLocal: call.peer, call.head.headers) else { return }
+        let now = node.now()
+        let isNew = state.withLockedValue { state in
+            let isNew = !Self.isRecent(state.untrusted?.at, Self.proxyMemory, now)
+            state.untrusted = (call.peer.text, now)
+            if !client.isLoopback { state.remoteClientAt = now }
+            return isNew
+        }
+        guard isNew, !node.configuration.silencedWarnings.contains(.untrustedProxy) else { return }
+        logger.warning(
+            """
+            a proxy at \(call.peer.text) forwards requests, but is not in security.trusted_proxies: add it, so that \
+            audit lines and the counts of wrong passwords have the clients' addresses
+            """)
+    }
+
+    /// Looks at a request to the WebSocket's path. A proxy passes `Sec-WebSocket-Key` on like any other header, but
+    /// the upgrade only if it is told to.
+    func noteHandshake(_ call: HTTPCall) {
+        guard call.head.headers.contains(name: "sec-websocket-key") else { return }
+        let route = Route(peer: call.peer, isForwarded: call.head.headers.contains(name: "x-forwarded-for"))
+        guard call.head.version != .http1_1 || !WebSocketHandshake.asksForUpgrade(call.head) else {
+            return state.withLockedValue { if $0.dropped?.route == route { $0.dropped = nil } }
+        }
+        let now = node.now()
+        let isDue = state.withLockedValue { state in
+            state.dropped = (route, now)
+            guard !Self.isRecent(state.droppedLoggedAt, Self.logInterval, now) else { return false }
+            state.droppedLoggedAt = now
+            return true
+        }
+        guard isDue, !node.configuration.silencedWarnings.contains(.droppedUpgrade) else { return }
+        logger.warning(
+            """
+            a WebSocket handshake from \(call.peer.text) has lost its upgrade, so that client cannot connect: make the \
+            proxy use HTTP/1.1, and pass on the headers Upgrade and Connection
+            """)
+    }
+
+    private static func isRecent(_ time: UInt64?, _ period: UInt64, _ now: UInt64) -> Bool {
+        time.map { now < $0 + period } ?? false
+    }
+}
