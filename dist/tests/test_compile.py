@@ -2,7 +2,9 @@
 
 import fcntl
 import os
+import select
 import shutil
+import signal
 import subprocess
 from pathlib import Path
 
@@ -80,6 +82,49 @@ def test_a_failed_build_shows_its_error_and_is_resumed_later(checkout):
 def test_help_builds_nothing(checkout):
     assert start(checkout, "--help")[0].startswith("usage:")
     assert not (checkout / ".build").exists()
+
+
+@pytest.mark.parametrize(
+    ("arguments", "reason"),
+    [
+        (["--quik"], "unknown option --quik"),
+        (["--config", "a", "b"], "unknown option b"),
+        (["--quick", "--packages"], "unknown option --packages"),
+        (["--config"], "--config needs a value"),
+        (["--web-dir", "--log-level=info"], "--web-dir needs a value"),
+        (["--log-level=loud"], "--log-level must be"),
+    ],
+)
+def test_a_wrong_option_is_refused_before_the_build(checkout, arguments, reason):
+    result = subprocess.run([checkout / "start", *arguments], capture_output=True, text=True)
+    assert result.returncode == 64 and result.stderr.startswith(f"./start: {reason}")
+    assert not (checkout / ".build").exists()
+
+
+@pytest.mark.parametrize(
+    ("kill", "number", "ignored"),
+    [
+        (os.kill, signal.SIGTERM, ""),
+        (os.kill, signal.SIGKILL, ""),
+        (os.killpg, signal.SIGINT, ""),
+        (os.killpg, signal.SIGHUP, ""),
+        (os.killpg, signal.SIGKILL, "trap '' INT"),
+    ],
+)
+def test_no_compiler_outlives_start(checkout, kill, number, ignored):
+    # Like SwiftPM, it gives the compiler a process group of its own.
+    (checkout / "usr/bin/swift").write_text('#!/bin/bash\nset -m\n"$SWIFT_EXEC" -module-name GRDB &\nwait\n')
+    swiftc = checkout / "usr/bin/swiftc"
+    swiftc.write_text(swiftc.read_text() + f"{ignored}\necho compiling >&2\nexec sleep 300\n")
+    # A test that runs in the background ignores SIGINT, and its children would inherit that.
+    command = ["env", "--default-signal", checkout / "start", "--quick"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, process_group=0) as process:
+        assert process.stderr.readline() == b"compiling\n"
+        kill(process.pid, number)
+        # Every process of the build holds this pipe, so it hangs up when the last one has ended.
+        pipe = select.poll()
+        pipe.register(process.stderr, select.POLLHUP)
+        assert pipe.poll(120_000)
 
 
 def test_a_second_build_leaves_the_files_of_a_running_one_alone(checkout):

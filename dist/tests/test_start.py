@@ -1,14 +1,20 @@
 """The README's first command. `./test` has built the program before this runs."""
 
+import re
 import sys
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 sys.path.append(str(REPOSITORY / "deploy/tests"))
-from support import PATIENCE, DeployTest, get  # noqa: E402
+from support import PATIENCE, ROOST, DeployTest, get  # noqa: E402
 
 
 class StartTest(DeployTest):
+    def test_it_knows_the_options_of_roost_up(self):
+        usage = self.execute(ROOST, "up", "--help").partition("USAGE:")[2].partition("\n\n")[0]
+        refusal = self.execute(REPOSITORY / "start", "-x", status=64).splitlines()[0]
+        self.assertCountEqual(re.findall(r"--[\w-]+", refusal), re.findall(r"--[\w-]+", usage))
+
     def test_a_second_start_builds_nothing_and_serves(self):
         program = REPOSITORY / ".build/release/roost"
         linked = program.stat().st_mtime_ns
