@@ -78,7 +78,7 @@ class Machine:
         (self.root / "etc/hosts").write_text(HOSTS)
         (self.root / "etc/resolv.conf").write_text("")
         (self.root / "etc/machine-id").write_text(f"{number:032x}\n")
-        self.test.execute("cp", "acme.pem", self.root / "etc/ssl/")
+        self.test.execute("install", "-Dm644", "acme.pem", self.root / "etc/ssl/acme.pem")
         self.test.execute("install", "-Dm644", "root.pem", self.root / "usr/local/share/ca-certificates/pebble.crt")
         self.boot(self.connect(number))
         self.install("/debs/ca-certificates_*.deb /debs/openssl_*.deb")

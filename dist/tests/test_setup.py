@@ -27,6 +27,8 @@ class SetupTest(DeployTest):
         machine = Machine(self.internet, number)
         machine.install_roost()
         machine.install_caddy()
+        # A container cannot open more files than its host allows, and doctor warns if the setting asks for more.
+        machine.shell("""sed -i 's/"nodes"/"limits": {"max_connections": 400}, &/' /etc/roost/cluster.json""")
         return machine
 
     def expect_refusal(self, machine, command, status, message, input=""):

@@ -94,6 +94,9 @@ struct SetupRunner {
     private func publish(_ change: FileChange?, _ command: String) async throws {
         let copy = try change?.write()
         do {
+            // If Caddy 2.6 refuses a reload, systemctl returns only after its timeout of 90 seconds.
+            Console.progress("waiting for Caddy")
+            defer { Console.progress("") }
             try await Systemd.run(command, "caddy")
         } catch var failure as Failure {
             guard let change else { throw failure }

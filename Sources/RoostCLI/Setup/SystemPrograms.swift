@@ -75,6 +75,8 @@ enum Caddy {
 
     /// Returns why Caddy would not accept this text as its Caddyfile, or nil if it would.
     static func objection(to text: String) async -> String? {
+        // Only the service has the variables that such a file names. If it refuses the file, the change is undone.
+        guard !text.contains("{$") else { return nil }
         let files = FileManager.default
         let trial = files.temporaryDirectory.path + "/roost-setup-\(UUID())"
         defer { try? files.removeItem(atPath: trial) }
