@@ -5,7 +5,7 @@ internal import RoostServer
 
 extension ClusterConfig {
     /// Whether anybody who reaches a node can make themselves an account, unless a team says otherwise.
-    var admitsAnybody: Bool { auth.isRegistrationOpen && auth.allowsPasswords }
+    var admitsAnybody: Bool { auth.isRegistrationOpen && auth.allowsPasswords && !auth.registrationNeedsTeam }
 }
 
 extension NodeService {
