@@ -6,13 +6,16 @@ internal import RoostStorageAPI
 /// Inspection for simulations and tests. Too slow for production.
 extension Node {
     /// Returns one line per violated invariant.
-    /// - Parameter allowsTwoHistories: true where disks may have gone back in time.
-    package func checkInvariants(allowsTwoHistories: Bool = false) -> [String] {
+    /// - Parameters:
+    ///   - allowsTwoHistories: true where disks may have gone back in time.
+    ///   - removers: the admins who remove people, and so inherit no private group.
+    package func checkInvariants(allowsTwoHistories: Bool = false, removers: Set<UserID> = []) -> [String] {
         var broken = gossip.presence.checkInvariants() + watchers.watch.checkInvariants() + keeper.quarantine.breaches
         if !allowsTwoHistories { broken += life.facts.setAside.map { "partition \($0): it has another history" } }
         for partition in replicas.all {
             let found = partition.onCore {
-                $0.raft.checkInvariants(allowsTwoHistories: allowsTwoHistories) + $0.state.checkInvariants()
+                $0.raft.checkInvariants(allowsTwoHistories: allowsTwoHistories)
+                    + $0.state.checkInvariants(removers: removers)
             }
             broken += found.map { "partition \(partition.id): \($0)" }
         }

@@ -31,7 +31,7 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
     }
 
     private struct Cast: Sendable {
-        let admin = UserID(foldedUsername: "removal-admin")
+        let admin = RemovalWatch.admin
         let leaver = UserID(foldedUsername: "removal-leaver")
         let colleague = UserID(foldedUsername: "removal-colleague")
         let bot = UserID(foldedUsername: "removal-bot")
@@ -39,6 +39,7 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
         let groups: [ConversationID]
     }
 
+    static let admin = UserID(foldedUsername: "removal-admin")
     static let rules: [PlantedRule] = []
     static func isPart(of seed: UInt64) -> Bool { seed > 8 && seed % 8 == 3 }
     static func switchOn(in configuration: inout ClusterConfig) {}

@@ -13,7 +13,8 @@ extension SimulationCluster {
 
     /// What must hold at any moment.
     package func checkInvariants() -> [Breach] {
-        var found = nodeIDs.flatMap { id in onNode(id) { $0.checkInvariants() } ?? [] }.map { Breach(.invariant, $0) }
+        let broken = nodeIDs.flatMap { id in onNode(id) { $0.checkInvariants(removers: [RemovalWatch.admin]) } ?? [] }
+        var found = broken.map { Breach(.invariant, $0) }
         found += failures.map { Breach(.selfHealing, "it ended: \($0)") }
         if network.undecodable > 0 { found.append(Breach(.invariant, "frames that could not be decoded")) }
         return found

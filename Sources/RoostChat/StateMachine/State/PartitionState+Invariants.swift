@@ -1,8 +1,9 @@
-internal import RoostModel
+package import RoostModel
 
 extension PartitionState {
     /// Returns one line per violated invariant. For tests and simulations: it walks everything in memory.
-    package func checkInvariants() -> [String] {
+    /// - Parameter removers: the admins who remove people. A group that is left to them alone may have no owner.
+    package func checkInvariants(removers: Set<UserID> = []) -> [String] {
         var problems =
             sendOrders.checkInvariants() + resident[CallRow.self].checkInvariants(limit: limits.callsRemembered)
         var made: [UserID: Quota] = [:]
@@ -10,7 +11,9 @@ extension PartitionState {
             if conversations.peek(conversation.id) != at {
                 problems.append("\(conversation.id): not found at its place")
             }
-            for problem in self.problems(in: conversation) { problems.append("\(conversation.id): \(problem)") }
+            for problem in self.problems(in: conversation, removers) {
+                problems.append("\(conversation.id): \(problem)")
+            }
             made[conversation.creator, default: Quota()].conversations += 1
             made[conversation.creator]?.members += conversation.members.everCount
             for user in conversation.members.everyone where source == nil || memberships.knows(user) {
@@ -42,7 +45,7 @@ extension PartitionState {
         return problems
     }
 
-    private func problems(in conversation: ConversationState) -> [String] {
+    private func problems(in conversation: ConversationState, _ removers: Set<UserID>) -> [String] {
         var problems = conversation.members.checkInvariants(lastSeq: conversation.lastSeq)
         let retention = conversation.retention
         if retention.floor > conversation.lastSeq { problems.append("floor \(retention.floor) beyond the head") }
@@ -51,7 +54,8 @@ extension PartitionState {
         let owners = users.count { conversation.members.role(of: $0) == .owner }
         // Its readers do not inherit a channel. Nor do guests inherit, but the simulator leaves no group to them alone.
         let heirs = users.count { conversation.type != .channel || conversation.members.role(of: $0) != .member }
-        if owners != min(1, heirs) { problems.append("\(owners) owners of \(users.count) members") }
+        let isLeftToRemovers = owners == 0 && users.allSatisfy(removers.contains)
+        if owners != min(1, heirs), !isLeftToRemovers { problems.append("\(owners) owners of \(users.count) members") }
         if conversation.isDirect {
             let expected = conversation.type == .self ? 1 : 2
             if let first = users.first, let last = users.last, users.count == expected {
