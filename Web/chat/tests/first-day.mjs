@@ -22,6 +22,23 @@ async function signUp(link, username) {
   return page
 }
 
+/** Resolves to a new phone that is signed in to the page's account, without the password. */
+async function linkDevice(page) {
+  const textOf = async (browser, selector) => browser.run(found => found.innerText, await browser.see(selector))
+  await page.showList()
+  await page.click('[data-show=settings]')
+  await page.click('summary', 'Devices')
+  await page.click('details button', 'Link a device')
+  const phone = await open(`${await page.run(() => location.origin)}/#link=${await textOf(page, '.linking code')}`)
+  assert.equal(await textOf(page, '.link-digits strong'), await textOf(phone, '.link-digits strong'))
+  await page.click('dialog button', 'Approve')
+  await phone.see('roost-conversation', 'General')
+  await page.see('.devices .person', 'Linked from this device')
+  await page.run(() => $$('dialog').forEach(dialog => dialog.close()))
+  await page.until(() => !$('dialog') && history.state.depth === (location.hash ? 1 : 0))
+  return phone
+}
+
 async function openGeneral(page) {
   await page.showList()
   await page.click('roost-conversation [data-part=title]', 'General')
@@ -39,14 +56,20 @@ try {
   const bob = await signUp(await ann.until(() => $('dialog .link-box input')?.value), 'bob')
   await ann.click('dialog .primary', 'Done')
   await ann.see('roost-view header', '2 members')
+  const bobsSecond = await linkDevice(bob)
   await openGeneral(bob)
-  await say(ann, 'Welcome', bob)
-  await say(bob, 'Thank you', ann)
+  await openGeneral(bobsSecond)
+  await say(ann, 'Welcome', bob, bobsSecond)
+  await say(bobsSecond, 'Thank you', ann, bob)
 
   console.log('chatting')
   await text(process.stdin)
-  await say(ann, 'Are you still there?', bob)
-  await say(bob, 'I am', ann)
+  await say(ann, 'Are you still there?', bob, bobsSecond)
+  await say(bob, 'I am', ann, bobsSecond)
+  // The page opens from the device, even if the machine that served it is gone.
+  await ann.reload()
+  await ann.see('roost-message', 'I am')
+  await say(ann, 'Good', bob)
 } finally {
   await Promise.all(browsers.map(page => page.close()))
 }
