@@ -93,19 +93,20 @@ struct DeviceLinkClaimRoutes: FeaturePart {
 
     /// At the limit of devices, this makes room as a new session does, but spares the approving device.
     private func registerDevice(of link: DeviceLink, token: TokenStamp) async throws {
-        let registration = RegisterLinkedDeviceCommand(of: link, token: token, at: node.wall())
-        for evictions in 0...Self.maxEvictions {
-            do {
-                try await node.apply(
-                    registration, explaining: [.tokenRevoked: .unknownDeviceLink, .limitExceeded: Self.tooManyDevices])
-                return
-            } catch  where error == Self.tooManyDevices && evictions < Self.maxEvictions {
-                let others = try await node.ask(DevicesRead(of: link.user))?.filter {
-                    $0.device != link.approval?.device
-                }
-                guard let eviction = await node.eviction(among: others ?? [], of: link.user) else { throw error }
-                try await node.apply(eviction)
-            }
+        let registration = Command(RegisterLinkedDeviceCommand(of: link, token: token, at: node.wall()))
+        var result = await node.propose(registration)
+        for _ in 0..<Self.maxEvictions where result == .rejected(.limitExceeded) {
+            let devices = try await node.ask(DevicesRead(of: link.user)) ?? []
+            let others = devices.filter { $0.device != link.approval?.device }
+            guard let eviction = await node.eviction(among: others, of: link.user) else { break }
+            try await node.apply(eviction)
+            result = await node.propose(registration)
+        }
+        switch result {
+        case .rejected(.tokenRevoked): throw Problem.unknownDeviceLink
+        case .rejected(.limitExceeded): throw Self.tooManyDevices
+        case .rejected(let rejection): throw Problem(rejection)
+        default: break
         }
     }
 }
