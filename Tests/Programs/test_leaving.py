@@ -119,6 +119,17 @@ def test_who_cannot_be_removed(acme):
     assert (outcome(found[0]), outcome(found[2]), post_to(acme, hook)) == ("last_admin", "unknown_user", 200)
 
 
+def test_messages_can_be_removed_after_their_account_was_deleted_without_them(acme):
+    ann, bob = acme.hire(), acme.hire()
+    group = create(ann, bob)
+    bob.send(group, "secret")
+    url = f"{acme.admin}/users/{bob.id}?messages="
+    succeed("DELETE", url + "keep")
+    assert request("DELETE", url + "remove")[0] == 409
+    assert_becomes(lambda: request("DELETE", url + "remove")[0], 200)
+    assert_becomes(lambda: [each.get("deleted") for each in ann.messages(group)], [True])
+
+
 def test_the_command_needs_no_team(tmp_path):
     with Team(tmp_path, PORT + 3, 1) as team:
         ann = team.user("Ann")

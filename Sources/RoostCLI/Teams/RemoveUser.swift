@@ -36,7 +36,7 @@ struct RemoveUser: AsyncParsableCommand {
 
     private func describe(_ counts: JSONValue) -> [String] {
         let labels = [
-            ("groups", "groups to leave"), ("owned", "of these, to pass on"),
+            ("groups", "groups to leave"), ("owned", "of these, owned"),
             ("hooks", keepHooks ? "hooks to keep" : "hooks to revoke"), ("invites", "invites to end"),
             ("scheduled", "scheduled messages to delete"),
         ]

@@ -11,6 +11,7 @@ struct RestoredCredentials {
         "  disabling, removing, deleting or demoting accounts, and making them guests",
         "  changing passwords, unlinking accounts, and revoking an identity provider's tokens",
         "  revoking the invite links of groups, and removing or banning their members",
+        "  deleting messages and groups",
         "  closing registration, and other changes of the team's settings",
     ]
 

@@ -119,6 +119,11 @@ struct AdminUserRoutes: FeaturePart {
         defer { services.gate.forget(user) }
         let account: AccountRecord? = try await node.account(behind: user)
         try await node.changeAccount(of: user, .deleted(cleanup))
+        // A deletion that is under way keeps the choice with which it began.
+        if cleanup == .removeMessages, let running = try await node.ask(AccountRead(user))?.cleanup, running != cleanup
+        {
+            throw Problem.conflict("the account is being deleted without its messages: ask again in a minute")
+        }
         return Self.answer("deleted", for: user, leadingTo: account)
     }
 

@@ -42,8 +42,9 @@ extension Services {
     /// this looks again afterwards, and undoes the change if nobody is left.
     func depose(_ admin: UserID, demoting: Bool, disabling: Bool) async throws {
         try await node.requireAdmin(besides: admin)
-        if demoting { try await node.apply(SetRoleCommand(admin, .user)) }
+        // Disabling comes first, because demoting ends the admin's sessions without telling their devices why.
         if disabling { try await node.changeAccount(of: admin, .disabled(true)) }
+        if demoting { try await node.apply(SetRoleCommand(admin, .user)) }
         do {
             try await node.requireAdmin(besides: admin)
         } catch let problem as Problem where problem == .lastAdmin {

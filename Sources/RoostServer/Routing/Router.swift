@@ -119,7 +119,8 @@ func observing(_ next: () async throws -> Response, tell: (HTTPResponseStatus) -
         tell(response.status)
         return response
     } catch {
-        tell((error as? Problem)?.status ?? .internalServerError)
+        let problem = error as? Problem ?? (error as? FrameError).map(Problem.init)
+        tell(problem?.status ?? .internalServerError)
         throw error
     }
 }
