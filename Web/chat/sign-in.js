@@ -7,6 +7,7 @@ import { reloadOnceServed } from './recover.js'
 import { roost } from './roost.js'
 import { inTab } from './storage.js'
 import { SETTING_UP, currentTeam } from './team/current.js'
+import { browserName } from './text/browser-name.js'
 import { wasThrownOut } from './thrown-out.js'
 
 /**
@@ -82,6 +83,12 @@ export class SignIn extends HTMLElement {
     this.#parts.username.value = username
     this.#isSuggested = true
   }
+
+  /**
+   * What this device calls itself in a link. The module for links must not import `browserName`: nodes would serve that
+   * as a part of `page.js`, which shows the chats as soon as it loads.
+   */
+  get deviceName() { return browserName(navigator) ?? t('A browser') }
 
   async readInvite() { return this.#invite = await inviteInAddress() }
 

@@ -8,10 +8,12 @@ import { unsubscribe } from '../notifications.js'
 import { roost } from '../roost.js'
 import { insteadOfSignIn, showStep, step, wayOut } from '../step.js'
 import { FILES } from '../storage.js'
-import { browserName } from '../text/browser-name.js'
 import { digitsToCompare } from './digits.js'
 
-/** @typedef {import('/client.js').LinkClaim} LinkClaim */
+/**
+ * @typedef {import('/client.js').LinkClaim} LinkClaim
+ * @typedef {import('../sign-in.js').SignIn} SignIn
+ */
 
 /** The account is shown for this long before the device enters it, even if a stranger approves their link at once. */
 const MIN_SHOWN_MS = 3000
@@ -21,7 +23,7 @@ const styled = new Promise(resolve => document.head.append(
 
 /**
  * Takes the code of a link out of the address and the history, and goes on with it.
- * @param {HTMLElement} signIn
+ * @param {SignIn} signIn
  */
 export async function followLink(signIn) {
   const code = location.hash.slice('#link='.length)
@@ -34,7 +36,7 @@ export async function followLink(signIn) {
 
 /**
  * "Link this device", in place of the sign-in form. Without a code, it asks for one.
- * @param {HTMLElement} signIn @returns {Promise<boolean>} whether the device was linked
+ * @param {SignIn} signIn @returns {Promise<boolean>} whether the device was linked
  */
 export async function linkThisDevice(signIn, code = '') {
   await styled
@@ -61,7 +63,7 @@ export async function linkThisDevice(signIn, code = '') {
 
     /** @param {string} typed */
     async function present(typed) {
-      const claim = await roost.claimLinkCode(plainCode(typed), browserName(navigator) ?? t('A browser'))
+      const claim = await roost.claimLinkCode(plainCode(typed), signIn.deviceName)
       if (!signal.aborted) wait(claim, null)
     }
 
