@@ -6,7 +6,6 @@ import Testing
     private static let allowed = [
         "CreateConversationCommand.swift": "the creation orders lists, and identifies its entry",
         "FileTable.swift": "it finds out whether the time has gone back",
-        "FilesFeature.swift": "it passes the stamp on",
         "PartitionState+Archive.swift": "an imported message must not come after later ones",
         "PartitionState+Conversations.swift": "the creation orders lists",
         "PartitionState+Queries.swift": "it compares stamps with each other",
@@ -14,6 +13,7 @@ import Testing
         "PartitionState+Settings.swift": "a later time only makes lists repeat names for longer",
         "PartitionState+Snapshot.swift": "it stores the last stamp",
         "PartitionState+Time.swift": "it chooses between the stamp and the clock",
+        "PushState.swift": "it looks for recent messages, and a later stamp only finds more",
         "PushSubscription.swift": "it is compared with `sentAt`, and lowered to the clock",
         "ReportCommands.swift": "the time of a report identifies its entry",
         "Restraint.swift": "it finds out whether the time has gone back",
