@@ -1468,7 +1468,7 @@ export interface Device {
   readonly lastSeen: number | null
 }
 
-/** A link, at the device that is signed in. Once the code has ended, waiting and approving reject with `unknown_link`. */
+/** A link, at the device that is signed in. After the code's end, waiting and approving reject with `unknown_link`. */
 export interface LinkCode {
   /** Such as `7KQ2M-XW9RD`. It works once. */
   readonly code: string

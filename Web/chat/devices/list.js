@@ -25,7 +25,7 @@ export async function deviceList() {
   /** @type {Device[]} */
   let devices = []
   await attempt(load())
-  return element('div', {}, list, link)
+  return element('div', {}, link, list)
 
   async function load() {
     devices = await roost.devices()
@@ -73,7 +73,8 @@ function rowOf(device, devices, signOut) {
   const name = nameOfDevice(device)
   const presence = online ? t('online') : seen ? lastSeen(seen, roost.now()) : t('never used')
   const state = current ? t('This device') : presence
-  const button = element('button', { type: 'button', onclick: signOut }, t('Sign out'))
+  const label = t('Sign out')
+  const button = element('button', { type: 'button', ariaLabel: `${label}: ${name}`, onclick: signOut }, label)
   return element('li', { className: 'person' },
     element('span', {},
       element('strong', { className: 'clip', dir: 'auto' }, name),

@@ -125,9 +125,10 @@ suite('linking a device', { skip: skip || noAxe }, () => {
   test('a code that has ended is replaced by a new one, and closing the dialog ends that', async () => {
     await page.run(() => performance.clearResourceTimings())
     const first = await showCode()
-    const path = await page.until(() => performance.getEntries().find(({ name }) => name.includes('/link-codes/'))?.name)
+    const path = await page.until(() => performance.getEntries().find(({ name }) => /link-codes\//.test(name))?.name)
     const body = JSON.stringify({ username: scene.ann.me.username, password: PASSWORD })
-    const login = await fetch(`${home}/api/login`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+    const login = await fetch(`${home}/api/login`, request)
     const headers = { authorization: `Bearer ${(await login.json()).access_token}` }
     assert.ok((await fetch(path, { method: 'DELETE', headers })).ok)
     await page.see('.linking p', 'This code has expired.')
@@ -145,8 +146,7 @@ suite('linking a device', { skip: skip || noAxe }, () => {
     await link(await link(tablet, 'Watch'), 'Ring')
     await link(await link(scene.ann, 'Old'), 'New')
     async function signOut(name) {
-      const row = await page.run(name => $$('.devices strong').findIndex(each => each.innerText === name) + 1, name)
-      await page.click(`.devices li:nth-child(${row}) button`)
+      await page.click(`[aria-label="Sign out: ${name}"]`)
       await page.see('.ask', `Sign out ${name}?`)
     }
     await openDevices()
@@ -168,8 +168,9 @@ suite('linking a device', { skip: skip || noAxe }, () => {
   })
 
   test('with a second factor, the approval needs its code', async () => {
-    const { secret } = await page.run(async password => (await import('/roost.js')).roost.totp.begin(password), PASSWORD)
-    const [recovery] = await page.run(async code => (await import('/roost.js')).roost.totp.confirm(code), nextCode(secret))
+    const totp = (method, value) =>
+      page.run(async (method, value) => (await import('/roost.js')).roost.totp[method](value), method, value)
+    const [recovery] = await totp('confirm', nextCode((await totp('begin', PASSWORD)).secret))
     const claim = await newDevice().claimLinkCode(await showCode(), 'Phone')
     await page.type('.linking [name=code]', 'wrong' + Key.Enter)
     await page.see('.linking .error', 'That code is wrong')
