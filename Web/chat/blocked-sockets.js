@@ -13,36 +13,46 @@ export const blockedText = () =>
  * @returns {() => void} ends the reports
  */
 export function followBlockedSockets(onChange) {
-  let isBlocked = false
+  /** @type {Set<string>} the nodes that said so when they were last asked */
+  const blocked = new Set()
+  let wasBlocked = false
   /** @type {number | null | undefined} the `retryAt` of the last failed attempt */
   let askedFor
   let hasEnded = false
 
-  /** @param {boolean} value */
-  const report = value => {
-    if (!hasEnded && value !== isBlocked) onChange(isBlocked = value)
+  function report() {
+    if (roost.status === 'online') blocked.clear()
+    if (hasEnded || wasBlocked === (blocked.size > 0)) return
+    wasBlocked = !wasBlocked
+    onChange(wasBlocked)
   }
 
-  async function ask() {
-    const limit = new AbortController()
-    setTimeout(() => limit.abort(), TIMEOUT_MS)
-    try {
-      const ways = await (await fetch(`${roost.nodes[0]}/api/auth`, { cache: 'no-store', signal: limit.signal })).json()
-      // A node that says nothing may not have seen an attempt yet, so it does not take back what another has said.
-      if (ways.websockets_blocked && roost.status !== 'online') report(true)
-    } catch {
-      report(false)
+  const unsubscribe = roost.subscribe(async ({ status, retryAt }) => {
+    if (status === 'offline' && retryAt !== askedFor) {
+      askedFor = retryAt
+      const [node] = roost.nodes
+      if (await isBlockedAt(node)) blocked.add(node)
+      else blocked.delete(node)
     }
-  }
-
-  const unsubscribe = roost.subscribe(({ status, retryAt }) => {
-    if (status === 'online') report(false)
-    if (status !== 'offline' || retryAt === askedFor) return
-    askedFor = retryAt
-    ask()
+    report()
   })
   return () => {
     hasEnded = true
     unsubscribe()
+  }
+}
+
+/**
+ * False if the node does not answer.
+ * @param {string} node
+ */
+async function isBlockedAt(node) {
+  const limit = new AbortController()
+  setTimeout(() => limit.abort(), TIMEOUT_MS)
+  try {
+    const response = await fetch(`${node}/api/auth`, { cache: 'no-store', signal: limit.signal })
+    return (await response.json()).websockets_blocked === true
+  } catch {
+    return false
   }
 }

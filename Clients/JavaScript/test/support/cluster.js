@@ -88,13 +88,13 @@ const killAndWait = child => child.kill('SIGKILL') && once(child, 'exit')
 /** A cluster of real nodes on this machine, which `roost up` starts, and starts again when they are killed. */
 export class Cluster extends LocalCluster {
   /** @param {number} port the first of those that it takes; each node takes three */
-  static async start(port, { nodes = 3, config = {} } = {}) {
-    const cluster = new Cluster(port, nodes, config)
+  static async start(port, { nodes = 3, config = {}, clientURL } = {}) {
+    const cluster = new Cluster(port, nodes, config, clientURL)
     await cluster.ready
     return cluster
   }
 
-  constructor(port, count, config) {
+  constructor(port, count, config, clientURL) {
     super('client')
     const nodes = Array.from({ length: count }, (_, index) => ({
       id: `node-${index + 1}`,
@@ -103,6 +103,7 @@ export class Cluster extends LocalCluster {
       peer_port: port + 3 * index + 1,
       admin_port: port + 3 * index + 2,
       data_dir: join(this.directory, `node-${index + 1}`),
+      client_url: clientURL,
     }))
     // Passwords are cheap: many sign up at once.
     this.configure(nodes, { cluster: 'test', security: { scrypt_log_n: 10 }, ...config })

@@ -30,6 +30,11 @@ export class Proxy {
 
   stop() {
     this.#server.close()
+    this.disconnect()
+  }
+
+  /** Ends all connections, as a proxy does when it restarts. */
+  disconnect() {
     for (const socket of this.#sockets) socket.destroy()
   }
 
