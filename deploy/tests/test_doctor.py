@@ -99,5 +99,7 @@ class DoctorTest(DeployTest):
             self.assertIn("ROOST_NODE=node-2", said)
             self.assertNotRegex(said, "certs issue|peer_tls")
 
+        environment.write_text("ROOST_NODE=node-2 # systemd takes this for a part of the value\n")
+        self.assertIn("has no such node", self.execute(ROOST, "doctor", "--id", "node-2", status=1))
         environment.write_text("ROOST_NODE=node-2\n")
         self.assertNotIn("ROOST_NODE", self.execute(ROOST, "doctor", "--id", "node-2"))

@@ -70,9 +70,13 @@ struct DoctorCommand: AsyncParsableCommand {
 
     /// Checks `ROOST_NODE`, unless it names a node that is described by options instead of the file.
     private func serviceFinding(_ file: ClusterConfig, _ nodes: [ClusterConfig.Node]) -> Finding? {
-        guard let name = ConfigFile.serviceVariables(beside: config.path)["ROOST_NODE"],
-            let named = file.node(NodeID(name))
-        else { return nil }
+        let variables = ConfigFile.serviceVariables(beside: config.path)
+        guard let name = variables["ROOST_NODE"] else { return nil }
+        guard let named = file.nodes.first(where: { $0.id.name == name }) else {
+            if variables["ROOST_OPTIONS"]?.contains("--peer-port") == true { return nil }
+            return Finding("service: roost.env says ROOST_NODE=\(name), but cluster.json has no such node")
+                .fail("Set ROOST_NODE to the id of this machine's node, with nothing else on its line.")
+        }
         return .serviceNode(
             name, certified: NodeCertificates.otherOwner(than: named, in: file),
             local: id == nil ? nodes.map(\.id.name) : nil)
