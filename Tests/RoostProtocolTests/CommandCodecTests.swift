@@ -35,7 +35,9 @@ struct CommandCodecTests {
             let whole = encoded { stamped.encode(into: &$0) }
             let proposal = encoded { ProposedCommand(call: stamped.call, stamped.command).encode(into: &$0) }
             let entry = encoded {
-                StampedCommand.encode(stamp: stamped.stamp, limits: stamped.limits, proposed: proposal, into: &$0)
+                StampedCommand.encode(
+                    stamp: stamped.stamp, clockTime: stamped.clockTime, limits: stamped.limits, proposed: proposal,
+                    into: &$0)
             }
             #expect(entry == whole)
             #expect(whole.getInteger(at: 0, as: Int64.self) == stamped.stamp)

@@ -48,7 +48,7 @@ extension StampedCommand: WireValue, BinaryCodable {
 
     /// Encodes a stamped command around a proposal's bytes, without decoding them.
     package static func encode(
-        stamp: Int64, clockTime: Int64? = nil, limits: CommandLimits?, proposed: ByteBuffer,
+        stamp: Int64, clockTime: Int64?, limits: CommandLimits?, proposed: ByteBuffer,
         into buffer: inout ByteBuffer
     ) {
         buffer.reserveCapacity(minimumWritableBytes: 32 + proposed.readableBytes)
