@@ -27,8 +27,9 @@ class SetupTest(DeployTest):
         machine = Machine(self.internet, number)
         machine.install_roost()
         machine.install_caddy()
-        # A container cannot open more files than its host allows, and doctor warns if the setting asks for more.
-        machine.shell("""sed -i 's/"nodes"/"limits": {"max_connections": 400}, &/' /etc/roost/cluster.json""")
+        # A container has its host's clock and limit of open files, which doctor might warn about.
+        settings = '"limits": {"max_connections": 400}, "silence_warnings": ["clock_sync"]'
+        machine.shell(f"""sed -i 's/"nodes"/{settings}, &/' /etc/roost/cluster.json""")
         return machine
 
     def expect_refusal(self, machine, command, status, message, input=""):
@@ -45,9 +46,8 @@ class SetupTest(DeployTest):
 
     def expect_health(self, machine):
         output = machine.shell("runuser -u roost roost doctor")
-        # A container cannot set the clock, and the build that is tested may be a slow one.
-        findings = re.findall(r"(?m)^(?:WARN|FAIL) +(?!clock: not known|.*optimis).*", output)
-        self.assertEqual(findings, [], output)
+        findings = re.findall(r"(?m)^(?:WARN|FAIL|note)  (.*)", output)
+        self.assertEqual([each for each in findings if "this build is not optimised" not in each], [], output)
 
     def link_in(self, output):
         (link,) = re.findall(r"https://chat\d\.test/#invite=\S+", output)
@@ -114,11 +114,13 @@ class SetupTest(DeployTest):
         self.expect_refusal(machine, "roost setup --bundle /root/bundles/chat1.test.bundle", 73, "has data")
         self.expect_refusal(machine, "roost setup --bundle /root/bundles/chat2.test.bundle", 78, "is for chat2.test")
         self.expect_refusal(machine, "roost setup --domain chat1.test", 64, "anybody could sign up")
+        machine.shell("systemctl disable --now caddy")
         self.assertIn("registration is open", machine.shell("roost setup --domain chat1.test --open-registration"))
         output = machine.shell(SETUP)
         self.assertIn("registration is closed", output)
         self.assertNotIn("#invite", output)
         machine.shell("roost login --server https://chat1.test --username root --password long-enough-1")
+        machine.shell("systemctl is-enabled caddy")
 
     def test_three_machines(self):
         machines = [self.machine(number) for number in (1, 2, 3)]
