@@ -238,6 +238,8 @@ async function settings() {
     await page.click('summary', t(section))
     await look(section.toLowerCase().replace(' ', '-'), 'details[open] > summary + *')
   }
+  await page.click('dialog header button')
+  await page.click('[data-show=settings]')
   await page.click('summary', t('Devices'))
   await page.click('details button', t('Link a device'))
   await lookAndClose('link-a-device', '.linking figure:has(svg)')
@@ -279,6 +281,7 @@ async function fullDashboard(trip) {
   await page.click('dialog button', 'Delete message')
   await until(trip, () => trip.messages.at(-1).deleted)
   await page.click('nav a', 'People')
+  await page.click('[aria-label="Change ben"]')
   await page.click('[aria-label="Disable: ben"]')
   await page.click('dialog button', 'Disable')
   await look('people', '[data-heading=Account]', 'disabled')
