@@ -25,12 +25,14 @@ import Testing
         #expect(Caddyfile(once).serving("a.example", from: "127.0.0.1:8001") == once)
     }
 
-    @Test func additionsToTheSiteStayUntilItsNameChanges() {
+    @Test func additionsToTheSiteAndItsFormerNameStay() {
         let edited =
             Caddyfile("").serving("a.example", from: "x:1").replacing("x:1", with: "x:1\n\tlog") + "b.example {\n}\n"
         #expect(Caddyfile(edited).serving("a.example", from: "x:1") == edited)
         let renamed = Caddyfile(edited).serving("c.example", from: "x:1")
-        #expect(renamed == Caddyfile("").serving("c.example", from: "x:1") + "b.example {\n}\n")
+        #expect(renamed == edited.replacing("a.example {", with: "c.example, a.example {"))
+        #expect(Caddyfile(renamed).serving("a.example", from: "x:1") == renamed)
+        #expect(Caddyfile(edited).serving("a.example", from: "y:2") == edited.replacing("x:1", with: "y:2"))
     }
 
     @Test func caddyWithoutItsAdminEndpointCannotReload() {

@@ -61,8 +61,10 @@ struct LoginCommand: AsyncParsableCommand {
         try require(
             [username, account.password, account.role, code].allSatisfy { $0 == nil },
             "--link takes no --username, --password or --code: the other device vouches for you")
+        // People also paste the whole link of the QR code.
+        let bareCode = linkCode.split(separator: "#link=").last.map(String.init) ?? linkCode
         return try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
-            try await TerminalDeviceLink(client: $0, code: linkCode, deviceID: deviceID ?? "cli").run()
+            try await TerminalDeviceLink(client: $0, code: bareCode, deviceID: deviceID ?? "cli").run()
         }
     }
 }

@@ -28,17 +28,38 @@ struct Caddyfile {
     /// Without its admin endpoint, Caddy cannot reload its configuration.
     var canReload: Bool { !lines.contains { Self.words(of: $0) == ["admin", "off"] } }
 
-    /// Returns the text with a site that forwards to `upstream`. If that site is there, additions to it are kept.
+    /// Returns the text with a site that forwards to `upstream`. An earlier run's site keeps the operator's additions,
+    /// which may restrict access, and its former name, to which people have links.
     func serving(_ domain: String, from upstream: String) -> String {
-        let site = [Self.begin, "\(domain) {", "\treverse_proxy \(upstream)", "}", Self.end]
+        let forwarding = "\treverse_proxy \(upstream)"
+        let site = ["\(domain) {", forwarding, "}"]
         var result = lines
-        if let ownRange {
-            let forwards = lines[ownRange].contains { Self.words(of: $0).contains(upstream[...]) }
-            if !forwards || !hasOwnSite(for: domain) { result.replaceSubrange(ownRange, with: site) }
-        } else {
-            result += (lines.last == "" ? [] : [""]) + site + [""]
+        guard let ownRange else {
+            result += (lines.last == "" ? [] : [""]) + [Self.begin] + site + [Self.end, ""]
+            return result.joined(separator: "\n")
+        }
+        guard let opening = ownRange.first(where: { Self.words(of: lines[$0]).last == "{" }) else {
+            result.insert(contentsOf: site, at: ownRange.lowerBound + 1)
+            return result.joined(separator: "\n")
+        }
+        if !hasOwnSite(for: domain) { result[opening] = "\(domain), " + lines[opening].drop(while: \.isWhitespace) }
+        if !lines[ownRange].contains(where: { Self.words(of: $0).contains(upstream[...]) }) {
+            if let (place, former) = firstUpstream(in: ownRange) {
+                result[place] = lines[place].replacing(former, with: upstream, maxReplacements: 1)
+            } else {
+                result.insert(forwarding, at: opening + 1)
+            }
         }
         return result.joined(separator: "\n")
+    }
+
+    /// Finds the first `reverse_proxy` that takes all requests. One that has a matcher is the operator's.
+    private func firstUpstream(in range: ClosedRange<Int>) -> (line: Int, address: Substring)? {
+        for line in range {
+            let words = Self.words(of: lines[line]).filter { $0 != "{" }
+            if words.count == 2, words[0] == "reverse_proxy" { return (line, words[1]) }
+        }
+        return nil
     }
 
     private var ownRange: ClosedRange<Int>? {

@@ -122,8 +122,10 @@ struct SetupRunner {
             let problem = try await Self.retry { await node.handshakeProblem(at: url) }
             Console.progress("")
             if let problem {
+                let address = IPAddress(resolving: String(url.trimmingPrefix("https://")))?.text ?? "no address"
                 throw Failure(
-                    "no WebSocket can be opened through \(url) (\(problem)). Check that the name leads to its machine "
+                    "no WebSocket can be opened through \(url) (\(problem)). The name leads to \(address). Check that "
+                        + "all its A and AAAA records are those of its machine, "
                         + "and that ports 80 and 443 are open, see journalctl -u caddy there, and run this again. If "
                         + "the site works from elsewhere, roost team setup prints the first admin's link", .unavailable)
             }
