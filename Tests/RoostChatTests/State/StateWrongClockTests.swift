@@ -86,6 +86,16 @@ import Testing
         #expect(apply(right, at: 2) == .done)
     }
 
+    @Test mutating func aCodeFromTheFutureBlocksNoOther() {
+        let step = UInt64(Self.begin / (30 * Self.second))
+        let factor = SecondFactor(secret: ByteBuffer(string: "s"), recoveryCodes: [], lastStep: step + 28_800)
+        machine.apply(Command(ChangeSecurityCommand(ada, .beginFactor(secret: factor.secret))))
+        machine.apply(Command(ChangeSecurityCommand(ada, .confirmFactor(factor, sparing: .zero))))
+        let code = UseCodeCommand(of: ada, step: step, hash: InviteID(.zero))
+        #expect(apply(code, at: 0) == .done)
+        #expect(apply(code, at: 1) == .rejected(.unknownKey))
+    }
+
     @Test mutating func aRevokedTokenStaysRevokedUntilItExpires() {
         let token = TokenStamp(id: UUID128(high: 7, low: 1), generation: 0, expires: time(3_600) / Self.second)
         apply(RegisterDeviceCommand(user: ada, device: device(1), startAt: 0, token: token), at: 0)

@@ -4,6 +4,8 @@ internal import RoostModel
 
 /// An account's secret for one-time codes (RFC 6238), and what has been tried with it.
 package struct SecondFactor: Sendable, Equatable, WireRecord {
+    private static let stepMicroseconds: Int64 = 30_000_000
+
     package var secret: ByteBuffer
     /// The hashes of the recovery codes that are left.
     package var recoveryCodes: [InviteID]
@@ -17,7 +19,10 @@ package struct SecondFactor: Sendable, Equatable, WireRecord {
     }
 
     /// Uses a code up, and returns whether it was right.
-    fileprivate mutating func use(_ code: UseCodeCommand) -> Bool {
+    fileprivate mutating func use(_ code: UseCodeCommand, in state: PartitionState) -> Bool {
+        // A code that was accepted by a wrong clock must not block those of all the steps before it.
+        let lastStepTime = Int64(clamping: lastStep) &* Self.stepMicroseconds
+        if state.areStampsAhead, lastStepTime.isFromWrongClock(now: state.time) { lastStep = 0 }
         let isRight = code.step > lastStep || recoveryCodes.contains(code.hash)
         lastStep = max(code.step, lastStep)
         recoveryCodes.removeAll { $0 == code.hash }
@@ -84,7 +89,7 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
         guard var record = state.account(user), var factor = record.security.factor else {
             return .rejected(.unknownKey)
         }
-        let isRight = factor.use(self)
+        let isRight = factor.use(self, in: state)
         factor.tries.record(isRight: isRight, at: now)
         record.security.factor = factor
         state.write(record, into: &output)
@@ -112,7 +117,7 @@ package struct UseCodeAloneCommand: Sendable, Equatable, StoredCommand, WireReco
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let now = state.time(at: stamp)
         if let answer = earlyAnswer(in: state, at: now) { return answer }
-        guard var record = state.account(code.user), let isRight = record.security.factor?.use(code) else {
+        guard var record = state.account(code.user), let isRight = record.security.factor?.use(code, in: state) else {
             return .rejected(.unknownKey)
         }
         record.security.triesWithoutPassword.record(isRight: isRight, at: now)
