@@ -125,6 +125,7 @@ import Testing
         let problems: [(words: String, cause: (inout MachineFacts) -> Void)] = [
             ("apt install caddy", { $0.hasCaddy = false }),
             ("package is not installed", { $0.hasPackage = false }),
+            ("systemctl restart caddy", { $0.caddy.isReloading = true }),
             ("systemd", { $0.hasSystemd = false }),
             ("chat.example.com does not resolve", { $0.resolved[Self.domain] = nil }),
             ("ports 80 and 443 are taken by nginx", { $0.conflicts = nginx }),

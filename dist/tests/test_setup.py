@@ -103,6 +103,17 @@ class SetupTest(DeployTest):
         machine.shell("echo 'other.test { nonsense' >>/etc/caddy/Caddyfile")
         self.expect_refusal(machine, SETUP, 78, "Caddy refuses /etc/caddy/Caddyfile")
 
+    def test_a_reload_that_caddy_refuses(self):
+        machine = self.machine()
+        machine.shell(r"printf 'chat2.test {\n\ttls /missing.pem /missing.key\n}\n' >>/etc/caddy/Caddyfile")
+        caddyfile = machine.shell("cat /etc/caddy/Caddyfile")
+        self.assertIn("/etc/caddy/Caddyfile is as it was", machine.shell(SETUP, status=69))
+        self.assertEqual(machine.shell("cat /etc/caddy/Caddyfile"), caddyfile)
+        self.assertIn("Caddy", machine.shell("curl -sf localhost"))
+        self.expect_refusal(machine, SETUP, 69, "Caddy has not finished its last reload")
+        machine.shell("sed -i '/^chat2.test/,$d' /etc/caddy/Caddyfile; systemctl restart caddy")
+        self.link_in(machine.shell(SETUP))
+
     def test_a_node_that_is_in_use(self):
         machine = self.machine()
         machine.shell("""

@@ -48,6 +48,10 @@ struct SetupPlan {
             found.append(Failure("Roost's package is not installed: run apt install ./roost_*.deb", .unavailable))
         }
         if !facts.hasCaddy { found.append(Failure("Caddy is not installed: run apt install caddy", .unavailable)) }
+        if facts.caddy.isReloading {
+            let remedy = "correct what journalctl -u caddy shows, and run systemctl restart caddy"
+            found.append(Failure("Caddy has not finished its last reload: \(remedy)", .unavailable))
+        }
         if facts.resolved[request.domain] == nil { found.append(.unresolved(request.domain)) }
         if facts.caddyfile.hasOtherSite(for: request.domain) {
             found.append(

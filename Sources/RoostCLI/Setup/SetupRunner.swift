@@ -5,6 +5,7 @@ internal import RoostClient
 struct SetupRunner {
     /// How long the node may take to start, and Caddy to get a certificate.
     private static let patience: Duration = .seconds(90)
+    private static let reloadSeconds: Int = 30
 
     let request: SetupRequest
     let node: InstalledNode
@@ -94,15 +95,15 @@ struct SetupRunner {
     private func publish(_ change: FileChange?, _ command: String) async throws {
         let copy = try change?.write()
         do {
-            // If Caddy 2.6 refuses a reload, systemctl returns only after its timeout of 90 seconds.
+            // If Caddy 2.6 refuses a reload, it never tells systemd that the reload is over.
             Console.progress("waiting for Caddy")
             defer { Console.progress("") }
-            try await Systemd.run(command, "caddy")
+            try await Systemd.run(command, "caddy", timeoutSeconds: Self.reloadSeconds)
         } catch var failure as Failure {
             guard let change else { throw failure }
             try change.restore(from: copy)
             // A failed reload leaves the other sites running, but a failed restart does not.
-            try? await Systemd.run("start", "caddy")
+            if command == "restart" { try? await Systemd.run("start", "caddy") }
             failure.message += ". \(change.path) is as it was"
             throw failure
         }

@@ -47,6 +47,7 @@ struct UnitState: Equatable {
     var isEnabled: Bool = false
     var isActive: Bool = false
     var hasFailed: Bool = false
+    var isReloading: Bool = false
     var processID: Int?
 }
 
@@ -57,12 +58,16 @@ enum Systemd {
         return UnitState(
             isInstalled: lines.contains("LoadState=loaded"), isEnabled: lines.contains("UnitFileState=enabled"),
             isActive: lines.contains("ActiveState=active"), hasFailed: lines.contains("ActiveState=failed"),
+            isReloading: lines.contains("ActiveState=reloading"),
             processID: lines.compactMap { Int($0.trimmingPrefix("MainPID=")) }.first { $0 != 0 })
     }
 
     /// Runs a command such as `restart`, which may have options, for the unit.
-    static func run(_ command: String, _ unit: String) async throws {
-        let result = await ProgramResult.of("systemctl", command.split(separator: " ").map(String.init) + [unit])
+    /// - Parameter timeoutSeconds: how long to wait for it. With 0, there is no limit.
+    static func run(_ command: String, _ unit: String, timeoutSeconds: Int = 0) async throws {
+        let words = command.split(separator: " ").map(String.init)
+        let result = await ProgramResult.of(
+            "timeout", ["--foreground", "\(timeoutSeconds)", "systemctl"] + words + [unit])
         guard !result.isSuccess else { return }
         let reason = result.errorLines.first.map { " (\($0))" } ?? ""
         throw Failure("systemctl \(command) \(unit) has failed\(reason): see journalctl -u \(unit)", .unavailable)
