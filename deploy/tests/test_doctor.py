@@ -20,15 +20,16 @@ class DoctorTest(DeployTest):
             return proxy.getresponse().status
 
     def expect(self, *names):
-        """Waits until the last node's Overview has just these named warnings, and compares them with the doctor's."""
+        """Waits until every node's Overview has just these named warnings, and compares them with the doctor's."""
         found = []
 
-        def is_settled():
-            found[:] = json.loads(get(self.nodes[-1]["admin_port"], "/admin/health"))["findings"]
+        def is_settled(node):
+            found[:] = json.loads(get(node["admin_port"], "/admin/health"))["findings"]
             is_serving = all(finding["level"] in ("warning", "note") for finding in found)
             return is_serving and {finding["name"] for finding in found if "name" in finding} == set(names)
 
-        self.until(f"the warnings are {names}", is_settled)
+        # A node reuses its Overview for a moment, and the doctor may ask any node.
+        self.until(f"the warnings are {names}", lambda: all(map(is_settled, self.nodes)))
         doctor = self.execute(ROOST, "doctor")
         of_cluster = doctor.partition("\ncluster ")[2]
         self.assertEqual(of_cluster.count("silence_warnings"), len(names), doctor)
