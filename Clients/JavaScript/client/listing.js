@@ -27,6 +27,8 @@ const MAX_UNLISTED = 100
 /** Loads the list of conversations: only its changes if a node can tell them, and otherwise page by page. */
 export class Listing {
   #core
+  /** How many pages `loadMore` has loaded. A refresh that it has overtaken must not move the list's end back. */
+  #furtherPages = 0
 
   /** @param {import('./core.js').Core} core */
   constructor(core) {
@@ -41,6 +43,7 @@ export class Listing {
   async refresh(stored, isCurrent) {
     const { catalog, people, state } = this.#core
     const since = state.cursor === undefined ? undefined : state.since
+    const furtherPages = this.#furtherPages
     const { first, cursor, removed, isWhole } = await this.#loadPages(stored, since)
       .catch(error => (since && error.status === 400 ? this.#loadPages(stored) : Promise.reject(error)))
     for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
@@ -57,7 +60,7 @@ export class Listing {
     await catalog.stored
     if (!isCurrent()) return
     state.since = first.state
-    this.#core.learn([{ op: 'listed', cursor: isWhole ? cursor : state.cursor }])
+    this.#core.learn([{ op: 'listed', cursor: isWhole && this.#furtherPages === furtherPages ? cursor : state.cursor }])
   }
 
   /**
@@ -87,7 +90,8 @@ export class Listing {
 
   /** The next page of the list. */
   async loadMore() {
-    await this.#loadPage(this.#core.state.cursor ?? null, true)
+    await this.#loadPage(this.#core.state.cursor ?? null, () => true)
+    this.#furtherPages++
   }
 
   /**
@@ -98,7 +102,9 @@ export class Listing {
     const { conversations, cursor: known } = this.#core.state
     const hasLeft = (/** @type {string} */ id) => Number(conversations.get(id)?.left ?? false)
     const unseen = new Set(stored)
-    const first = await this.#loadPage(null, known === undefined, since)
+    const furtherPages = this.#furtherPages
+    const isFurther = () => known === undefined && this.#furtherPages === furtherPages
+    const first = await this.#loadPage(null, isFurther, since)
     const isWhole = !hasOnlyChanges(first, since)
     const gone = new Set()
     let page = first
@@ -107,19 +113,19 @@ export class Listing {
       for (const id of page.removed ?? []) if (conversations.has(id)) gone.add(id)
       if (!page.next_cursor || (isWhole && (pages === MAX_PAGES || [...unseen].every(hasLeft)))) break
       if (pages === MAX_PAGES) return this.#loadPages(stored)
-      page = await this.#loadPage(page.next_cursor, known === undefined, isWhole ? undefined : since)
+      page = await this.#loadPage(page.next_cursor, isFurther, isWhole ? undefined : since)
     }
     const removed = isWhole ? [...unseen].sort((a, b) => hasLeft(a) - hasLeft(b)).slice(0, MAX_UNLISTED) : [...gone]
     return { first, cursor: page.next_cursor, removed, isWhole }
   }
 
   /**
-   * @param {string | null} cursor @param {boolean} isFurther than the list has been loaded so far
+   * @param {string | null} cursor @param {() => boolean} isFurther than the list has been loaded so far
    * @param {string} [since]
    */
   async #loadPage(cursor, isFurther, since) {
     const page = await this.#page(cursor, since)
-    const listed = isFurther && !page.incomplete ? [{ op: 'listed', cursor: page.next_cursor }] : []
+    const listed = isFurther() && !page.incomplete ? [{ op: 'listed', cursor: page.next_cursor }] : []
     this.#core.catalog.learn(page.conversations, listed)
     // What came is shown, but the page has to be asked for again.
     if (page.incomplete) throw new RoostError('unavailable', 'the list is incomplete', { retryable: true })

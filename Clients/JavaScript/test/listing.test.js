@@ -23,7 +23,7 @@ async function scene(context, { cursor = null } = {}) {
     if (address.startsWith('/conversations') && !address.includes('pinned')) device.calls.push(address)
     if (address.endsWith('/b/me')) return Response.json({ id: 'b', left: true })
     if (!address.startsWith('/conversations?') || !cluster.isUp) return cluster.fetch(url, options)
-    const page = address.includes('pinned') ? {} : device.pages.shift()
+    const page = address.includes('pinned') ? {} : await device.pages.shift()
     if (page.status) return Response.json({ code: 'invalid_field' }, page)
     return Response.json({ conversations: [], next_cursor: null, ...page })
   }
@@ -60,6 +60,18 @@ suite('a device that returns', () => {
     assert.equal(device.calls.at(-1), '/conversations?&cursor=on')
     await device.visit('s3', { state: 's3' })
     assert.equal(device.roost.conversations().hasMore, false)
+  })
+
+  test('keeps the end of a list that the application has loaded while the first page was on its way', async context => {
+    const device = await scene(context, { cursor: 'on' })
+    let release
+    const list = await device.start(new Promise(resolve => (release = resolve)), { conversations: [device.told('c')] })
+    await eventually(() => device.pages.length === 1)
+    await list.loadMore()
+    assert.equal(list.hasMore, false)
+    release({ conversations: ['a', 'b'].map(id => device.told(id)), next_cursor: 'on', state: 's2', reset: true })
+    await eventually(async () => (await device.stored())?.since === 's2')
+    assert.equal(list.hasMore, false)
   })
 
   for (const [name, state, pages] of [

@@ -88,7 +88,7 @@ const killAndWait = child => child.kill('SIGKILL') && once(child, 'exit')
 /** A cluster of real nodes on this machine, which `roost up` starts, and starts again when they are killed. */
 export class Cluster extends LocalCluster {
   /** @param {number} port the first of those that it takes; each node takes three */
-  static async start(port, { nodes = 3, config = {}, clientURL } = {}) {
+  static async start(port, { nodes = 3, config = {}, clientURL = undefined } = {}) {
     const cluster = new Cluster(port, nodes, config, clientURL)
     await cluster.ready
     return cluster
