@@ -6,7 +6,7 @@ import Testing
 @testable import RoostChat
 
 /// A leader whose group has users 1 to `members`, of whom the first `online` have a session in the slot of their
-/// number.
+/// number. The `strangers` have sessions too, but are no members.
 private struct Leader {
     var machine = Machine(limits: StateLimits(members: 2_000))
     var streams = LeaderStreams()
@@ -15,8 +15,8 @@ private struct Leader {
     let sessions: [SubscribedSession]
     private var subscriptions = SubscriptionTable()
 
-    init(members: UInt64, online: UInt64) {
-        sessions = (1...online).map {
+    init(members: UInt64, online: UInt64, strangers: UInt64 = 0) {
+        sessions = (Array(1...online) + (0..<strangers).map { members + 1 + $0 }).map {
             SubscribedSession(
                 slot: UInt32($0), session: SessionID($0), generation: Generation(term: 1, count: 1), user: user($0),
                 device: device(9), startAt: 0, signals: true)
@@ -85,9 +85,17 @@ extension StreamOutput {
         #expect(!leader.streams.refusesSends(to: group(1)))
     }
 
+    @Test func aLargeGroupWithFewSubscribersIsServedInOneStep() {
+        var leader = Leader(members: 2_000, online: 10, strangers: 10)
+        #expect(leader.send(1).slots(of: 1) == Array(1...10))
+        #expect(leader.streams.nextStep == nil)
+        _ = leader.type()
+        #expect(leader.steps().map { $0.output.news.flatMap(\.news.slots) } == [Array(1...10)])
+    }
+
     @Test func eventsAndSignalsKeepTheirOwnPaces() {
         func times(events: Bool, signals: Bool) -> Set<UInt64> {
-            var leader = Leader(members: 1_500, online: 10)
+            var leader = Leader(members: 1_500, online: 10, strangers: 1_500)
             if events { _ = leader.send(1) }
             if signals { _ = leader.type() }
             return Set(leader.steps().map(\.at))

@@ -38,16 +38,21 @@ struct Broadcast: Sendable {
         }
     }
 
+    private var isCounting: Bool { if case .counting = stage { true } else { false } }
+
     /// False once the broadcast is finished.
     mutating func step(
         in conversation: ConversationID, _ state: PartitionState, typists: @autoclosure () -> [UserID],
         answers: AnswerRelay, into output: inout StreamOutput
     ) -> Bool {
+        guard let position = state.position(of: conversation) else { return false }
         var members: [UserID] = []
         var size = StepSize()
-        last = state.visitMembers(of: conversation, after: last) { user in
-            members.append(user)
-            return size.add(sessions: output.subscriptions.subscribers(of: user).count(where: \.signals))
+        if !isCounting {
+            last = output.subscriptions.visit(state.conversations[position].members, after: last) { user, sessions in
+                if !sessions.isEmpty { members.append(user) }
+                return size.add(sessions: sessions.count(where: \.signals))
+            }
         }
         switch stage {
         case .typing:
@@ -63,8 +68,8 @@ struct Broadcast: Sendable {
             (stage, last, isStale) = (.counting(ReceiptTally()), nil, false)
             return true
         case .counting(var tally):
-            tally.add(state.marks(of: conversation, members))
-            stage = last == nil ? .receipts(tally.count) : .counting(tally)
+            let count = tally.step(in: conversation, state)
+            stage = count.map(Stage.receipts) ?? .counting(tally)
             return true
         case .receipts(let count):
             guard size.sessions > 0 else { break }
@@ -73,26 +78,5 @@ struct Broadcast: Sendable {
             output.tell(viewers, .text(frame.text, needsFocus: true), in: conversation)
         }
         return last != nil
-    }
-}
-
-/// Makes a `ReceiptCount` from marks that come in parts.
-private struct ReceiptTally: Sendable {
-    private var newest: UInt64 = 0
-    private var readers: UInt64 = 0
-    /// How many members have received up to each seq.
-    private var received: [UInt64: UInt64] = [:]
-
-    mutating func add(_ marks: [MemberMark]) {
-        for mark in marks {
-            if mark.read > newest { (newest, readers) = (mark.read, 0) }
-            if mark.read == newest { readers += 1 }
-            received[max(mark.delivered, mark.read), default: 0] += 1
-        }
-    }
-
-    var count: ReceiptCount {
-        ReceiptCount(
-            seq: newest, delivered: received.reduce(0) { $1.key >= newest ? $0 + $1.value : $0 }, read: readers)
     }
 }

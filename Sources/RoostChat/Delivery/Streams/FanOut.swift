@@ -63,14 +63,14 @@ struct FanOut: Sendable {
     ) -> UserID? {
         guard let first = events.first?.message else { return nil }
         let conversation = first.conversation
+        guard let position = state.position(of: conversation) else { return nil }
         var connected: [(user: UserID, sessions: [SubscriptionTable.Subscriber])] = []
         var size = StepSize()
-        let last = state.visitMembers(of: conversation, since: first.seq, after: after) { user in
-            let found = output.subscriptions.subscribers(of: user)
+        let members = state.conversations[position].members
+        let last = output.subscriptions.visit(members, since: first.seq, after: after) { user, found in
             if !found.isEmpty { connected.append((user, found)) }
             return size.add(sessions: found.count)
         }
-        guard let position: Int = state.position(of: conversation) else { return last }
         let committed: CursorTable = state.conversations[position].cursors
         for event in events {
             // A change reveals something about its message, so it goes only to those who may read that. A deletion for

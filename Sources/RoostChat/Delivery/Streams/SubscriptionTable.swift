@@ -28,6 +28,7 @@ package struct SubscriptionTable: Sendable {
     package struct View: Sendable {
         fileprivate let partition: PartitionID
         fileprivate let byUser: [UserID: [Subscriber]]
+        fileprivate let users: SortedList<UserID>
 
         /// True if no partition has a subscriber.
         package var isEmpty: Bool { byUser.isEmpty }
@@ -36,18 +37,40 @@ package struct SubscriptionTable: Sendable {
             guard let all = byUser[user] else { return [] }
             return all.allSatisfy { $0.partitions[partition] } ? all : all.filter { $0.partitions[partition] }
         }
+
+        /// Calls `body` with the sessions of the members above `last`, in the order of their ids, until it returns false.
+        /// If a large conversation has more members than there are subscribers, it walks the subscribers instead. Whoever
+        /// is not both comes without sessions, so that the caller can limit the work of a step.
+        /// - Parameter seq: former members are included if anybody has left since then.
+        /// - Returns: the last user visited, or nil if no more follow.
+        func visit(
+            _ members: MemberTable, since seq: UInt64 = .max, after last: UserID?,
+            _ body: (UserID, [Subscriber]) -> Bool
+        ) -> UserID? {
+            guard members.isLarge, users.count < members.count else {
+                return members.visit(since: seq, after: last) { body($0, subscribers(of: $0)) }
+            }
+            var rest = users[(last.map { last in users.lowerBound { $0 <= last } } ?? users.startIndex)...]
+            while let user = rest.popFirst() {
+                let sessions = members.visits(user, since: seq) ? subscribers(of: user) : []
+                if !body(user, sessions) { return rest.isEmpty ? nil : user }
+            }
+            return nil
+        }
     }
 
     private var streams: [NodeID: [PartitionID: Stream]] = [:]
     private var usersBySlot: [NodeID: [UInt32: UserID]] = [:]
     private var byUser: [UserID: [Subscriber]] = [:]
+    /// The keys of `byUser`, sorted.
+    private var users = SortedList<UserID>()
     /// New streams begin above all that have ended. A frame that was held up on a relay could otherwise pass for a
     /// frame of the new stream, and hide its loss.
     private var firstPosition: UInt64 = 0
 
     package init() {}
 
-    package subscript(partition: PartitionID) -> View { View(partition: partition, byUser: byUser) }
+    package subscript(partition: PartitionID) -> View { View(partition: partition, byUser: byUser, users: users) }
 
     package func stream(of partition: PartitionID, to node: NodeID) -> Stream? { streams[node]?[partition] }
 
@@ -115,6 +138,7 @@ package struct SubscriptionTable: Sendable {
         remove(session.slot, at: node)
         usersBySlot[node, default: [:]][session.slot] = session.user
         let place = byUser[session.user]?.count ?? 0
+        if place == 0 { users.insert(session.user, at: users.lowerBound { $0 < session.user }) }
         byUser[session.user, default: []].append(
             Subscriber(
                 node: node, slot: session.slot, signals: session.signals,
@@ -126,7 +150,10 @@ package struct SubscriptionTable: Sendable {
 
     private mutating func remove(_ slot: UInt32, at node: NodeID) {
         guard let (user, place) = find(slot, at: node), let gone = byUser[user]?.remove(at: place) else { return }
-        if byUser[user]?.isEmpty == true { byUser[user] = nil }
+        if byUser[user]?.isEmpty == true {
+            byUser[user] = nil
+            users.remove(at: users.lowerBound { $0 < user })
+        }
         usersBySlot[node]?[slot] = nil
         guard !gone.partitions.isEmpty, var ofNode = streams.removeValue(forKey: node) else { return }
         for partition in ofNode.keys.filter({ gone.partitions[$0] }) { ofNode[partition]?.digest ^= gone.digest }

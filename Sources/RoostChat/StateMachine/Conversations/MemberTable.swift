@@ -171,6 +171,11 @@ struct MemberTable: Sendable {
         }
     }
 
+    /// Whether `visit` comes to the user.
+    func visits(_ user: UserID, since seq: UInt64) -> Bool {
+        seq <= pastEnd ? isCurrentOrFormer(user) : isCurrent(user)
+    }
+
     /// The one who becomes owner when the owner leaves: the longest-standing admin, else member; the lowest id among
     /// those who came at the same seq.
     func successor(without leaving: Set<UserID>) -> UserID? {
