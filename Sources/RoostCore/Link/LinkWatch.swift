@@ -3,10 +3,15 @@
 /// A lane that is in use carries a check now and then, which the other node answers on the same lane. The round trip
 /// fails if the link is silent, works one way only, or loses so many packets that TCP stalls. Time is counted in the
 /// node's ticks of 100 ms, so a node that stood still does not blame its peers.
+///
+/// One check serves both ends. A node sends its next check only after the last one was answered, so while its checks
+/// keep coming, the other node knows that both directions work, and needs none of its own.
 package struct LinkWatch: Sendable {
     private struct Lane {
         /// The ticks since the last check was sent.
-        var age: Int = LinkWatch.checkInterval
+        var age: Int = 0
+        /// The ticks until the next check is due.
+        var pause: Int = 0
         var isAwaited: Bool = false
     }
 
@@ -36,7 +41,10 @@ package struct LinkWatch: Sendable {
     package func wantsDetour(isOnDetour: Bool) -> Bool { isOverdue || requestLeft > 0 || isOnDetour && isDistrusted }
 
     package mutating func tick() {
-        for index in lanes.indices { lanes[index].age += 1 }
+        for index in lanes.indices {
+            lanes[index].age += 1
+            lanes[index].pause -= 1
+        }
         probationLeft = isOverdue ? Self.probation : max(0, probationLeft - 1)
         requestLeft = max(0, requestLeft - 1)
     }
@@ -44,12 +52,19 @@ package struct LinkWatch: Sendable {
     /// Returns whether the lane is due for a check. If so, the caller must send one.
     package mutating func beginCheck(of lane: PeerLane) -> Bool {
         let index = Int(lane.rawValue)
-        guard !lanes[index].isAwaited, lanes[index].age >= Self.checkInterval else { return false }
-        lanes[index] = Lane(age: 0, isAwaited: true)
+        guard !lanes[index].isAwaited, lanes[index].pause <= 0 else { return false }
+        lanes[index] = Lane(age: 0, pause: Self.checkInterval, isAwaited: true)
         return true
     }
 
     package mutating func answered(on lane: PeerLane) { lanes[Int(lane.rawValue)].isAwaited = false }
+
+    /// The other node's check has come. This node's own is put off until the other's next one is late.
+    /// - Parameter yields: whether this node is the one that leaves the checking to the other if their checks cross.
+    package mutating func checked(on lane: PeerLane, yields: Bool) {
+        let index = Int(lane.rawValue)
+        if yields || !lanes[index].isAwaited { lanes[index].pause = Self.checkInterval + 1 }
+    }
 
     /// The other node distrusts the link. It needs its answers by the detour too.
     package mutating func detourRequested() { requestLeft = Self.requestLifetime }

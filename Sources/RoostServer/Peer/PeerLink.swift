@@ -20,6 +20,11 @@ final class PeerLink {
     /// The last store seen on this link, and its highest epoch.
     private var latest: (store: StoreID, epoch: Epoch)?
     private var isStopped = false
+    /// For each lane, whether it has carried frames to the peer since the last tick.
+    private var hasSent: [Bool] = PeerLane.allCases.map { _ in false }
+    /// The round trip is measured once in this many ticks, even if no lane needs a ping.
+    private static let ticksPerMeasurement = 5
+    private var ticksUntilMeasurement = 0
 
     // Dialling.
     private var attempts = 0
@@ -86,6 +91,7 @@ final class PeerLink {
         counted.framesOut += UInt64(frames.count)
         counted.bytesOut += UInt64(buffer.readableBytes)
         handler.send(buffer)
+        hasSent[Int(lane.rawValue)] = true
         return true
     }
 
@@ -97,16 +103,22 @@ final class PeerLink {
 
     func measured(roundTrip: TimeAmount) {
         counted.roundTripMicroseconds = UInt64(max(0, roundTrip.nanoseconds / 1_000))
+        ticksUntilMeasurement = Self.ticksPerMeasurement
     }
 
-    /// Sends pings and checks for silence. A link with only one lane has its own deadline.
+    /// Checks for silence, and pings the lanes on which the peer would hear nothing else. A link with only one lane has
+    /// its own deadline.
     func tick(_ now: NIODeadline, judges: Bool) {
         guard isUp else { return }
+        ticksUntilMeasurement -= 1
+        let needsMeasurement = ticksUntilMeasurement <= 0 || counted.roundTripMicroseconds == nil
         for lane in PeerLane.allCases {
             guard let handler = lanes[lane] else { continue }
             if judges, now - handler.lastHeard > links.limits.silence {
                 return end("nothing heard for \(links.limits.silence.nanoseconds / 1_000_000_000) s")
             }
+            let wasUsed = exchange(&hasSent[Int(lane.rawValue)], with: false)
+            guard !wasUsed || lane == .control && needsMeasurement else { continue }
             handler.send(.linkPing(LinkPing(now.uptimeNanoseconds)))
         }
     }

@@ -27,6 +27,33 @@ import Testing
         #expect(checks == 10)
     }
 
+    @Test mutating func theOtherNodesChecksServeUntilOneIsLate() {
+        var sent: [Int] = []
+        for tick in 0..<42 {
+            if tick <= 30, tick % 3 == 0 { watch.checked(on: .control, yields: false) }
+            if watch.beginCheck(of: .control) { sent.append(tick) }
+            #expect(!watch.isOverdue)
+            watch.tick()
+        }
+        #expect(sent == [34] && watch.isOverdue)
+    }
+
+    @Test(arguments: [false, true]) mutating func onlyOneNodeYieldsIfChecksCross(yields: Bool) {
+        _ = watch.beginCheck(of: .control)
+        watch.checked(on: .control, yields: yields)
+        watch.answered(on: .control)
+        for _ in 0..<3 { watch.tick() }
+        let checks = watch.beginCheck(of: .control)
+        #expect(checks != yields)
+    }
+
+    @Test mutating func theOtherNodesCheckIsNoAnswer() {
+        pass(ticks: 7, answering: [.bulk])
+        watch.checked(on: .control, yields: true)
+        watch.tick()
+        #expect(watch.isOverdue)
+    }
+
     @Test(arguments: PeerLane.allCases) mutating func oneSilentLaneIsEnough(working: PeerLane) {
         pass(ticks: 7, answering: [working])
         #expect(!watch.isOverdue)

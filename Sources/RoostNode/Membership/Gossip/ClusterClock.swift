@@ -44,9 +44,8 @@ final class ClusterClock {
         clocks.heard(wall.microseconds, from: node, now: context.clock.now())
     }
 
-    /// Runs once a second. Sends the time to peers, and logs when this clock goes wrong or recovers.
+    /// Runs once a second. Logs when this clock goes wrong or recovers.
     func compare() {
-        links.broadcast(control: .clock(WallClock(context.clock.wall())))
         let skew = skew
         context.clockCorrection.store(abs(skew) > clocks.bound ? skew : 0, ordering: .relaxed)
         // Hysteresis, so that a clock near the limit does not flood the log.

@@ -194,12 +194,21 @@ final class Links: NodePart {
                 toPeer(node, onLink: true) { $0.checks.append(check) }
             }
             if tick % LinkWatch.reminderInterval == 0 { requestDetour(of: node) }
+            tellTime(to: peer, tick: tick)
         }
         chooseRelays()
     }
 
+    /// Each peer is told the time once a second. The frame waits half a second for a packet that it can share.
+    private func tellTime(to peer: PeerQueue, tick: UInt64) {
+        if tick % 10 == 0 { peer.onCore { $0.owesTime = true } }
+        guard tick % 10 == 5, let frame = peer.onCore({ $0.takeTime() }) else { return }
+        send(control: frame, to: peer.id)
+    }
+
     func received(_ check: LinkCheck, from node: NodeID) {
         guard !check.isAnswer else { return changeWatch(of: node) { $0.answered(on: check.lane) } }
+        peers[node]?.onCore { [yields = me > node] in $0.watch.checked(on: check.lane, yields: yields) }
         toPeer(node, onLink: true) { $0.checks.append(LinkCheck(of: check.lane, isAnswer: true)) }
     }
 

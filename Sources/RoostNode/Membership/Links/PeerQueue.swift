@@ -15,6 +15,8 @@ actor PeerQueue {
     var watch: LinkWatch
     /// The process that `watch` has been judging.
     private var watched: LinkPeer?
+    /// Whether the next packet on the control lane takes this node's wall clock along.
+    var owesTime = false
     private var batch = PeerBatch()
     private var isDirty = false
     private var alarm = Alarm()
@@ -57,6 +59,11 @@ actor PeerQueue {
     func beginCheck(of lane: PeerLane) -> LinkCheck? {
         guard link != nil, watch.beginCheck(of: lane) else { return nil }
         return LinkCheck(of: lane, isAnswer: false)
+    }
+
+    /// Returns the frame with the wall clock, if one is owed.
+    func takeTime() -> PeerFrame? {
+        exchange(&owesTime, with: false) ? .clock(WallClock(context.clock.wall())) : nil
     }
 
     /// Returns true if this is the first addition since the last flush.
@@ -117,10 +124,12 @@ actor PeerQueue {
         return detour
     }
 
-    /// A check that is due shares the packet.
+    /// The time and a check share the packet if they are due.
     private func send(_ frames: [PeerFrame], on lane: PeerLane) -> Bool {
         guard !frames.isEmpty else { return true }
-        return context.transport.send(
-            beginCheck(of: lane).map { frames + [.linkCheck($0)] } ?? frames, to: id, lane: lane)
+        var frames = frames
+        if lane == .control, let time = takeTime() { frames.append(time) }
+        if let check = beginCheck(of: lane) { frames.append(.linkCheck(check)) }
+        return context.transport.send(frames, to: id, lane: lane)
     }
 }
