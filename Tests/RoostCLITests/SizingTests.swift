@@ -39,11 +39,44 @@ import Testing
         #expect(plan({ $0.days = 100_000 }, costs)?.limit == .disk)
     }
 
-    @Test func oneVisitInTenHasTheWholeList() throws {
+    @Test(arguments: [(864_000.0, 0.1), (432_000, 0.075), (8_640_000, 0.55), (1e9, 0.55)])
+    func eachDeviceNeedsOneWholeListADay(devices: Double, busyCores: Double) throws {
         let costs: [UnitCost: Double] = [.returningVisitMicroseconds: 1_000, .wholeListVisitMicroseconds: 11_000]
-        // 100 visits a second at 2 ms each are shared by the two nodes that are left.
-        let visited: Sizing = try #require(plan({ $0.visitsADay = 86_400 * 100 }, costs))
-        #expect(visited.nodes == 3 && abs(visited.busyCores - 0.1) < 1e-9)
+        // 100 visits a second are shared by the two nodes that are left.
+        let load = Sizing.Load(messagesADay: 0, visitsADay: 86_400 * 100, devices: devices, sessions: 0, peak: 1)
+        let visited = Sizing(load, nodes: 3) { costs[$0] ?? 0 }
+        #expect(abs(visited.busyCores - busyCores) < 1e-9)
+    }
+
+    @Test func theNumberOfDevicesCanBeGiven() throws {
+        let load = ["--users=1000", "--messages-a-day=10", "--visits-a-day=4000"]
+        #expect(try PlanCommand.parse(load).report().contains("whole lists    5 % of visits"))
+        #expect(try PlanCommand.parse(load + ["--devices=1000"]).report().contains("whole lists    25 % of visits"))
+    }
+
+    /// A node of 128 follows 16 of the 1,024 partitions, so it checks no more links than that.
+    @Test(arguments: [(4, 3_080.0), (8, 7_080), (128, 16_080)])
+    func idleTrafficGrowsWithTheCheckedLinks(nodes: Int, microseconds: Double) {
+        let costs: [UnitCost: Double] = [.linkMicroseconds: 1_000, .partitionMicroseconds: 10]
+        let idle = Sizing(Sizing.Load(messagesADay: 0, sessions: 0), nodes: nodes) { costs[$0] ?? 0 }
+        #expect(abs(idle.idleCores * 1e6 - microseconds) < 1e-6)
+        #expect(idle.busyCores == idle.idleCores && idle.limit == .idle)
+    }
+
+    @Test func threeIdleNodesCostWhatWasMeasured() {
+        let idle = Sizing(Sizing.Load(messagesADay: 0, sessions: 0), nodes: 3)
+        #expect((3 * idle.idleCores * 1e3).rounded() == 41)
+    }
+
+    @Test func theCacheHoldsTheUsersOfOneDay() {
+        func sizing(users: Double, devices: Double) -> Sizing {
+            let load = Sizing.Load(users: users, messagesADay: 0, devices: devices, sessions: 0)
+            return Sizing(load, nodes: 3) { $0 == .cachedUserKilobytes ? 20 : 0 }
+        }
+        #expect(sizing(users: 100, devices: 100).cacheBytes == 33_554_432)
+        #expect(sizing(users: 1e6, devices: 10_000).cacheBytes == 100_000_000)
+        #expect(sizing(users: 10_000, devices: 30_000).cacheBytes == 100_000_000)
+        #expect(sizing(users: 10_000, devices: 10_000).memoryBytes == 132_891_136)
     }
 
     @Test func theLargeExampleIsWhatThePlanSays() throws {
@@ -60,7 +93,9 @@ import Testing
         #expect(report.contains("1 message, 1 delivery and 1 visit a second, 1 session\n"))
     }
 
-    @Test(arguments: ["--visits-a-day=0", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12"])
+    @Test(arguments: [
+        "--visits-a-day=0", "--devices=0", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12",
+    ])
     func absurdLoadsAreRefused(option: String) throws {
         let command = try PlanCommand.parse(["--users=10", "--messages-a-day=1000", option])
         #expect(throws: Failure.self) { try command.report() }

@@ -8,6 +8,7 @@ struct PlanCommand: ParsableCommand {
         discussion: "docs/operating/sizing.md explains the estimate, and says what it leaves out.")
 
     private static let usual = Sizing.Load(messagesADay: 0, sessions: 0)
+    private static let visitsADayOfADevice: Double = 20
 
     @Option(help: "Number of accounts.")
     var users: Int
@@ -20,6 +21,9 @@ struct PlanCommand: ParsableCommand {
         help: "How often all users together open the app: a session, a list and a page of history (default: 20 a user)."
     )
     var visitsADay: Int?
+
+    @Option(help: "Devices that make those visits in one day (default: one for every 20 visits).")
+    var devices: Int?
 
     @Option(help: "Devices that are connected at the peak (default: a fifth of the users).")
     var sessions: Int?
@@ -47,9 +51,12 @@ struct PlanCommand: ParsableCommand {
             return value
         }
         let users = Int(try checked("--users", Double(users)))
+        let visits = try visitsADay.map { try checked("--visits-a-day", Double($0)) }
+        let allVisits: Double = visits ?? Double(users) * Self.visitsADayOfADevice
         return try Sizing.Load(
             users: Double(users), messagesADay: checked("--messages-a-day", Double(messagesADay)),
-            visitsADay: visitsADay.map { try checked("--visits-a-day", Double($0)) } ?? Double(users) * 20,
+            visitsADay: allVisits,
+            devices: devices.map { try checked("--devices", Double($0)) } ?? allVisits / Self.visitsADayOfADevice,
             sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
             receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
             days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)
@@ -70,12 +77,15 @@ struct PlanCommand: ParsableCommand {
             \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
 
             cluster.json   "replication": 3, "partitions": \(plan.partitions)
+            cache          "durability": {"cache_bytes": \(plan.cacheBytes)}
             peak           \(Words.several(whole(load.messagesASecond), "message")), \
             \(Words.several(whole(load.messagesASecond * load.receivers), "delivery", "deliveries")) and \
             \(Words.several(whole(load.visitsASecond), "visit")) a second, \
             \(Words.several(whole(load.sessions), "session"))
+            whole lists    \(Int((load.wholeListShare * 100).rounded())) % of visits, one a day for each device
             one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
             \(whole(plan.busyCores * 100)) % of a core
+            idle traffic   \(whole(plan.idleCores * 100)) % of a core on each node, which is included above
             disk           at most half full after \(days) days; attachments come on top
             limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows
 

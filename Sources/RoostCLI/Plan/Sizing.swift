@@ -1,4 +1,5 @@
 internal import RoostCore
+internal import RoostNode
 
 /// The smallest cluster that carries a load at its peak with one node down.
 struct Sizing {
@@ -7,6 +8,8 @@ struct Sizing {
         var messagesADay: Double
         /// A device connects, brings its list of conversations up to date and reads a page of history.
         var visitsADay = 0.0
+        /// The devices that make the visits of one day.
+        var devices = 0.0
         /// At the peak.
         var sessions: Double
         /// Devices that get each message.
@@ -19,11 +22,16 @@ struct Sizing {
 
         var messagesASecond: Double { messagesADay / 86_400 * peak }
         var visitsASecond: Double { visitsADay / 86_400 * peak }
+
+        /// The share of visits that need the whole list. A device asks only for changes, but its list's state expires
+        /// after a day. So each device needs the whole list once on each day of its use, whether it is new or not.
+        var wholeListShare: Double { devices < visitsADay ? devices / visitsADay : 1 }
     }
 
     enum Limit: String {
         case messages = "CPU for messages"
         case visits = "CPU for visits"
+        case idle = "CPU for idle traffic"
         case sessions
         case disk
     }
@@ -36,13 +44,17 @@ struct Sizing {
     private static let maxSessions = 50_000.0
     /// A larger disk takes days to refill.
     private static let maxDiskBytes = 4e12
-    /// The share of visits whose device has no list, or one that is too old. It is a guess.
-    private static let wholeListShare: Double = 0.1
+    private static let defaultCacheBytes: Int = ClusterConfig.Durability().cacheBytes
 
     let nodes: Int
+    let partitions: Int
     // Of one node:
     let sessions: Double
     let busyCores: Double
+    /// The part of `busyCores` that the node uses without any client.
+    let idleCores: Double
+    /// The setting `cache_bytes` with which the users of one day stay in memory.
+    let cacheBytes: Int
     let memoryBytes: Double
     let diskBytes: Double
     /// What runs out first, and the share of it that is used. Above 1, the cluster is too small.
@@ -56,13 +68,16 @@ struct Sizing {
 
     init(_ load: Load, nodes: Int, cost: (UnitCost) -> Double = { $0.value }) {
         self.nodes = nodes
+        partitions = Self.partitions(for: nodes)
         let survivors = Double(nodes - 1)
         sessions = load.sessions / survivors
         let message = cost(.messageMicroseconds) + load.receivers * cost(.deliveryMicroseconds)
         let returning: Double = cost(.returningVisitMicroseconds)
-        let visit: Double = returning + Self.wholeListShare * (cost(.wholeListVisitMicroseconds) - returning)
+        let visit: Double = returning + load.wholeListShare * (cost(.wholeListVisitMicroseconds) - returning)
         let (messages, visits) = (load.messagesASecond * message, load.visitsASecond * visit)
-        busyCores = ((messages + visits) / survivors + sessions * cost(.sessionMicroseconds)) / 1e6
+        let idle = Self.idleMicroseconds(nodes: nodes, partitions: partitions, cost: cost)
+        idleCores = idle / 1e6
+        busyCores = ((messages + visits) / survivors + sessions * cost(.sessionMicroseconds) + idle) / 1e6
 
         let held = Self.replicas / Double(nodes)
         // Text is in the log and in the search index.
@@ -71,10 +86,16 @@ struct Sizing {
 
         let session = 1e3 * cost(load.hasTLS ? .tlsSessionKilobytes : .sessionKilobytes)
         let presence = load.sessions * cost(.presenceBytes)
-        memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session + presence)
+        let cached: Double = min(load.users, load.devices) * 1e3 * cost(.cachedUserKilobytes) / survivors
+        cacheBytes = max(Self.defaultCacheBytes, Int((cached / 1e6).rounded(.up)) * 1_000_000)
+        // The memory of a busy node includes the default cache.
+        let node: Double = 1e6 * cost(.nodeMegabytes) + Double(cacheBytes - Self.defaultCacheBytes)
+        memoryBytes = Self.headroom * (node + sessions * session + presence)
 
+        let largerWork: Limit = visits > messages ? .visits : .messages
+        let isMostlyIdle: Bool = idle > max(visits, messages) / survivors
         // A node has one event loop, so more cores do not let it carry more.
-        let cpu: (Limit, Double) = (visits > messages ? .visits : .messages, busyCores * Self.headroom)
+        let cpu: (Limit, Double) = (isMostlyIdle ? .idle : largerWork, busyCores * Self.headroom)
         let others: [(Limit, Double)] = [
             (.sessions, sessions / Self.maxSessions), (.disk, diskBytes / Self.maxDiskBytes),
         ]
@@ -82,5 +103,15 @@ struct Sizing {
     }
 
     /// Enough for every node to lead two after the cluster has grown fourfold.
-    var partitions: Int { [32, 64, 128, 256, 512].first { $0 >= nodes * 8 } ?? 1_024 }
+    private static func partitions(for nodes: Int) -> Int {
+        [32, 64, 128, 256, 512].first { $0 >= nodes * 8 } ?? 1_024
+    }
+
+    /// The CPU time that a node uses each second without any client. It checks its link to each node that leads one of
+    /// its replicas, so the number of checked links stops growing when each of those replicas has another leader.
+    private static func idleMicroseconds(nodes: Int, partitions: Int, cost: (UnitCost) -> Double) -> Double {
+        let led = Double(partitions) / Double(nodes)
+        let links: Double = min(Double(nodes - 1), led * (replicas - 1))
+        return links * cost(.linkMicroseconds) + led * cost(.partitionMicroseconds)
+    }
 }

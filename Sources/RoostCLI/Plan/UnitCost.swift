@@ -6,7 +6,10 @@ enum UnitCost: String, CaseIterable {
     case returningVisitMicroseconds = "CPU µs for a visit that lists what has changed, all nodes together"
     case wholeListVisitMicroseconds = "CPU µs for a visit with the whole list, all nodes together"
     case sessionMicroseconds = "CPU µs a second for an idle session"
+    case linkMicroseconds = "CPU µs a second for each other node that an idle node checks"
+    case partitionMicroseconds = "CPU µs a second for an idle partition, all replicas together"
     case nodeMegabytes = "MB of memory for a busy node"
+    case cachedUserKilobytes = "kB of cache for a user with 29 conversations, all nodes together"
     case sessionKilobytes = "kB of memory for a session"
     case tlsSessionKilobytes = "kB of memory for a session with TLS"
     case presenceBytes = "bytes of memory on every node for a session anywhere"
@@ -20,7 +23,10 @@ enum UnitCost: String, CaseIterable {
         case .returningVisitMicroseconds: 25_000
         case .wholeListVisitMicroseconds: 53_000
         case .sessionMicroseconds: 1.9
+        case .linkMicroseconds: 6_200
+        case .partitionMicroseconds: 120
         case .nodeMegabytes: 130
+        case .cachedUserKilobytes: 46
         case .sessionKilobytes: 32
         case .tlsSessionKilobytes: 22
         case .presenceBytes: 200
