@@ -12,8 +12,10 @@ internal import RoostServer
 struct PushDispatcher: FeaturePart {
     typealias Done = @Sendable (Push, Push.Report) -> Void
 
-    /// A push goes out without its name or badge rather than wait longer for them.
+    /// A push goes out without its name rather than wait longer for it, and an urgent one without its badge.
     private static let lookupMilliseconds = 2_000
+    /// Other pushes wait this long for leaders that are busy counting, as after a start. They skip a partition that is down.
+    private static let badgeMilliseconds: Int = 10_000
     private static let badgesARead = 128
     /// So long reports are gathered, so that each does not wake the core executor.
     private static let reportDelay = TimeAmount.milliseconds(10)
@@ -78,7 +80,7 @@ struct PushDispatcher: FeaturePart {
 
     private func send(_ pushes: [Push], key: ByteBuffer, _ done: @escaping Done) async {
         let payloads = await withTaskExecutorPreference(OutboundClient.quietExecutor) {
-            await node.within(milliseconds: Self.lookupMilliseconds) { await lookUp(pushes) }
+            await lookUp(pushes)
         }
         func isEmpty(_ push: Push) -> Bool { push.notice == .badge && payloads.badges[push.target.user] == nil }
         for push in pushes where isEmpty(push) {
@@ -96,9 +98,19 @@ struct PushDispatcher: FeaturePart {
         let preferences = Dictionary(
             pushes.map { ($0.target.user, NotifyPreferences(level: $0.subscription.level, blocked: $0.blocked)) }
         ) { $1 }
-        async let counts = concurrently(users.chunks(of: Self.badgesARead), width: 2) {
-            await badges(of: $0, preferences: preferences)
+        let patience = pushes.contains { $0.urgent != nil } ? Self.lookupMilliseconds : Self.badgeMilliseconds
+        async let counts = node.within(milliseconds: patience) {
+            try await concurrently(users.chunks(of: Self.badgesARead), width: 2) {
+                await badges(of: $0, preferences: preferences)
+            }
         }
+        var payloads = await node.within(milliseconds: Self.lookupMilliseconds) { await texts(of: pushes) }
+        for badges in (try? await counts) ?? [] { payloads.badges.merge(badges, uniquingKeysWith: +) }
+        return payloads
+    }
+
+    /// Returns the senders' names and the reminders' texts, without badges.
+    private func texts(of pushes: [Push]) async -> PushPayloads {
         let senders = Array(Set(pushes.compactMap { $0.message?.sender }))
         let people = try? await node.byPartition(senders, of: \.uuid) { users, partition in
             (try? await node.ask(PeopleRead(users), of: partition)) ?? []
@@ -106,7 +118,6 @@ struct PushDispatcher: FeaturePart {
         var payloads = PushPayloads(content: node.configuration.features.push.content)
         if payloads.content == .text { payloads.reminders = await node.reminderTexts(of: pushes) }
         for person in people ?? [] { payloads.senders[person.user] = person }
-        for badges in (try? await counts) ?? [] { payloads.badges.merge(badges, uniquingKeysWith: +) }
         return payloads
     }
 

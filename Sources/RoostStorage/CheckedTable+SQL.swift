@@ -118,3 +118,23 @@ extension Row {
         throw .damagedState(partition, "partition \(partition), \(table.name): a row's checksum does not match")
     }
 }
+
+/// A row of a join, which has the columns and the checksum of one table after those of another.
+struct JoinedRow {
+    private var rest: Row
+    private let partition: PartitionID
+
+    init(_ row: Row, of partition: PartitionID) {
+        rest = row
+        self.partition = partition
+    }
+
+    /// Checks and returns the next table's row. It is nil if an outer join has found none.
+    mutating func next(_ table: CheckedTable) throws(StoreError) -> Row? {
+        let row = rest
+        rest = row.columns(from: table.columns.count + 1)
+        guard !row.isNull(0) else { return nil }
+        try row.check(table, of: partition)
+        return row
+    }
+}

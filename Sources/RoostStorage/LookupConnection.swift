@@ -19,11 +19,11 @@ final class LookupConnection: Sendable {
         return step.isMultiple(of: 2) ? nil : step
     }
 
-    func read<T>(_ body: (Database) throws -> T) throws(StoreError) -> T {
+    func read<T>(inTransaction: Bool = true, _ body: (Database) throws -> T) throws(StoreError) -> T {
         steps.wrappingAdd(1, ordering: .relaxed)
         defer { steps.wrappingAdd(1, ordering: .relaxed) }
         return try mappingErrors(directory: directory, connection) {
-            try connection.inDatabase { db in try db.transaction { try body(db) } }
+            try connection.inDatabase { db in try inTransaction ? db.transaction { try body(db) } : body(db) }
         }
     }
 

@@ -19,6 +19,10 @@ struct MessageReader {
     private let hasChanges: Bool
     private let hasExpiring: Bool
     let extensions: [any StoredExtension]
+    /// The lowest and the highest seq as they are stored, or nil if there are no messages.
+    private let storedBounds: (low: UInt64, high: UInt64)?
+
+    var hasReplies: Bool { extensions.contains { $0 is ReplyRows } }
 
     init(_ db: Database, _ partition: PartitionID, _ conversation: ConversationID, _ key: Int64) throws {
         self.db = db
@@ -29,13 +33,17 @@ struct MessageReader {
         hasChanges = try row?.integer(0) != 0
         hasExpiring = try row?.integer(1) != 0
         extensions = try StoredExtensions.present(row?.integer(2) ?? 0, db: db, partition: partition, key: key)
+        storedBounds = row.flatMap { SeqSearch.uncheckedBounds(in: $0.columns(from: 3)) }
     }
+
+    /// Returns the lowest and highest seq, or nil if there are no messages.
+    func bounds() throws -> ClosedRange<UInt64>? { try storedBounds.map(SeqSearch(db, partition, key).checked) }
 
     func page(_ query: MessageQuery) throws -> MessagePage {
         if let selection = query.selection { return try self.page(query, of: selection) { try self.page($0) } }
         var page = MessagePage()
         let search = SeqSearch(db, partition, key)
-        guard let stored = try search.bounds() else { return page }
+        guard let stored = try bounds() else { return page }
         var low = max(query.after &+ 1, stored.lowerBound)
         var high = min(query.before - 1, stored.upperBound)
         guard low <= high else { return page }
@@ -81,18 +89,40 @@ struct MessageReader {
         return page
     }
 
+    /// - Parameters:
+    ///   - kind: which events are read. By default the query says so.
+    ///   - root: the thread, if `kind` is one.
     func read(
-        _ query: MessageQuery, _ low: UInt64, _ high: UInt64, _ bytes: inout Int, into page: inout MessagePage
+        _ query: MessageQuery, _ low: UInt64, _ high: UInt64, _ bytes: inout Int, into page: inout MessagePage,
+        kind: PageStatements.Kind? = nil, root: UInt64 = 0
     ) throws {
-        let rows = try db.rows(
-            Self.selects[(query.wanted.includesChanges ? 2 : 0) + (query.descending ? 1 : 0)],
-            LogPosition(partition, 0), key, low, high)
+        let statements = PageStatements.of(
+            kind ?? (query.wanted.includesChanges ? .events : .messages), descending: query.descending)
+        let rows = try db.rows(statements.events, LogPosition(partition, 0), key, low, high, root)
+        let wantsReplies = query.asksExtensions && hasReplies
+        var related: RelatedRows?
+        /// Returns nil where a message's own lookups cost less.
+        func relatedRows(from seq: UInt64, count: Int) throws -> RelatedRows? {
+            if related?.seqs?.contains(seq) == true { return related }
+            let rest = query.descending ? (low: low, high: seq) : (low: seq, high: high)
+            guard count > 1, rest.low < rest.high else { return nil }
+            let found = try db.rows(
+                statements.related, LogPosition(partition, 0), key, rest.low, rest.high, root,
+                min(count, RelatedRows.maxMessages), query.wanted.reader, wantsReplies ? 1 : 0, hasChanges ? 1 : 0,
+                hasExpiring ? 1 : 0)
+            related = try RelatedRows(found, of: partition)
+            return related?.seqs?.contains(seq) == true ? related : nil
+        }
         while let row = try rows.next() {
             guard page.messages.count < query.limit else {
                 page.isWhole = false
                 return
             }
-            if let found = try event(row, query, isBehind: &page.isBehind) {
+            try row.check(.messages, of: partition)
+            let needsRelated = try (hasChanges || hasExpiring || wantsReplies) && row.bits(6) == 0
+            let known =
+                try needsRelated ? relatedRows(from: row.bits(1), count: query.limit - page.messages.count) : nil
+            if let found = try event(row, query, known, isBehind: &page.isBehind) {
                 bytes += found.message.payloadBytes
                 guard bytes <= query.maxBytes || page.messages.isEmpty else {
                     page.isWhole = false
@@ -105,8 +135,10 @@ struct MessageReader {
     }
 
     /// Nil for an event that was superseded, or removed by retention after the caller checked the floor.
-    private func event(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> LoggedMessage? {
-        try row.check(.messages, of: partition)
+    /// - Parameter related: rows that were read ahead for this event, if any were.
+    private func event(
+        _ row: Row, _ query: MessageQuery, _ related: RelatedRows?, isBehind: inout Bool
+    ) throws -> LoggedMessage? {
         let (seq, index) = (try row.bits(1), try row.bits(2))
         if query.hidden.contains(seq) { return nil }
         if try row.bits(6) == seq {
@@ -123,11 +155,18 @@ struct MessageReader {
             return try answer(change.target, endedBy: seq, at: index, query, isBehind: &isBehind)
         }
         if let change = send.change, change.kind != .hide, try isOvertaken(change, seq, query) { return nil }
-        var changes = hasChanges && send.change == nil ? try self.changes(of: seq) : [:]
+        var changes: Changes = [:]
+        var expiresAt: Int64?
+        if let related, send.change == nil {
+            changes = related.changes[seq] ?? [:]
+            expiresAt = related.expiries[seq]
+        } else if send.change == nil {
+            if hasChanges { changes = try self.changes(of: seq) }
+            expiresAt = try expiry(of: seq)
+        }
         let isCutOff: Bool = try isCutOff(send, changes[.edit]?.seq, at: query.changesEnd)
         if isCutOff { changes[.edit] = nil }
         let sentAt: Int64 = try row.integer(3)
-        let expiresAt = send.change == nil ? try expiry(of: seq) : nil
         var ttl: UInt32? = try changes[.delete].flatMap { try lifetime(of: send, sentAt: sentAt, endedBy: $0.seq) }
         let allChanges: Changes = changes
         if query.changesEnd < .max { changes = Self.changes(changes, through: query.changesEnd) }
@@ -151,14 +190,16 @@ struct MessageReader {
         if let change = send.change, let logged = change.kind.tally {
             message.change?.kind = try current(logged, of: change.target, for: query.wanted.reader)
         }
-        if !changes.isEmpty { try apply(changes, to: &message, for: query.wanted.reader, isBehind: &isBehind) }
+        if !changes.isEmpty { try apply(changes, to: &message, for: query.wanted.reader, related, isBehind: &isBehind) }
         if allChanges[.extended]?.seq ?? 0 > query.changesEnd { try showFrozenTotals(in: &message, query) }
         if let ttl {
             var details = message.details ?? MessageDetails()
             details.ttl = ttl
             message.details = details
         }
-        if query.asksExtensions, send.change == nil { for rows in extensions { try rows.add(to: &message, query) } }
+        if query.asksExtensions, send.change == nil {
+            for rows in extensions { try rows.add(to: &message, query, related) }
+        }
         let revision: UInt64 = try revision(of: message, after: allChanges, query)
         message.revisedAt = revision > seq ? revision : 0
         return LoggedMessage(index: index, message: message)
@@ -236,7 +277,8 @@ struct MessageReader {
     }
 
     private func apply(
-        _ changes: Changes, to message: inout Message, for reader: UserID?, isBehind: inout Bool
+        _ changes: Changes, to message: inout Message, for reader: UserID?, _ related: RelatedRows?,
+        isBehind: inout Bool
     ) throws {
         var state = MessageState()
         guard changes[.delete] == nil else {
@@ -265,7 +307,10 @@ struct MessageReader {
         let seq: UInt64 = message.seq
         for tally in kinds.compactMap(\.tally) {
             let rows: TallyRows = TallyRows(table: tally.table, db: db, partition: partition, key: key)
-            try tally.show(in: &message) { try reader.map { try rows.values(of: $0, for: seq) } ?? [] }
+            try tally.show(in: &message) {
+                try related?.ownChoice(in: tally.table, for: seq) ?? reader.map { try rows.values(of: $0, for: seq) }
+                    ?? []
+            }
         }
     }
 
@@ -285,15 +330,19 @@ struct MessageReader {
     }
 
     func changes(of target: UInt64) throws -> Changes {
-        let table = CheckedTable.messageChanges
-        let rows = try db.rows(table.select("conversation = ? AND target = ?"), key, target)
+        let rows = try db.rows(Self.selectChanges, key, target)
         var found: Changes = [:]
         while let row = try rows.next() {
-            try row.check(table, of: partition)
-            guard let kind = ChangeKind(rawValue: UInt8(clamping: try row.integer(2))) else { continue }
-            found[kind] = (try row.bits(3), try row.buffer(4))
+            try row.check(.messageChanges, of: partition)
+            try Self.add(row, to: &found)
         }
         return found
+    }
+
+    /// - Parameter row: a checked row of `message_changes`.
+    static func add(_ row: Row, to changes: inout Changes) throws {
+        guard let kind = ChangeKind(rawValue: UInt8(clamping: try row.integer(2))) else { return }
+        changes[kind] = (try row.bits(3), try row.buffer(4))
     }
 
     /// When the message expires, in microseconds since 1970. Nil if it never does or is already deleted.
@@ -304,7 +353,7 @@ struct MessageReader {
     /// An event by its seq, and when it was sent.
     func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
         // Needs a separate statement, because the page's cursor is still open.
-        let rows = try db.rows(LogRow.selectMessages + " AND m.seq = ?3", LogPosition(partition, 0), key, seq)
+        let rows = try db.rows(Self.selectOne, LogPosition(partition, 0), key, seq)
         guard let row = try rows.next() else {
             throw try SeqSearch(db, partition, key).verdict(on: "seq \(seq) is not found")
         }
@@ -319,15 +368,10 @@ struct MessageReader {
 
     private static let selectExtras: String = """
         SELECT EXISTS (SELECT 1 FROM message_changes WHERE conversation = ?1),
-        EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1), \(StoredExtensions.presence)
+        EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1), \(StoredExtensions.presence), \(SeqSearch.boundsColumns)
         """
-
-    /// Messages alone, then with changes; each ascending, then descending. Made once: statements are found by their text.
-    private static let selects = ["AND m.target = 0 ", ""].flatMap { condition in
-        ["ASC", "DESC"].map { direction in
-            LogRow.selectMessages + " AND m.seq BETWEEN ?3 AND ?4 \(condition)ORDER BY m.seq \(direction)"
-        }
-    }
+    private static let selectChanges: String = CheckedTable.messageChanges.select("conversation = ? AND target = ?")
+    private static let selectOne: String = LogRow.selectMessages + " AND m.seq = ?3"
 }
 
 extension MessageQuery.Wanted {

@@ -41,9 +41,14 @@ struct Row {
     }
 
     fileprivate let cursor: RowCursor
+    /// The statement's column that has the index 0 here.
+    fileprivate var offset: Int = 0
+
+    /// Returns the columns from `first` on, so that a table's part of a joined row reads like a row of that table.
+    func columns(from first: Int) -> Row { Row(cursor: cursor, offset: offset + first) }
 
     subscript(index: Int) -> Value {
-        let value = sqlite3_column_value(cursor.handle, CInt(index))
+        let value = sqlite3_column_value(cursor.handle, CInt(offset + index))
         func bytes() -> UnsafeRawBufferPointer {
             let start = sqlite3_value_blob(value)
             return UnsafeRawBufferPointer(start: start, count: start == nil ? 0 : Int(sqlite3_value_bytes(value)))

@@ -42,13 +42,25 @@ struct SeqSearch {
         var sentAt: Int64
         var number: UInt64
         var isMessage: Bool
+
+        /// How many messages there were before this event.
+        var messagesBefore: UInt64 { number - (isMessage && number > 0 ? 1 : 0) }
+
+        /// - Parameter row: a checked row of `messages`.
+        init(_ row: Row) throws {
+            index = try row.bits(2)
+            sentAt = try row.integer(3)
+            number = try row.bits(5)
+            isMessage = try row.bits(6) == 0
+        }
     }
 
     /// SQLite takes a minimum or maximum from the index only if it stands alone in its query.
-    private static let selectBounds: String = """
-        SELECT (SELECT min(seq) FROM messages WHERE conversation = ?1),
+    static let boundsColumns: String = """
+        (SELECT min(seq) FROM messages WHERE conversation = ?1),
         (SELECT max(seq) FROM messages WHERE conversation = ?1)
         """
+    private static let selectBounds: String = "SELECT " + boundsColumns
 
     private let db: Database
     private let partition: PartitionID
@@ -62,9 +74,15 @@ struct SeqSearch {
 
     /// The lowest and highest seq; nil if there are no messages.
     func bounds() throws -> ClosedRange<UInt64>? {
-        guard let row = try db.rows(Self.selectBounds, key).next(), !row.isNull(0), !row.isNull(1) else { return nil }
-        // These are read without verifying checksums.
-        let (low, high): (UInt64, UInt64) = ((try? row.bits(0)) ?? 0, (try? row.bits(1)) ?? 0)
+        try db.rows(Self.selectBounds, key).next().flatMap(Self.uncheckedBounds).map(checked)
+    }
+
+    /// Reads `boundsColumns`, which no checksum covers. Returns nil if there are no messages.
+    static func uncheckedBounds(in row: Row) -> (low: UInt64, high: UInt64)? {
+        row.isNull(0) || row.isNull(1) ? nil : ((try? row.bits(0)) ?? 0, (try? row.bits(1)) ?? 0)
+    }
+
+    func checked(low: UInt64, high: UInt64) throws -> ClosedRange<UInt64> {
         guard 0 < low, low <= high else { throw try verdict(on: "seqs from \(low) to \(high)") }
         return low...high
     }
@@ -83,18 +101,13 @@ struct SeqSearch {
     }
 
     /// How many messages there were before the event of this seq.
-    func before(_ seq: UInt64) throws -> UInt64 {
-        let row = try row(seq)
-        return row.number - (row.isMessage && row.number > 0 ? 1 : 0)
-    }
+    func before(_ seq: UInt64) throws -> UInt64 { try row(seq).messagesBefore }
 
     func row(_ seq: UInt64) throws -> Entry {
         guard let row = try db.row(.messages, of: partition, key: key, seq) else {
             throw try verdict(on: "seq \(seq) is not found")
         }
-        return Entry(
-            index: try row.bits(2), sentAt: try row.integer(3), number: try row.bits(5),
-            isMessage: try row.bits(6) == 0)
+        return try Entry(row)
     }
 
     /// Chooses the error for an impossible read result. It counts as damage only if the conversation's rows prove it,

@@ -6,7 +6,7 @@ import RoostProtocol
 /// Reads accounts and conversations by key, for a partition's cache.
 extension StateReader {
     /// Finding a key takes about as long as reading this many rows in a row.
-    private static let seekCost = 16
+    static let seekCost = 16
 
     package func rows(for request: StateRequest) throws -> StateRows {
         var found = StateRows()
@@ -32,54 +32,31 @@ extension StateReader {
             if found.cost - before <= request.rowLimit { found.conversations.append((id, conversation)) }
         }
         for user in request.memberships {
-            guard let ids = try conversations(of: user, atMost: request.membershipLimit) else { continue }
-            let views = try ids.compactMap { try conversation($0, viewOf: user, cost: &found.cost) }
+            guard let views = try views(of: user, atMost: request.membershipLimit, cost: &found.cost) else { continue }
             found.memberships.append((user, Memberships(views)))
-            found.cost += ids.count * Self.seekCost
         }
         return found
     }
 
-    private func conversations(of user: UserID, atMost limit: Int) throws -> [ConversationID]? {
-        let rows = try db.rows(Self.membershipsOfUser, partition, user)
-        var ids: [ConversationID] = []
-        while let row = try rows.next() {
-            guard ids.count < limit else { return nil }
-            try row.check(.memberships, of: partition)
-            ids.append(ConversationID(try row.uuid(2)))
-        }
-        return ids
-    }
-
     /// Stops at the first row beyond `rowLimit`.
-    private func conversation(_ id: ConversationID, viewOf user: UserID? = nil, rowLimit: Int = .max, cost: inout Int)
-        throws -> ConversationState?
-    {
+    private func conversation(_ id: ConversationID, rowLimit: Int, cost: inout Int) throws -> ConversationState? {
         try find(id, by: Self.keyLookup) { keyRow in
             let key = try keyRow.integer(0)
             guard var state = try row(of: id, key: key).map({ ConversationState($0) }) else { return nil }
             state.lastReplySeq = try ReplyRows(db: db, partition: partition, key: key).lastSeq()
             var count = 0
             defer { cost += count }
-            func read(_ part: Part, _ body: (Row, UserID) throws -> Void) throws {
-                let rows = try user.map { try db.rows(part.ofUser, key, $0) } ?? db.rows(part.whole, key)
+            func read(_ part: Part, _ body: (Row) throws -> Void) throws {
+                let rows = try db.rows(part.whole, key)
                 while count <= rowLimit, let row = try rows.next() {
                     try row.check(part.table, of: partition)
-                    try body(row, UserID(try row.uuid(1)))
+                    try body(row)
                     count += 1
                 }
             }
-            try read(Self.members) { row, user in
-                state.restore(
-                    MemberRow(
-                        user: user, role: try row.tag(2), ranges: try SeqRange.decode(try row.buffer(3)),
-                        hasWritten: try row.integer(4) != 0, settings: try row.decodedIfPresent(5) ?? MemberSettings()))
-            }
-            try read(Self.cursors) { row, user in
-                let device = DeviceID(validated: try row.text(2))
-                state.restore(CursorAdvance(user: user, device: device, conversation: id, seq: try row.bits(3)))
-            }
-            for (kind, sql) in Self.groupRows where !state.isDirect && (user == nil || kind.isInViews) {
+            try read(Self.members) { state.restore(try MemberRow($0)) }
+            try read(Self.cursors) { state.restore(try CursorAdvance($0, in: id)) }
+            for (kind, sql) in Self.groupRows where !state.isDirect {
                 let rows = try db.rows(sql, key)
                 while count <= rowLimit, let row = try rows.next() {
                     try row.check(kind.table, of: partition)
@@ -87,9 +64,8 @@ extension StateReader {
                     count += 1
                 }
             }
-            guard user == nil else { return state }
             for (kind, part) in Self.deviceRows {
-                try read(part) { row, _ in state.restore(try kind.init(columns: row, in: id)) }
+                try read(part) { row in state.restore(try kind.init(columns: row, in: id)) }
             }
             return state
         }
@@ -97,24 +73,16 @@ extension StateReader {
 
     /// Last seq and time are those of the newest message. Nil if only the key is left, as during a rebuild.
     func row(of id: ConversationID, key: Int64) throws -> ConversationRow? {
-        let found = try all(.conversations, db.rows(CheckedTable.conversations.lookup, key)) { row in
-            ConversationRow(
-                id: id, type: try row.tag(1), name: try row.optionalText(2), avatar: try row.optionalText(3),
-                ttl: UInt32(clamping: try row.integer(11)), createdAt: try row.integer(4),
-                creator: UserID(try row.uuid(5)), parametersHash: try row.bits(6), lastSeq: 0, lastSentAt: 0,
-                retention: ConversationRetention(
-                    floor: try row.bits(7), idFloor: try row.bits(8), markSeq: try row.bits(9),
-                    markAt: try row.integer(10)))
+        let found = try all(.conversations, db.rows(CheckedTable.conversations.lookup, key)) {
+            try ConversationRow($0, id: id)
         }
         guard var conversation = found.first else { return nil }
-        _ = try all(.messages, db.rows(Self.newestMessage, key)) { row in
-            conversation.lastSeq = try row.bits(1)
-            conversation.lastSentAt = try row.integer(3)
-            conversation.lastNumber = try row.bits(5)
-            conversation.lastMessageAt = try row.integer(try row.bits(6) == 0 ? 3 : 7)
-        }
+        _ = try all(.messages, db.rows(Self.newestMessage, key)) { try conversation.setNewestMessage($0) }
         return conversation
     }
+
+    /// Throws if the conversation's key only seems to be missing, because its row is damaged.
+    func checkMissingKey(of id: ConversationID) throws { _ = try find(id, by: Self.keyLookup) { _ in true } }
 
     /// A row with a damaged id looks absent, and its username would be free to take. A search that such a row has misled
     /// ends next to it, so both neighbours are checked before the answer is "none".
@@ -152,12 +120,10 @@ extension StateReader {
     struct Part {
         let table: CheckedTable
         let whole: String
-        let ofUser: String
 
         init(_ table: CheckedTable) {
             self.table = table
             whole = table.select("conversation = ?")
-            ofUser = table.select("conversation = ? AND user = ?")
         }
     }
 
@@ -174,6 +140,44 @@ extension StateReader {
         (kind: $0, sql: $0.table.select("conversation = ?"))
     }
     private static let devicesOfUser = DeviceRecord.table.select("partition = ? AND user = ? ORDER BY device")
-    private static let membershipsOfUser = CheckedTable.memberships.select("partition = ? AND user = ? ORDER BY id")
     private static let newestMessage = CheckedTable.messages.select("conversation = ? ORDER BY seq DESC LIMIT 1")
+}
+
+extension ConversationRow {
+    /// Decodes a row of `conversations`, which says nothing about the newest message.
+    init(_ row: Row, id: ConversationID) throws {
+        self.init(
+            id: id, type: try row.tag(1), name: try row.optionalText(2), avatar: try row.optionalText(3),
+            ttl: UInt32(clamping: try row.integer(11)), createdAt: try row.integer(4),
+            creator: UserID(try row.uuid(5)), parametersHash: try row.bits(6), lastSeq: 0, lastSentAt: 0,
+            retention: ConversationRetention(
+                floor: try row.bits(7), idFloor: try row.bits(8), markSeq: try row.bits(9),
+                markAt: try row.integer(10)))
+    }
+
+    /// - Parameter row: the conversation's last row in `messages`.
+    mutating func setNewestMessage(_ row: Row) throws {
+        lastSeq = try row.bits(1)
+        lastSentAt = try row.integer(3)
+        lastNumber = try row.bits(5)
+        lastMessageAt = try row.integer(try row.bits(6) == 0 ? 3 : 7)
+    }
+}
+
+extension MemberRow {
+    /// Decodes a row of `members`.
+    init(_ row: Row) throws {
+        self.init(
+            user: UserID(try row.uuid(1)), role: try row.tag(2), ranges: try SeqRange.decode(try row.buffer(3)),
+            hasWritten: try row.integer(4) != 0, settings: try row.decodedIfPresent(5) ?? MemberSettings())
+    }
+}
+
+extension CursorAdvance {
+    /// Decodes a row of `cursors`.
+    init(_ row: Row, in conversation: ConversationID) throws {
+        self.init(
+            user: UserID(try row.uuid(1)), device: DeviceID(validated: try row.text(2)), conversation: conversation,
+            seq: try row.bits(3))
+    }
 }

@@ -76,11 +76,13 @@ extension StateReader {
 
 extension SQLiteStore {
     package func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T {
-        try readSnapshot { try body(StateReader($0, partition)) }
+        try readSnapshot { try body(StateReader($0, partition, knownKeys: keys)) }
     }
 
     package func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows {
-        try lookups.read { try StateReader($0, partition).rows(for: request) }
+        // A user's memberships take one statement, which sees one state of the database without a transaction.
+        let isOneStatement = request.count == 1 && request.memberships.count == 1
+        return try lookups.read(inTransaction: !isOneStatement) { try StateReader($0, partition).rows(for: request) }
     }
 
     /// With all accounts and conversations. For tests and simulations.

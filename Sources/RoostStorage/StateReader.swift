@@ -8,10 +8,19 @@ package import RoostModel
 package struct StateReader {
     let db: Database
     let partition: PartitionID
+    private let knownKeys: ConversationKeys?
 
-    init(_ db: Database, _ partition: PartitionID) {
+    init(_ db: Database, _ partition: PartitionID, knownKeys: ConversationKeys? = nil) {
         self.db = db
         self.partition = partition
+        self.knownKeys = knownKeys
+    }
+
+    /// Returns the conversation's key, from memory if possible, or nil if the tables lack the conversation.
+    func key(of conversation: ConversationID) throws -> Int64? {
+        let id = ConversationKey(partition: partition, id: conversation)
+        guard let knownKeys else { return try ConversationKeys.select(id, db) }
+        return try knownKeys.key(id, db)
     }
 
     /// What a replica keeps in memory all the time: everything but accounts and conversations.

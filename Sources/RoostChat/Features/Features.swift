@@ -28,7 +28,7 @@ extension Feature {
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, GroupStore,
+package protocol FeatureStores: BadgeStore, DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, GroupStore,
     OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, RevisionStore,
     TallyStore, ThreadStore
 {}

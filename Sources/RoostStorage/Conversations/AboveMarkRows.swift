@@ -7,12 +7,14 @@ import RoostModel
 struct AboveMarkRows: StoredExtension {
     static var table: CheckedTable { AboveMarkRow.table }
     static let losses: [String: String] = [table.name: "the note that a message is not unread for its sender"]
+    static let uncountedForAll: String =
+        "iif(EXISTS (SELECT 1 FROM messages_above_marks WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3), NULL, 0)"
 
     let db: Database
     let partition: PartitionID
     let key: Int64
 
-    func add(to message: inout Message, _ query: MessageQuery) throws {
+    func add(to message: inout Message, _ query: MessageQuery, _ related: RelatedRows?) throws {
         guard case .events(message.sender) = query.wanted, try !isCounted(message.seq, for: message.sender) else {
             return
         }

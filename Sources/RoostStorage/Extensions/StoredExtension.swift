@@ -9,10 +9,14 @@ protocol StoredExtension: SendableMetatype {
     static var table: CheckedTable { get }
     /// What an operator is told is lost with a row, by the names of its tables.
     static var losses: [String: String] { get }
+    /// An SQL expression for `uncounted` in the conversation ?1, from the seq ?2 through ?3. It is NULL unless that number
+    /// is the same for all users.
+    static var uncountedForAll: String { get }
 
     init(db: Database, partition: PartitionID, key: Int64)
     /// Adds to a message that is read, even a deleted one.
-    func add(to message: inout Message, _ query: MessageQuery) throws
+    /// - Parameter related: rows that were read ahead for the message, if any were.
+    func add(to message: inout Message, _ query: MessageQuery, _ related: RelatedRows?) throws
     /// Whether the message counts in the user's unread messages of the main line.
     func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool
     /// How many messages in the range do not count so.
@@ -30,6 +34,8 @@ enum StoredExtensions {
     static let presence: String = all.enumerated().reduce("0") { sum, item in
         sum + " + \(1 << item.offset) * EXISTS (SELECT 1 FROM \(item.element.table.name) WHERE conversation = ?1)"
     }
+    /// The sum of the extensions' `uncountedForAll`.
+    static let uncountedForAll: String = all.map { $0.uncountedForAll }.joined(separator: " + ")
     private static let selectPresence: String = "SELECT \(presence)"
 
     /// - Parameter bits: the value of `presence`, if the caller has it.

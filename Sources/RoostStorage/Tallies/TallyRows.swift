@@ -24,9 +24,11 @@ struct TallyRows {
         try choices(db.rows(table.lookup, key, target, user)).first?.values ?? []
     }
 
+    static func values(in row: Row) throws -> [String] { try row.text(3).split(separator: " ").map(String.init) }
+
     fileprivate func choices(_ rows: RowCursor) throws -> [Choice] {
         try StateReader(db, partition).all(table, rows) { row in
-            Choice(of: UserID(try row.uuid(2)), try row.text(3).split(separator: " ").map(String.init))
+            Choice(of: UserID(try row.uuid(2)), try Self.values(in: row))
         }
     }
 }

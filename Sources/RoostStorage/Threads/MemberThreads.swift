@@ -103,15 +103,47 @@ struct MemberThreads {
     private static let selectUnreadInMain: String = selectUnread(from: repliesInMain, and: "?7 IN (0, f.root)")
     private static let selectUnreadMentions: String = selectUnread(from: mentioningReplies, and: "?7 IN (0, f.root)")
 
+    /// The condition that `r` is a live reply of somebody else, outside of the main line, above the mark of the thread `f`.
+    private static func isUnreadAside(floor: String) -> String {
+        """
+        r.conversation = ?1 AND r.root = f.root AND r.seq <= ?4
+        AND r.seq > max(f.read, \(floor), \(ReplyRows.sighted(by: "?2", in: "f.root")))
+        AND r.gone_at > ?5 AND r.sender != ?2 AND r.is_aside
+        """
+    }
+
+    /// Counts those replies in all followed threads, or selects NULL if the member follows too many. Their mark for all
+    /// threads follows.
+    private static let selectUnreadAsides: String = """
+        SELECT iif((
+            SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following
+            LIMIT 1 OFFSET \(maxFollowed)), NULL, (
+            SELECT count(*) FROM (
+                SELECT 1 FROM thread_follows f CROSS JOIN thread_replies r INDEXED BY thread_replies_by_root
+                WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following
+                AND \(isUnreadAside(floor: "?3, coalesce(every.read, 0)")) LIMIT \(ReplyRows.maxCounted)))),
+        \(ThreadFollow.table.selected(as: "every")) FROM (SELECT 1) LEFT JOIN thread_follows every
+        ON every.conversation = ?1 AND every.user = ?2 AND every.root = \(ThreadFollow.allThreads)
+        """
+
+    /// Returns `onlyInThreads` of all the member's threads, or nil if one statement cannot tell.
+    static func unreadAsides(of reader: ConversationReader, key: Int64, _ db: Database) throws -> UInt64? {
+        let rows = try db.rows(
+            selectUnreadAsides, key, reader.user, reader.received.after, reader.received.through ?? 0, reader.time)
+        guard let row = try rows.next(), !row.isNull(0) else { return nil }
+        var joined = JoinedRow(row.columns(from: 1), of: reader.partition)
+        _ = try joined.next(ThreadFollow.table)
+        let count = try row.bits(0)
+        return count == 0 || (count < ReplyRows.maxCounted && reader.hidden.isEmpty) ? count : nil
+    }
+
     /// For each followed thread with a reply above its mark: the root, the mark, and how many live replies of others lie
     /// above it outside of the main line.
     private static func selectBehind(_ condition: String) -> String {
         """
         SELECT f.root, f.read, (SELECT count(*) FROM (
             SELECT 1 FROM thread_replies r INDEXED BY thread_replies_by_root
-            WHERE r.conversation = ?1 AND r.root = f.root AND r.seq <= ?4
-            AND r.seq > max(f.read, ?3, \(ReplyRows.sighted(by: "?2", in: "f.root")))
-            AND r.gone_at > ?5 AND r.sender != ?2 AND r.is_aside LIMIT \(ReplyRows.maxCounted)))
+            WHERE \(isUnreadAside(floor: "?3")) LIMIT \(ReplyRows.maxCounted)))
         FROM thread_follows f WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following AND \(condition) AND EXISTS (
             SELECT 1 FROM thread_replies INDEXED BY thread_replies_by_root
             WHERE conversation = ?1 AND root = f.root AND seq > max(f.read, ?3))

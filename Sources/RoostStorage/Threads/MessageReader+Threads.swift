@@ -8,25 +8,16 @@ extension MessageReader {
     private static let eventsPerScan: UInt64 = 1_024
 
     func page(_ query: MessageQuery, ofThread root: UInt64) throws -> MessagePage {
-        let sql: String = """
-            SELECT seq FROM thread_replies INDEXED BY thread_replies_by_root
-            WHERE conversation = ? AND root = ? AND seq > ? AND seq < ? ORDER BY seq \(query.descending ? "DESC" : "ASC")
-            """
         var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
-        try read(query, seqs: db.rows(sql, key, root, query.after, query.before), &bytes, into: &page)
+        try read(query, query.after + 1, query.before - 1, &bytes, into: &page, kind: .thread, root: root)
         return page
     }
 
     /// Its cost does not grow with the runs of replies that it passes over.
     func mainLine(_ query: MessageQuery, _ replies: ReplyRows) throws -> MessagePage {
-        let sql: String = """
-            SELECT seq FROM messages m WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 AND target = 0
-            AND NOT EXISTS (SELECT 1 FROM thread_replies WHERE conversation = ?1 AND seq = m.seq AND is_aside)
-            ORDER BY seq \(query.descending ? "DESC" : "ASC")
-            """
         var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
         let search: SeqSearch = SeqSearch(db, partition, key)
-        guard let stored = try search.bounds() else { return page }
+        guard let stored = try bounds() else { return page }
         let start: UInt64 = max(query.after &+ 1, stored.lowerBound)
         var (low, high): (UInt64, UInt64) = (start, min(query.before - 1, stored.upperBound))
         /// It rises by one with each message of the main line.
@@ -45,7 +36,7 @@ extension MessageReader {
         while low <= high {
             let span: UInt64 = min(high - low, Self.eventsPerScan)
             let (from, through): (UInt64, UInt64) = query.descending ? (high - span, high) : (low, low + span)
-            try read(query, seqs: db.rows(sql, key, from, through), &bytes, into: &page)
+            try read(query, from, through, &bytes, into: &page, kind: .mainLine)
             guard page.isWhole, span < high - low else { break }
             if query.descending {
                 high = from - 1
@@ -76,9 +67,5 @@ extension MessageReader {
             try read(query, seq, seq, &bytes, into: &page)
         }
         return page.messages.first?.message ?? main
-    }
-
-    private func read(_ query: MessageQuery, seqs: RowCursor, _ bytes: inout Int, into page: inout MessagePage) throws {
-        while page.isWhole, let seq = try seqs.next()?.bits(0) { try read(query, seq, seq, &bytes, into: &page) }
     }
 }

@@ -11,6 +11,36 @@ struct ReplyRows: StoredExtension {
         var sender: UserID
         var sentAt: Int64
         var isAside: Bool
+
+        /// - Parameter row: begins with these four columns, in this order.
+        init(_ row: Row) throws {
+            seq = try row.bits(0)
+            sender = UserID(try row.uuid(1))
+            sentAt = try row.integer(2)
+            isAside = try row.integer(3) != 0
+        }
+    }
+
+    /// A reply that may be gone.
+    struct StoredReply {
+        var reply: Reply
+        var goneAt: Int64
+        /// The seq of its deletion, or else its own.
+        var lastChange: UInt64
+
+        /// The columns that `init` reads, for a row `r` of `thread_replies`.
+        static func columns(conversation: String) -> [String] {
+            [
+                "r.seq", "r.sender", "r.sent_at", "r.is_aside", "r.gone_at",
+                lastChangeOfReply(conversation: conversation),
+            ]
+        }
+
+        init(_ row: Row) throws {
+            reply = try Reply(row)
+            goneAt = try row.integer(4)
+            lastChange = UInt64(clamping: try row.integer(5))
+        }
     }
 
     static var table: CheckedTable { ThreadReplyRow.table }
@@ -43,14 +73,13 @@ struct ReplyRows: StoredExtension {
         let first: UInt64 = max(after, query.readable.first?.after ?? 0)
         let rows: RowCursor = try db.rows(sql, key, root, first, Self.end(of: query), query.time, Self.maxCounted)
         while let row = try rows.next() {
-            let seq: UInt64 = try row.bits(0)
-            guard query.readable.isEmpty || query.readable.contains(where: { $0.contains(seq) }),
-                !query.hidden.contains(seq)
-            else { continue }
-            let reply: Reply = try Reply(
-                seq: seq, sender: UserID(row.uuid(1)), sentAt: row.integer(2), isAside: row.integer(3) != 0)
-            guard try body(reply) else { return }
+            guard Self.isReadable(try row.bits(0), query) else { continue }
+            guard try body(Reply(row)) else { return }
         }
+    }
+
+    private static func isReadable(_ seq: UInt64, _ query: MessageQuery) -> Bool {
+        (query.readable.isEmpty || query.readable.contains { $0.contains(seq) }) && !query.hidden.contains(seq)
     }
 
     /// The tables may be ahead of the state that the query was made from. A root's replies and its revision must both stop
@@ -62,16 +91,29 @@ struct ReplyRows: StoredExtension {
     func summary(of root: UInt64, _ query: MessageQuery) throws -> ThreadSummary? {
         var found: ThreadSummary?
         try visit(root, query) { reply in
-            var summary: ThreadSummary =
-                found.take() ?? ThreadSummary(count: 0, lastSeq: reply.seq, lastAt: reply.sentAt, users: [])
-            summary.count += 1
-            if summary.users.count < ThreadSummary.maxUsers, !summary.users.contains(reply.sender) {
-                summary.users.append(reply.sender)
-            }
-            found = summary
+            Self.count(reply, in: &found)
             return true
         }
         return found
+    }
+
+    /// - Parameter replies: all replies of a thread, newest first.
+    private static func summary(of replies: [StoredReply], _ query: MessageQuery) -> ThreadSummary? {
+        var found: ThreadSummary?
+        for stored in replies where stored.goneAt > query.time && stored.reply.seq <= end(of: query) {
+            if isReadable(stored.reply.seq, query) { count(stored.reply, in: &found) }
+        }
+        return found
+    }
+
+    /// Adds a reply that is older than those in the summary.
+    private static func count(_ reply: Reply, in found: inout ThreadSummary?) {
+        var summary = found.take() ?? ThreadSummary(count: 0, lastSeq: reply.seq, lastAt: reply.sentAt, users: [])
+        summary.count += 1
+        if summary.users.count < ThreadSummary.maxUsers, !summary.users.contains(reply.sender) {
+            summary.users.append(reply.sender)
+        }
+        found = summary
     }
 
     /// Counts the replies up to the end of what the query's reader can read, including those that are gone.
@@ -84,33 +126,52 @@ struct ReplyRows: StoredExtension {
         return Int(try db.firstInteger(sql, key, root, Self.end(of: query), Self.maxCounted) ?? 0)
     }
 
-    func add(to message: inout Message, _ query: MessageQuery) throws {
+    func add(to message: inout Message, _ query: MessageQuery, _ related: RelatedRows?) throws {
         guard message.details?.thread == nil else { return }
-        let summary: ThreadSummary? = try summary(of: message.seq, query)
-        if query.maxRevision > 0 { message.revisedAt = try lastChange(ofThread: message.seq, query) }
+        let known = related?.replies(to: message.seq)
+        if known?.isEmpty == true { return }
+        let summary: ThreadSummary? = try known.map { Self.summary(of: $0, query) } ?? summary(of: message.seq, query)
+        if query.maxRevision > 0 { message.revisedAt = try lastChange(ofThread: message.seq, query, known) }
         guard let summary else { return }
         var details: MessageDetails = message.details ?? MessageDetails()
         details.replies = summary
         message.details = details
     }
 
+    /// An SQL expression for `StoredReply.lastChange` of the row `r`.
+    private static func lastChangeOfReply(conversation: String) -> String {
+        """
+        iif(r.gone_at > 0, r.seq, coalesce((
+            SELECT seq FROM message_changes
+            WHERE conversation = \(conversation) AND target = r.seq AND kind = \(ChangeKind.delete.rawValue)), r.seq))
+        """
+    }
+
+    private static let selectLastChange: String = """
+        SELECT max(\(lastChangeOfReply(conversation: "?1")))
+        FROM (
+            SELECT seq, gone_at FROM thread_replies INDEXED BY thread_replies_by_root
+            WHERE conversation = ?1 AND root = ?2 AND seq > ?3 AND seq <= ?4 ORDER BY seq DESC LIMIT ?5) r
+        HAVING count(*) > 0
+        """
+
     /// The seq of the last event that has added a reply to the thread, or has deleted one for the query's reader.
-    private func lastChange(ofThread root: UInt64, _ query: MessageQuery) throws -> UInt64 {
-        let newest: String = """
-            SELECT max(iif(gone_at > 0, seq, coalesce((
-                SELECT seq FROM message_changes
-                WHERE conversation = ?1 AND target = r.seq AND kind = \(ChangeKind.delete.rawValue)), seq)))
-            FROM (
-                SELECT seq, gone_at FROM thread_replies INDEXED BY thread_replies_by_root
-                WHERE conversation = ?1 AND root = ?2 AND seq > ?3 AND seq <= ?4 ORDER BY seq DESC LIMIT ?5) r
-            HAVING count(*) > 0
-            """
+    /// - Parameter known: all replies of the thread, if they were read ahead.
+    private func lastChange(ofThread root: UInt64, _ query: MessageQuery, _ known: [StoredReply]?) throws -> UInt64 {
         // A reader is not told of changes to the replies that came while they were away.
         var shared: Int64 = 0
         for range in query.readable.isEmpty ? [SeqRange(after: 0, through: nil)] : query.readable {
             let end: UInt64 = min(range.through ?? .max, Self.end(of: query))
             guard end > root else { continue }
-            shared = max(shared, try db.firstInteger(newest, key, root, range.after, end, Self.maxCounted) ?? 0)
+            let newest: Int64? =
+                if let known {
+                    known.filter { $0.reply.seq > range.after && $0.reply.seq <= end }.map {
+                        Int64(clamping: $0.lastChange)
+                    }.max()
+                } else {
+                    try db.firstInteger(Self.selectLastChange, key, root, range.after, end, Self.maxCounted)
+                }
+            shared = max(shared, newest ?? 0)
         }
         guard shared > 0 else { return 0 }
         guard let user = query.wanted.reader, !query.hidden.isEmpty else { return UInt64(clamping: shared) }
@@ -120,13 +181,24 @@ struct ReplyRows: StoredExtension {
 
     // MARK: The main line
 
+    /// An SQL expression for `asides` in the conversation ?1, from the seq ?2 through ?3. It is NULL without replies.
+    private static let asidesInRange: String = """
+        (SELECT asides FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq DESC LIMIT 1)
+        - (SELECT asides - is_aside FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq LIMIT 1)
+        """
+    private static let selectAsides: String = "SELECT " + asidesInRange
+
+    /// A reply that is in the main line too does not count for its sender, or for those who have seen it in its thread.
+    static let uncountedForAll: String = """
+        iif(EXISTS (
+            SELECT 1 FROM thread_replies INDEXED BY thread_replies_in_main
+            WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 AND NOT is_aside), NULL, max(0, coalesce(\(asidesInRange), 0)))
+        """
+
     /// How many replies in the range are missing from the main line, deleted ones included.
     func asides(in range: ClosedRange<UInt64>) throws -> UInt64 {
-        let sql: String = """
-            SELECT (SELECT asides FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq DESC LIMIT 1)
-            - (SELECT asides - is_aside FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq LIMIT 1)
-            """
-        guard let row = try db.rows(sql, key, range.lowerBound, range.upperBound).next(), !row.isNull(0) else {
+        guard let row = try db.rows(Self.selectAsides, key, range.lowerBound, range.upperBound).next(), !row.isNull(0)
+        else {
             return 0
         }
         return UInt64(clamping: try row.integer(0))

@@ -100,7 +100,7 @@ extension TableStore {
         return try withRows(of: query.conversation, query.partition) { replies in
             let reader: MessageReader = try MessageReader(replies.db, query.partition, query.conversation, replies.key)
             if let root { return try reader.page(query, ofThread: root) }
-            guard try replies.lastSeq() > 0 else { return try reader.page(query) }
+            guard reader.hasReplies else { return try reader.page(query) }
             guard let selection = query.selection else { return try reader.mainLine(query, replies) }
             return try reader.page(query, of: selection) { try reader.mainLine($0, replies) }
         } ?? MessagePage()
@@ -119,7 +119,7 @@ extension TableStore {
         of conversation: ConversationID, _ partition: PartitionID, _ body: (ReplyRows) throws -> Value
     ) throws(StoreError) -> Value? {
         try readState(of: partition) { reader in
-            try ConversationKeys.select(ConversationKey(partition: partition, id: conversation), reader.db).map {
+            try reader.key(of: conversation).map {
                 try body(ReplyRows(db: reader.db, partition: partition, key: $0))
             }
         }

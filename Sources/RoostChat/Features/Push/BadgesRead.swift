@@ -1,6 +1,29 @@
 package import RoostCore
 internal import RoostModel
 
+/// A member's unread messages in one conversation, where none of them is both in the main line and in a thread.
+package struct QuickCount: Sendable, Equatable {
+    package var inMainLine: UInt64
+    package var onlyInThreads: UInt64
+
+    package init(inMainLine: UInt64, onlyInThreads: UInt64) {
+        self.inMainLine = inMainLine
+        self.onlyInThreads = onlyInThreads
+    }
+
+    /// Returns nil if the badge depends on how many of the messages are mentions.
+    func badge(at level: NotifyLevel) -> UInt64? {
+        level == .mentions && inMainLine > 0 ? nil : inMainLine + onlyInThreads
+    }
+}
+
+package protocol BadgeStore {
+    /// Counts in one transaction, with at most two statements for a reader. A count is nil if it needs more, as when a
+    /// message above the reader's mark is deleted or hidden.
+    /// - Parameter readers: they must have the same partition and time.
+    func quickCounts(for readers: [ConversationReader]) throws(StoreError) -> [QuickCount?]
+}
+
 /// The sum of `total_unread` over each of these users' conversations in the partition, except muted and archived ones.
 /// Where a user's level is `mentions`, `priority_unread` counts instead.
 package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
@@ -63,6 +86,17 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     private static func counts(
+        for readers: [ConversationReader], with preferences: [NotifyPreferences], in store: any ChatStore
+    ) throws -> [UInt64] {
+        var counts = zip(try store.quickCounts(for: readers), preferences).map { $0?.badge(at: $1.level) }
+        let rest = counts.indices.filter { counts[$0] == nil }
+        let found = try fullCounts(for: rest.map { readers[$0] }, with: rest.map { preferences[$0] }, in: store)
+        for (place, count) in zip(rest, found) { counts[place] = count }
+        return counts.map { $0 ?? 0 }
+    }
+
+    /// Counts in every case, with about twenty statements for a reader who differs from the others.
+    static func fullCounts(
         for readers: [ConversationReader], with preferences: [NotifyPreferences], in store: any ChatStore
     )
         throws -> [UInt64]

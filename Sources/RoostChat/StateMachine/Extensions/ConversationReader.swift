@@ -20,7 +20,7 @@ package struct ConversationReader: Sendable {
     private(set) var changesEnd: UInt64
     private(set) var maxRevision: UInt64 = 0
     /// Whether the conversation has a thread.
-    private(set) var hasReplies: Bool = false
+    package private(set) var hasReplies: Bool = false
     private(set) var isDirect: Bool = false
 
     /// Describes somebody who can read these ranges, and who has nothing unread.
