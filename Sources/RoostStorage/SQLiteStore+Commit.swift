@@ -100,10 +100,11 @@ extension SQLiteStore {
             for write in writes where write.renewsNames { try SearchKey.renewNames(of: write.partition, db) }
             let appended = log.lastSlot
             let rows = try writeState(writes, log, db)
-            var swept: Set<PartitionID> = []
-            for write in writes where write.base != nil && swept.insert(write.partition).inserted {
-                try sweep(write.partition, in: log, db)
+            var swept: [PartitionID] = []
+            for write in writes where write.base != nil && !swept.contains(write.partition) {
+                swept.append(write.partition)
             }
+            for partition in swept { try sweep(partition, sharedBy: swept.count, in: log, db) }
             rewritten = Int(log.lastSlot - appended) + log.dropped - droppedBefore
             if rows?.hasRemoved == true || !swept.isEmpty {
                 vacuumed = try db.giveBack(pages: StateRowWriter.pagesACommit)

@@ -40,13 +40,17 @@ extension SQLiteStore {
 
     package func wipe() throws(StoreError) -> Bool {
         guard let writeAheadLog else { return false }
-        if writeAheadLog.needsRestart {
-            let isMoved = try checkpointing { try writeAheadLog.prepareRestart($0) }
-            guard isMoved else { return true }
-            // SQLite restarts the log with the next commit, and an idle node has none.
-            try writeTransaction { _, _ in [] }
-        }
+        if writeAheadLog.needsRestart, try !beginWipe() { return true }
         return try checkpointing { try writeAheadLog.wipe($0) }
+    }
+
+    package func beginWipe() throws(StoreError) -> Bool {
+        guard let writeAheadLog else { return true }
+        let isMoved = try checkpointing { try writeAheadLog.prepareRestart($0) }
+        guard isMoved else { return false }
+        // SQLite restarts the log with the next commit, and an idle node has none.
+        try writeTransaction { _, _ in [] }
+        return true
     }
 
     private func checkpointing(_ body: (Database) throws -> Bool) throws(StoreError) -> Bool {

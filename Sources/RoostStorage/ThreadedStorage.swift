@@ -33,8 +33,8 @@ package final class ThreadedStorage: Storage {
         package var retryMilliseconds = 250
         /// After so long without a write, the store is tidied.
         package var quietMilliseconds = 5_000
-        /// So long after a write, the store is wiped, however busy it is.
-        package var wipeMilliseconds = 8_000
+        /// So long after a write a wipe begins, however busy the store is. It is finished after as long again.
+        package var wipeMilliseconds = 10_000
         package init() {}
     }
 
@@ -164,25 +164,18 @@ extension ThreadedStorage {
         Scheduling.preferShortTurns()
         func after(_ milliseconds: Int) -> UInt64 { Monotonic.now() + UInt64(milliseconds) * 1_000_000 }
         var tidyAt: UInt64? = after(options.quietMilliseconds)
-        // When the next wipe begins, and when the one that is under way takes its next step.
-        var (wipeAt, stepAt): (UInt64?, UInt64?) = (nil, nil)
-        while let batch = nextBatch(until: (stepAt ?? wipeAt).map { min($0, tidyAt ?? .max) } ?? tidyAt) {
+        var wipes = WipeSchedule(options: options)
+        while let batch = nextBatch(until: wipes.dueAt.map { min($0, tidyAt ?? .max) } ?? tidyAt) {
             if !batch.isEmpty {
                 write(batch)
                 // If this or tidying has failed for good, the next commit says so.
                 try? store.checkpoint()
                 tidyAt = after(options.quietMilliseconds)
-                wipeAt = wipeAt ?? after(options.wipeMilliseconds)
+                wipes.committed(now: Monotonic.now())
             } else if tidyAt ?? .max <= Monotonic.now() {
                 tidyAt = (try? store.tidy()) == true ? after(options.retryMilliseconds) : nil
             }
-            guard stepAt ?? wipeAt ?? .max <= Monotonic.now() else { continue }
-            if stepAt == nil { wipeAt = nil }
-            do throws(StoreError) {
-                stepAt = try store.wipe() ? after(options.retryMilliseconds) : nil
-            } catch {
-                (stepAt, wipeAt) = (nil, after(options.wipeMilliseconds))
-            }
+            wipes.step(in: store, now: Monotonic.now)
         }
         threadEnded()
     }

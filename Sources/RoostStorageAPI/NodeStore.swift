@@ -153,6 +153,9 @@ package protocol NodeStore: ChatStore, KnownMessages {
     /// Takes a step towards files that hold nothing of what was deleted or replaced before the first step. Returns
     /// whether there is more to do.
     func wipe() throws(StoreError) -> Bool
+    /// Takes only the first step of `wipe`, after which commits do its work by overwriting old data. Returns false if a
+    /// reader is in the way.
+    func beginWipe() throws(StoreError) -> Bool
 
     // Readers.
     func loadFacts() throws(StoreError) -> NodeFacts?

@@ -37,6 +37,20 @@ import Testing
         #expect(try replica.store.loadPartition(partition).lastIndex == 121)
     }
 
+    @Test func partitionsInOneCommitShareAStepOfTheSweep() throws {
+        var alone = try replica(messages: 60)
+        let stepsAlone = try alone.compact()
+        let shared = try replica(messages: 60)
+        let base = try alone.store.loadPartition(partition).base
+        var steps = 0
+        repeat {
+            try shared.store.commit([partition, 4, 5].map { PartitionWrite(partition: $0, base: base) })
+            steps += 1
+        } while try shared.store.needsSweep(partition)
+        #expect(steps > 2 * stepsAlone)
+        #expect(try shared.rows() == alone.rows())
+    }
+
     @Test func messagesCostTheSweepNothing() throws {
         var replica = try replica(messages: 1)
         try replica.compact()

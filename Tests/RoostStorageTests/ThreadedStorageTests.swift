@@ -100,6 +100,7 @@ private final class GatedStore: TableStore {
     func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError) {}
     func checkpoint() throws(StoreError) { events.append("checkpoint") }
     func wipe() throws(StoreError) -> Bool { false }
+    func beginWipe() throws(StoreError) -> Bool { true }
     func tidy() throws(StoreError) -> Bool { false }
     func tidyIndex() throws(StoreError) -> Bool { false }
 }

@@ -94,6 +94,70 @@ import Testing
         await withCheckedContinuation { done in storage.shutdown { done.resume() } }
     }
 
+    /// Plays one second after another. `act` returns whether it has committed.
+    private func play(seconds: Range<Int>, on schedule: inout WipeSchedule, act: (Int) throws -> Bool) rethrows {
+        for second in seconds {
+            let now = UInt64(second) * 1_000_000_000
+            if try act(second) { schedule.committed(now: now) }
+            for quarter in 0..<4 as Range<UInt64> { schedule.step(in: store) { now + quarter * 250_000_000 } }
+        }
+    }
+
+    /// The deletion falls before, on and after the beginning of a wipe. The commits end with it, or go on.
+    @Test(arguments: [1, 10, 11, 19, 21], [false, true])
+    func whatIsDeletedIsGoneAfterTwoPeriods(deletedAt: Int, isBusy: Bool) throws {
+        var schedule = WipeSchedule(options: ThreadedStorage.Options())
+        try play(seconds: 0..<deletedAt + 21, on: &schedule) { second in
+            if second == 0 { try write([10_000]) }
+            if second == deletedAt { try store.commit([deletion(of: [10_000])]) }
+            // The load shrinks, so that commits do not overwrite all of the old frames.
+            guard second <= deletedAt || isBusy else { return false }
+            for _ in 0..<(second <= deletedAt ? 3 : 1) { try write([20_000 + second]) }
+            return true
+        }
+        let kept = Set(20_000...20_000 + deletedAt + (isBusy ? 20 : 0))
+        #expect(try directory.numbers(after: "mark") == kept)
+        #expect(isBusy || schedule.dueAt == nil)
+    }
+
+    @Test func aReaderDelaysAScheduledWipeAndDoesNotCancelIt() throws {
+        var schedule = WipeSchedule(options: ThreadedStorage.Options())
+        try write([10_000])
+        var readOnly = GRDB.Configuration()
+        readOnly.readonly = true
+        try DatabaseQueue(path: directory.path("roost.db"), configuration: readOnly).read { db in
+            #expect(try Int.fetchOne(db, sql: "SELECT count(*) FROM reports") == 1)
+            try store.commit([deletion(of: [10_000])])
+            play(seconds: 0..<12, on: &schedule) { $0 == 0 }
+        }
+        #expect(try directory.numbers(after: "mark") == [10_000])
+        play(seconds: 12..<23, on: &schedule) { _ in false }
+        #expect(try directory.numbers(after: "mark").isEmpty && schedule.dueAt == nil)
+    }
+
+    @Test func underASteadyLoadCommitsDoTheWiping() throws {
+        func bytesWritten() throws -> Int {
+            let file = try #require(FileHandle(forReadingAtPath: "/proc/thread-self/io"))
+            let words = String(decoding: file.availableData, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+            let place = try #require(words.firstIndex(of: "wchar:"))
+            return try #require(Int(words[place + 1]))
+        }
+        var schedule = WipeSchedule(options: ThreadedStorage.Options())
+        var committed = 0
+        func commit(_ second: Int) throws -> Bool {
+            let before = try bytesWritten()
+            for number in 0..<3 { try write([10_000 + 3 * second + number]) }
+            committed += try bytesWritten() - before
+            return true
+        }
+        try play(seconds: 0..<31, on: &schedule, act: commit)
+        committed = 0
+        let before = try bytesWritten()
+        try play(seconds: 31..<91, on: &schedule, act: commit)
+        // Writing zeros over every frame would double the bytes.
+        #expect(try bytesWritten() - before < committed * 3 / 2)
+    }
+
     /// A pointer map, and the rest of a long row in a database of 320 GiB.
     @Test(arguments: [(1, 1 << 20), (818, 1 << 20), (5, 5 << 36)] as [(Int64, Int64)])
     func pagesThatOnlyLookLikeATreeAreLeftAlone(page: Int64, fileBytes: Int64) {

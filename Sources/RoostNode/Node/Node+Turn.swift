@@ -106,10 +106,7 @@ extension Node {
         if life.phase == .draining {
             for partition in replicas.all { partition.onCore { $0.flushState(urgent: true) } }
         }
-        // Each once a second.
-        for partition in replicas.due(at: ticks, period: 10) {
-            partition.onCore { $0.flushState(urgent: false) }
-        }
+        replicas.flushRows(tick: ticks, isAlone: links.nodes.allSatisfy { $0 == context.id })
         for partition in replicas.due(at: ticks, period: 600) { partition.onCore { $0.filter.dropIdle() } }
     }
 

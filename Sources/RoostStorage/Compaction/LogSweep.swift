@@ -10,7 +10,7 @@ internal import RoostCore
 /// overlap, because `EntryFates` decides.
 struct LogSweep {
     /// Bodies that one step reads.
-    private static let maxBytes = 2 << 20
+    static let maxBytes = 2 << 20
 
     private let db: Database
     private let partition: PartitionID
@@ -43,10 +43,10 @@ struct LogSweep {
     func isDue() throws -> Bool { try firstRange(through: end()) != nil }
 
     /// Changes nothing in a range whose tables turn out to be damaged.
-    func step(rows: Int, in log: LogWriter, planted: PlantedFaults) throws {
+    func step(rows: Int, bytes: Int, in log: LogWriter, planted: PlantedFaults) throws {
         let end = try end()
         var fates = EntryFates(db, partition)
-        var left = (rows: rows, bytes: Self.maxBytes)
+        var left = (rows: rows, bytes: bytes)
         while left.rows > 0, left.bytes > 0, let range = try firstRange(through: end) {
             var reached = min(range.upperBound, end)
             var (dead, remnants) = ([UInt64](), [RaftEntry]())

@@ -16,12 +16,15 @@ extension SQLiteStore {
     }
 
     /// One step. Damaged tables cannot say what is dead, so they stop it.
-    func sweep(_ partition: PartitionID, in log: LogWriter, _ db: Database) throws {
+    /// - Parameter shares: how many partitions this commit sweeps. Together they do the work of one step.
+    func sweep(_ partition: PartitionID, sharedBy shares: Int, in log: LogWriter, _ db: Database) throws {
+        let rows = (sweptRows + shares - 1) / shares
         do {
             if let installer = try SnapshotInstaller(db, partition) {
-                try installer.clear(rows: sweptRows, in: log)
+                try installer.clear(rows: rows, in: log)
             } else if distrusted.reason(partition) == nil {
-                try LogSweep(db, partition).step(rows: sweptRows, in: log, planted: planted.withLock { $0 })
+                try LogSweep(db, partition).step(
+                    rows: rows, bytes: LogSweep.maxBytes / shares, in: log, planted: planted.withLock { $0 })
             }
         } catch StoreError.damagedState(_, let text) {
             distrusted.distrust(partition, because: text)

@@ -13,6 +13,8 @@ final class Compactor: NodePart {
     private static let progressTimeout: UInt64 = 30_000_000_000
     /// Between two steps of the sweep, so that most commits of a busy node carry none.
     private static let pauseMilliseconds = 4
+    /// The most partitions that share one step of the sweep, and so the pages that its commit writes.
+    private static let sweptAtOnce: Int = 32
 
     let life: NodeLife
     private let links: Links
@@ -25,6 +27,10 @@ final class Compactor: NodePart {
     /// Partitions whose base is to be written, which takes one step of their sweep.
     private var unswept = UniqueQueue<PartitionID>()
     private var isSweeping = false
+    /// How many partitions have not finished the current step of the sweep.
+    private var unfinished: Int = 0
+    /// Whether the current step has failed for some partition.
+    private var hasFailed: Bool = false
     private var unsearched = UniqueQueue<PartitionID>()
     private var isSearching = false
 
@@ -46,7 +52,10 @@ final class Compactor: NodePart {
         guard period > 0, tick % period == 0 else { return }
         tellProgress()
         guard !writer.isFull else { return }
+        // The sweep begins after all reviews, so that the partitions share its first step.
+        let wasSweeping = exchange(&isSweeping, with: true)
         for partition in replicas.all { review(partition) }
+        if !wasSweeping { sweepNext() }
         if !isSearching { searchNext() }
     }
 
@@ -143,16 +152,16 @@ final class Compactor: NodePart {
         if !isSweeping { sweepNext() }
     }
 
-    /// One step at a time, and the partitions take turns.
+    /// One step at a time. The partitions share it, and take turns if there are too many.
     private func sweepNext() {
-        isSweeping = false
-        while let id = unswept.popFirst() {
+        while unfinished < Self.sweptAtOnce, let id = unswept.popFirst() {
             guard let base = replicas[id]?.onCore({ $0.isAbandoned ? nil : $0.raft.base }), base.index > 0 else {
                 continue
             }
-            isSweeping = true
-            return writer.write(PartitionWrite(partition: id, base: base), .now, completion: callback { $0.swept(id) })
+            unfinished += 1
+            writer.write(PartitionWrite(partition: id, base: base), .now, completion: callback { $0.swept(id) })
         }
+        isSweeping = unfinished > 0
     }
 
     private func swept(_ id: PartitionID) {
@@ -160,11 +169,20 @@ final class Compactor: NodePart {
             try store.needsSweep(id)
         } then: { me, isNeeded in
             if isNeeded { me.unswept.append(id) }
-            me.schedule(afterMilliseconds: Self.pauseMilliseconds) { $0.sweepNext() }
+            me.finishStep()
         } failed: { me, _ in
             me.unswept.append(id)
-            me.schedule(afterMilliseconds: 1_000) { $0.sweepNext() }
+            me.hasFailed = true
+            me.finishStep()
         }
+    }
+
+    /// Counts one partition as finished. After the last one, it schedules the next step.
+    private func finishStep() {
+        unfinished -= 1
+        guard unfinished == 0 else { return }
+        let pause = exchange(&hasFailed, with: false) ? 1_000 : Self.pauseMilliseconds
+        schedule(afterMilliseconds: pause) { $0.sweepNext() }
     }
 }
 

@@ -25,8 +25,9 @@ struct RowBacklog: Sendable {
 
     init(writtenThrough index: UInt64) { (writtenIndex, submittedIndex) = (index, index) }
 
-    /// Whether rows must go to the writer now. Routine rows wait up to a second, and then share pages.
+    /// Whether rows must go to the writer now. Routine rows wait for `RowPace`, and then share pages.
     var isDue: Bool { promptIndex > submittedIndex || rows.count >= Self.maxRows }
+    var count: Int { rows.count }
     /// Whether the tables lack routine rows at most.
     var lacksOnlyRoutine: Bool { writtenIndex >= promptIndex }
 

@@ -18,6 +18,7 @@ final class Replicas {
     private var marked: [Partition] = []
     /// Partitions whose state rows are not with the writer yet.
     private var unflushed: Set<PartitionID> = []
+    private var rowPace: RowPace = RowPace()
     private var catchUp: CatchUpBudget
     /// As of the last trim.
     private(set) var cachedBytes = 0
@@ -85,7 +86,8 @@ final class Replicas {
     // MARK: The end of the turn
 
     var hasMarked: Bool { !marked.isEmpty }
-    var hasRowsDue: Bool { !unflushed.isEmpty }
+    /// On a quiet node, rows that are due wait for the next tick.
+    var hasRowsDue: Bool { !unflushed.isEmpty && !rowPace.isQuiet }
 
     func mark(_ partition: Partition) {
         guard partition.onCore({ !exchange(&$0.isMarked, with: true) }) else { return }
@@ -105,7 +107,24 @@ final class Replicas {
     }
 
     func flushRows() {
-        guard hasRowsDue else { return }
+        if hasRowsDue { flushDueRows() }
+    }
+
+    /// Called every tick.
+    /// - Parameter isAlone: whether the cluster has no other node.
+    func flushRows(tick: UInt64, isAlone: Bool) {
+        let wasQuiet = rowPace.isQuiet
+        let flush = rowPace.tick(tick, isAlone: isAlone) {
+            all.reduce(0) { sum, partition in sum + partition.onCore { inPlace(&$0.rows) { $0.count } } }
+        }
+        if wasQuiet { flushDueRows() }
+        guard flush != .due else { return }
+        for partition in flush == .all ? all : due(at: tick, period: 10) {
+            partition.onCore { $0.flushState(urgent: false) }
+        }
+    }
+
+    private func flushDueRows() {
         for id in unflushed.sorted() { running[id]?.onCore { $0.flushState(urgent: false) } }
         unflushed.removeAll(keepingCapacity: true)
     }
