@@ -20,7 +20,7 @@ extension CheckedTable {
 
     /// Ascending by number.
     static let all =
-        ([facts, hardState, commits, bases, applied, conversationKeys, totals, installations] + Features.tables)
+        (ofNode + [applied, conversationKeys, totals, installations, listChanges] + Features.tables)
         .sorted { $0.number < $1.number }
 
     /// The names of the tables that hold a partition's derived state under a column `partition`.

@@ -58,7 +58,9 @@ enum Schema {
             try db.execute(
                 sql: "REPLACE INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0")
         }
-        migrator.registerMigration("1.5") { db in try db.execute(sql: owedTouches + teamRemovals + deviceLinks) }
+        migrator.registerMigration("1.5") { db in
+            for part in [owedTouches, teamRemovals, deviceLinks, listChanges] { try db.execute(sql: part) }
+        }
         return migrator
     }
 
@@ -265,6 +267,13 @@ enum Schema {
         CREATE TABLE team_removals (
             partition INTEGER NOT NULL, user BLOB NOT NULL, removal BLOB, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, user)) WITHOUT ROWID;
+        """
+
+    private static let listChanges: String = """
+        -- Differs between replicas: see JournalRow.
+        CREATE TABLE list_changes (
+            partition INTEGER NOT NULL, subject INTEGER NOT NULL, viewer INTEGER NOT NULL, idx INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, subject, viewer)) WITHOUT ROWID;
         """
 
     private static let deviceLinks: String = """

@@ -106,6 +106,7 @@ struct StateRowWriter {
         case .cursorsDropped(let devices): try dropCursors(of: devices, partition)
         case .quota(let user, let quota): try db.insert(.quotas, partition, user, quota.conversations, quota.members)
         case .row(let change): try write(change, partition)
+        case .journal(let rows): try write(journal: rows, partition)
         }
     }
 

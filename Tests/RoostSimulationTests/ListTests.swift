@@ -2,12 +2,12 @@ import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
-import RoostNode
 import RoostProtocol
 import RoostStorage
 import RoostTesting
 import Testing
 
+@testable import RoostNode
 @testable import RoostSimulation
 
 /// Ada, Bob and Cyd are in a group, and Ada and Bob also talk directly. Each holds a list.
@@ -17,8 +17,11 @@ private final class Chats {
     let group, direct: ConversationID
     var lists: [String: HeldList] = [:]
 
-    init(nodes: Int = 3, replication: Int? = nil, configure: (inout ClusterConfig) -> Void = { _ in }) throws {
-        world = try World(seed: 1, nodes: nodes, replication: replication, configure: configure)
+    init(
+        nodes: Int = 3, replication: Int? = nil, partitions: Int = 4,
+        configure: (inout ClusterConfig) -> Void = { _ in }
+    ) throws {
+        world = try World(seed: 1, nodes: nodes, replication: replication, partitions: partitions, configure: configure)
         try world.completeFootprints()
         (ada, bob, cyd) = (try world.user("ada"), try world.user("bob"), try world.user("cyd"))
         (group, direct) = (try world.conversation(.group, "ada", "bob", "cyd"), ConversationID(direct: ada, bob))
@@ -40,6 +43,34 @@ private final class Chats {
             Command.send(ByteBuffer(string: #""привет""#), to: id, from: user, using: &world.generator).sending)
         send.details = details
         try apply(.send(send))
+    }
+
+    func reply(to root: UInt64, by user: UserID) throws {
+        var details = MessageDetails()
+        details.thread = ThreadReply(root: root)
+        details.thread?.rootFollowers = []
+        try send(in: group, by: user, details)
+    }
+
+    /// Strangers make groups in the conversation's partition, and write in each.
+    func writeAsStrangers(chats count: Int, beside conversation: ConversationID) throws {
+        let partition = world.cluster.partition(of: conversation)
+        let strangers = try (0...count / 100).map { try world.user("stranger-\($0)") }
+        var commands: [Command] = []
+        while commands.count < 2 * count {
+            let id = ConversationID(.version4(using: &world.generator))
+            guard world.cluster.partition(of: id) == partition else { continue }
+            let stranger = strangers[commands.count / 200]
+            commands.append(.group(id, of: [stranger]))
+            commands.append(.send(ByteBuffer(string: "1"), to: id, from: stranger, using: &world.generator))
+        }
+        for command in commands { try apply(command) }
+    }
+
+    /// Makes all replicas forget their journals of both conversations. Without a restart, these must be small.
+    func forget(byRestart: Bool) throws {
+        guard !byRestart else { return try restartAll() }
+        for id in [group, direct] { try writeAsStrangers(chats: 20, beside: id) }
     }
 
     func change(_ kind: MessageChange.Kind, of seq: UInt64, by user: UserID) throws {
@@ -177,16 +208,82 @@ private final class Chats {
         try chats.expect([chats.direct], [chats.direct], [])
     }
 
-    @Test(arguments: [false, true]) func aForgottenStateGetsTheWholeList(byRestart: Bool) throws {
+    @Test(arguments: [false, true]) func whatTheJournalHasForgottenIsInTheTables(byRestart: Bool) throws {
         let chats = try Chats { if !byRestart { $0.durability.cacheBytes = 0 } }
-        try chats.send(in: chats.group, by: chats.bob)
-        if byRestart {
-            try chats.restartAll()
-        } else {
-            for _ in 0..<20 { _ = try chats.world.group(in: chats.world.cluster.partition(of: chats.group), "ada") }
-        }
+        let (group, direct) = (chats.group, chats.direct)
+        try chats.forget(byRestart: byRestart)
+        try chats.expect([], [], [])
+        try chats.send(in: direct, by: chats.bob)
+        try chats.forget(byRestart: byRestart)
+        try chats.expect([direct], [direct], [])
+        try chats.advance(DeviceID(validated: "phone"), of: chats.bob, to: 2)
+        try chats.forget(byRestart: byRestart)
+        try chats.expect([group], [group], [group])
+        try chats.apply(SetMemberSettingsCommand(group, of: chats.bob, mutedUntil: 1))
+        try chats.forget(byRestart: byRestart)
+        try chats.expect([], [group], [])
+        try chats.change(accountOf: chats.cyd, .profile(ProfileChange(name: "Сид")))
+        try chats.forget(byRestart: byRestart)
+        try chats.expect([group], [group], [group])
+        #expect(try chats.world.change(group, by: "ada", .remove, "cyd") == .done)
+        try chats.forget(byRestart: byRestart)
+        #expect(try chats.update("cyd") == .changes(changed: [], removed: [group]))
+    }
+
+    @Test func aThousandChatsOfStrangersChangeNoList() throws {
+        // A journal is as small as with 1,024 partitions and the default cache.
+        let chats = try Chats(nodes: 1) { $0.durability.cacheBytes = $0.durability.cacheBytes * $0.partitions / 1_024 }
+        try chats.send(in: chats.direct, by: chats.bob)
+        try chats.writeAsStrangers(chats: 1_000, beside: chats.group)
+        try chats.expect([chats.direct], [chats.direct])
+        try chats.restartAll()
+        try chats.expect([], [], [])
+    }
+
+    @Test func aStateFromBeforeTheStoredJournalGetsTheWholeList() throws {
+        let chats = try Chats(nodes: 1)
+        let cluster = chats.world.cluster
+        try chats.apply(SetMemberSettingsCommand(chats.group, of: chats.cyd, mutedUntil: 1))
+        chats.world.run(3_000)
+        cluster.kill(cluster.nodeIDs[0])
+        // A salvage leaves the table empty, as a snapshot, a restore and an upgrade do.
+        let disk = try #require(cluster.disk(of: cluster.nodeIDs[0]))
+        let partition = cluster.partition(of: chats.group)
+        let plan = try disk.planSalvage(of: partition, among: chats.world.partitions.count, mayGiveUp: false)
+        var write = PartitionWrite(partition: partition)
+        write.salvage = plan
+        try disk.commit([write])
+        try chats.restartAll()
         #expect(try chats.update("cyd") == .whole)
-        #expect(try chats.update("cyd") == .changes(changed: [], removed: []))
+        try chats.send(in: chats.group, by: chats.bob)
+        try chats.restartAll()
+        #expect(try chats.update("cyd") == .changes(changed: [chats.group], removed: []))
+    }
+
+    @Test func openingAGroupAsksFewLeaders() throws {
+        let chats = try Chats(partitions: 8)
+        let (world, ada) = (chats.world, chats.ada)
+        let names = (0..<24).map { "member-\($0)" }
+        let users = try names.map(world.user)
+        try chats.apply(ChangeMembersCommand(conversation: chats.group, actor: ada, users: users, action: .add))
+        let snapshot = try #require(try world.read(ConversationRead(chats.group, for: ada)).get())
+        func members(at node: NodeID) throws -> [UserID: Person] {
+            try world.ask(at: node) { await $0.members(of: snapshot, for: ada) }.value
+        }
+        /// A node numbers its calls to leaders.
+        func nextCall() throws -> UInt64 {
+            try #require(
+                world.cluster.onNode(world.node(1)) { $0.leaders.call(.read(AccountRead(ada).request)) { _ in } })
+        }
+        for (round, user) in users.prefix(3).enumerated() {
+            world.run(12_000)
+            for node in world.cluster.nodeIDs { #expect(try members(at: node).count == 27) }
+            let before = try nextCall()
+            _ = try members(at: world.node(1))
+            #expect(try nextCall() - before == 2, "only the group's leader is asked")
+            try chats.change(accountOf: user, .profile(ProfileChange(name: "名 \(round)")))
+            for node in world.cluster.nodeIDs { #expect(try members(at: node)[user]?.name == "名 \(round)") }
+        }
     }
 
     @Test func whatAPartitionMissedWhileItWasAwayComesLater() throws {
@@ -261,6 +358,38 @@ private final class Chats {
         before = chats.storageReads
         #expect(try chats.reading(of: "bob") == looked && looked?.unread == 3)
         #expect(chats.storageReads == before, "the first lookup is remembered")
+    }
+
+    @Test func aSecondListOfChatsWithThreadsReadsNoRows() throws {
+        let chats = try Chats()
+        let (group, bob) = (chats.group, chats.bob)
+        func expect(inThreads replies: UInt64, unread: UInt64, line: Int = #line) throws {
+            _ = try chats.update("bob")
+            let before = chats.storageReads
+            let reading = try #require(try chats.reading(of: "bob"))
+            #expect(chats.storageReads == before, "line \(line)")
+            #expect((reading.details?.threads.unread.messages, reading.unread) == (replies, unread), "line \(line)")
+            let list = try #require(chats.lists["bob"])
+            #expect(try chats.world.ask { await list.miscounted(at: $0).map(\.text) } == [], "line \(line)")
+        }
+        try chats.reply(to: 1, by: chats.ada)
+        try expect(inThreads: 0, unread: 2)
+        try chats.apply(FollowThreadCommand(conversation: group, root: 1, user: bob, isFollowing: true))
+        try chats.reply(to: 1, by: chats.cyd)
+        try expect(inThreads: 1, unread: 2)
+        try chats.advance(.reader, of: bob, to: 1)
+        try expect(inThreads: 1, unread: 1)
+        try chats.apply(MarkThreadsCommand([ThreadMark(user: bob, conversation: group, root: 1, seq: 4)]))
+        try expect(inThreads: 0, unread: 1)
+        try chats.apply(SetMemberSettingsCommand(group, of: bob, clearedTo: 99))
+        try expect(inThreads: 0, unread: 0)
+
+        try chats.send(in: group, by: chats.ada)
+        try expect(inThreads: 0, unread: 1)
+        let before = chats.storageReads
+        try chats.advance(.reader, of: chats.cyd, to: 5)
+        #expect(try chats.reading(of: "bob")?.unread == 1)
+        #expect(chats.storageReads == before, "another member's receipt needs no lookup")
     }
 
     @Test func summariesFollowWhatBecomesOfMessages() throws {

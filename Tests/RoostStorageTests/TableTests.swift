@@ -24,7 +24,7 @@ import Testing
             60: "voice_calls", 61: "messages_above_marks",
             70: "replaced_changes", 71: "thread_sightings", 72: "identity_links", 73: "incoming_hooks",
             74: "choice_times", 75: "frozen_totals", 76: "teams", 77: "group_erasures", 78: "scheduled_messages",
-            79: "owed_touches", 80: "team_removals", 81: "device_links",
+            79: "owed_touches", 80: "team_removals", 81: "device_links", 82: "list_changes",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }

@@ -28,9 +28,9 @@ extension Feature {
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: BadgeStore, DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, GroupStore,
-    OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore, RevisionStore,
-    TallyStore, ThreadStore
+package protocol FeatureStores: BadgeStore, DirectSideStore, DirectoryStore, ErasureStore, FootprintStore, GroupStore,
+    JournalStore, OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore,
+    RevisionStore, TallyStore, ThreadStore
 {}
 
 package enum Features {

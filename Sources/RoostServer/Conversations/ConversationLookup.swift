@@ -15,7 +15,7 @@ extension NodeService {
 
     func answer(_ found: ConversationSnapshot, for user: UserID) async throws -> Response {
         let conversation: ConversationSnapshot = await withoutBlockedMentions([found], for: user).value.first ?? found
-        let people = try await people(in: [conversation])
+        let people = try await members(of: conversation, for: user).whole()
         return .json { $0.conversation(conversation, people) }
     }
 

@@ -83,13 +83,30 @@ struct HeldList: Sendable {
         }
         // Without a leader, names may come from a replica that is behind. Such a list has no usable state.
         let withNames: Bool = withNames && whole.state != .unusable
+        let miscounted = await whole.miscounted(at: node)
         var later: HeldList = held.unpaged
         guard case .changes(let changed, let removed) = await later.update(at: node) else { return (held, nil) }
         let wrong: [ConversationID] = held.differences(from: whole).filter { id in
             !changed.contains(id) && !removed.contains(id)
                 && (withNames || held.rows[id]?.conversation != whole.rows[id]?.conversation)
         }
-        return (held, wrong.map { "\(String(describing: held.rows[$0])), not \(String(describing: whole.rows[$0]))" })
+        let missed = wrong.map { "\(String(describing: held.rows[$0])), not \(String(describing: whole.rows[$0]))" }
+        return (held, missed + miscounted.filter { !changed.contains($0.id) && !removed.contains($0.id) }.map(\.text))
+    }
+
+    /// Returns the rows that differ from what the tables say now. A leader uses no remembered counts for a user who has
+    /// blocked anybody, so this read names a block that changes nothing.
+    func miscounted(at node: some NodeService) async -> [(id: ConversationID, text: String)] {
+        var wrong: [(id: ConversationID, text: String)] = []
+        for (id, row) in rows.sorted(by: { $0.key < $1.key }) {
+            let read = BlockersConversationsRead(ConversationsRead([id], for: firstPage.user), blocked: [.everybody])
+            let partition = PartitionID(of: id.uuid, count: node.configuration.partitions)
+            guard var counted = try? await node.read(read, of: partition).get().first?.reading else { continue }
+            counted.details?.revision = 0
+            guard counted != row.conversation.reading else { continue }
+            wrong.append((id, "\(String(describing: row.conversation.reading)), but the tables say \(counted)"))
+        }
+        return wrong
     }
 
     /// The conversations in which the two lists differ, sorted.

@@ -10,7 +10,9 @@ import RoostNode
 final class ListWatch: FeatureWatch, @unchecked Sendable {
     static let rules: [PlantedRule] = [
         PlantedRule("receipts-not-journaled", .receiptsNotJournaled, .mixed, "a receipt changes the others' lists"),
-        PlantedRule("old-state-trusted", .oldStateTrusted, .mixed, "a state that is too old gets the whole list"),
+        PlantedRule("old-state-trusted", .oldStateTrusted, .mixed, "an old state is looked up in the tables"),
+        PlantedRule("journal-not-stored", .journalNotStored, .mixed, "the tables have what the journal forgets"),
+        PlantedRule("old-reading-kept", .oldReadingKept, .mixed, "a member's remembered counts end with their changes"),
     ]
     static func isPart(of seed: UInt64) -> Bool { seed % 3 == 0 }
     static func switchOn(in configuration: inout ClusterConfig) {}

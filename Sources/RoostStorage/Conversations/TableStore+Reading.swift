@@ -1,6 +1,6 @@
 import GRDB
 package import RoostChat
-internal import RoostCore
+package import RoostCore
 package import RoostModel
 
 extension TableStore {
@@ -34,6 +34,15 @@ extension TableStore {
             OR EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1 AND seq > ?2) OR \(StoredExtensions.presence) != 0
             """
         return try read(query) { try $0.db.firstInteger(sql, $0.key, query.after) == nil } ?? false
+    }
+
+    package func hasExpiringMessages(in conversation: ConversationID, partition: PartitionID) throws(StoreError) -> Bool
+    {
+        let sql = """
+            SELECT 1 FROM expiring
+            WHERE conversation = (SELECT key FROM conversation_keys WHERE partition = ? AND id = ?) LIMIT 1
+            """
+        return try readState(of: partition) { try $0.db.firstInteger(sql, partition, conversation) != nil }
     }
 
     private func read<Value>(_ query: MessageQuery, _ body: (MessageReader) throws -> Value) throws(StoreError)

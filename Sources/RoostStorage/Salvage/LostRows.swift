@@ -12,8 +12,8 @@ struct LostRows {
     /// Without a row of these, something is delivered or done again, or nothing happens at all.
     private static let harmless: Set<String> = Set(
         [
-            "calls", "choice_times", "cursors", "footprint_stages", "frozen_totals", "mentions", "removals",
-            "replaced_changes", "send_orders",
+            "calls", "choice_times", "cursors", "footprint_stages", "frozen_totals", "list_changes", "mentions",
+            "removals", "replaced_changes", "send_orders",
         ]
             + StateReader.deviceRows.map { $0.kind.table.name })
     /// What goes with a row of the tables that need no replacement.

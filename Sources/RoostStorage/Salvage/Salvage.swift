@@ -87,8 +87,16 @@ struct Salvage: SalvagePlan {
             let kept = try store.stripped(entry, ifRemovedFrom: partition, db)
             if kept != entry { try writer.rewrite(kept, of: partition, db) }
         }
+        try voidListChanges(of: [partition] + others + tables.changed, db)
         let losses = (tables.losses + events.losses).map { "partition \(partition): \($0)" }
         return (losses, others + tables.changed + (givesUp || lostCount == 0 ? [] : [partition]))
+    }
+
+    /// Damage and its repair change lists without a log entry, so clients with older states must get the whole list.
+    private func voidListChanges(of repaired: [PartitionID], _ db: Database) throws {
+        // A row that is beyond repair may have been any partition's.
+        if givesUp, lostRows.contains(where: { $0.table == .listChanges }) { try db.run("DELETE FROM list_changes") }
+        for partition in repaired { try db.run("DELETE FROM list_changes WHERE partition = ?", partition) }
     }
 
     /// The tables no longer follow from the log. So the base moves beyond every index that another replica can have seen,

@@ -43,7 +43,7 @@ struct SnapshotInstaller {
     func clear(rows: Int, in log: LogWriter) throws {
         guard try needsClearing() else { return }
         var left = rows
-        for table in CheckedTable.inSnapshots + [.names] where left > 0 {
+        for table in CheckedTable.inSnapshots + [.names, .listChanges] where left > 0 {
             let keys = table.columns.prefix(table.keyCount).joined(separator: ", ")
             try db.run(
                 """

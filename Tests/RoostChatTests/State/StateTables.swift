@@ -27,7 +27,7 @@ struct StateTables {
             case .conversation(let row): conversations[row.id] = row
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
             case .message(let row): newest[row.conversation] = row
-            case .changed, .stripped, .entryStripped, .idsForgotten, .unsigned, .quota: break
+            case .changed, .stripped, .entryStripped, .idsForgotten, .unsigned, .quota, .journal: break
             case .cursor(let row): cursors["\(row.conversation) \(row.user) \(row.device)"] = row
             case .sendOrder(let row): sendOrders["\(row.session) \(row.conversation)"] = row
             case .sendOrderExpired(let session, let conversation): sendOrders["\(session) \(conversation)"] = nil

@@ -28,7 +28,8 @@ extension ListMark: WireValue {
 }
 
 /// Remembers which log entry last changed what a list shows of each conversation. Every replica keeps one in memory,
-/// and forgets the oldest changes first: see decision 0046. No entry's outcome depends on it.
+/// and forgets the oldest changes first. Those are then found in the tables: see `JournalRow` and decision 0046. No
+/// entry's outcome depends on it.
 final class ChangeJournal {
     /// The indexes of the last changes.
     private struct Stamps {
@@ -53,7 +54,7 @@ final class ChangeJournal {
     /// No stamp in `old` is above this index.
     private var oldEnd: UInt64
     /// Every change above this index is remembered.
-    private var floor: UInt64
+    private(set) var floor: UInt64
     private var terms: [(firstIndex: UInt64, term: UInt64)] = []
     /// The entry that is being applied, or was applied last.
     private var index: UInt64
@@ -62,10 +63,41 @@ final class ChangeJournal {
     /// When a member of some conversation last got a new name, by the log's stamps. A new member counts too, because
     /// this partition was not told of their earlier changes.
     var renamedAt: Int64
+    private var isStored = false
+    /// The changes since the last `takeRows`, apart from events.
+    private var unstored: [JournalRow] = []
 
     init(after index: UInt64, at stamp: Int64 = 0, capacity: Int) {
         renamedAt = stamp
         (self.capacity, self.index, oldEnd, floor, latest) = (capacity, index, index, index, index)
+    }
+
+    // MARK: Storing
+
+    /// Call it before the first entry is applied.
+    func beginStoring(terms runs: [RaftTermRun]) {
+        isStored = true
+        unstored = [JournalRow(key: .start, index: index)]
+        for run in runs where run.firstIndex <= index && run.term != terms.last?.term {
+            terms.append((run.firstIndex, run.term))
+        }
+        terms = Array(terms.suffix(Self.maxTerms))
+    }
+
+    /// Leaves out the rows that a later change has overtaken. In a busy conversation, the next message does that.
+    func takeRows() -> [JournalRow] {
+        defer { unstored = [] }
+        return unstored.filter { row in
+            let key = row.key
+            let last = key.viewer == 0 ? stamps(key.subject, after: 0).shared : stamps(key.viewer, after: 0).any
+            return last <= row.index
+        }
+    }
+
+    private func store(_ key: JournalRow.Key) {
+        guard isStored else { return }
+        let row = JournalRow(key: key, index: index)
+        if unstored.last != row { unstored.append(row) }
     }
 
     // MARK: Recording
@@ -84,24 +116,33 @@ final class ChangeJournal {
     func note(_ changes: borrowing [StateChange], from first: Int, at stamp: Int64) {
         for place in first..<changes.count {
             switch changes[place] {
-            case .message(let row): note(row.conversation)
+            case .message(let row): update(Self.key(row.conversation)) { $0.shared = index }
             case .conversation(let row):
                 note(row.id)
                 renamedAt = stamp
             case .unsigned(let command): note(command.conversation)
             case .member(let conversation, let row): note(conversation, for: row.user)
             // These come with one of the above.
-            case .changed, .stripped, .idsForgotten: break
+            case .changed, .stripped, .idsForgotten, .journal: break
             case .row, .account, .cursor, .cursorsDropped, .quota, .entryStripped, .sendOrder, .sendOrderExpired: break
             }
         }
     }
 
     /// Records a change that all members can see.
-    func note(_ conversation: ConversationID) { update(Self.key(conversation)) { $0.shared = index } }
+    func note(_ conversation: ConversationID) {
+        update(Self.key(conversation)) { $0.shared = index }
+        store(JournalRow.Key(conversation))
+    }
 
     /// Records that all members can see other marks.
     func noteMarks(in conversation: ConversationID) {
+        noteMarks(withEventIn: conversation)
+        store(JournalRow.Key(conversation))
+    }
+
+    /// Records other marks in a conversation to which the same entry adds an event.
+    func noteMarks(withEventIn conversation: ConversationID) {
         update(Self.key(conversation)) {
             $0.shared = index
             $0.marks = index
@@ -121,19 +162,39 @@ final class ChangeJournal {
     func note(_ conversation: ConversationID, for user: UserID) {
         update(Self.key(conversation)) { _ in }
         update(Self.key(conversation, user)) { _ in }
+        store(JournalRow.Key(conversation, for: user))
     }
 
     private func update(_ key: UInt64, _ change: (inout Stamps) -> Void) {
-        var stamps = young[key] ?? old[key] ?? Stamps()
-        stamps.any = index
-        change(&stamps)
-        young[key] = stamps
+        func apply(to stamps: inout Stamps) {
+            stamps.any = index
+            change(&stamps)
+        }
+        apply(to: &young[key, default: old[key] ?? Stamps()])
         latest = index
         guard young.count >= capacity else { return }
         (old, young, floor, oldEnd) = (young, [:], max(floor, oldEnd), index)
     }
 
     // MARK: Asking
+
+    /// The place of the entry that was applied last.
+    var mark: ListMark { ListMark(index: index, term: terms.last?.term ?? 0) }
+
+    /// Whether the mark is known to be a place in this log, however old it is.
+    func contains(_ mark: ListMark) -> Bool {
+        guard mark.index <= index, let run = terms.last(where: { $0.firstIndex <= mark.index }) else { return false }
+        return ListMark(index: mark.index, term: run.term) == mark
+    }
+
+    /// The remembered changes that the user can see after the index.
+    func changes(in conversation: ConversationID, for user: UserID, after index: UInt64) -> ListChangeKinds {
+        guard hasAnyChange(in: conversation, after: index) else { return [] }
+        var kinds: ListChangeKinds = hasSharedChange(in: conversation, after: index) ? .shared : []
+        if hasOwnChange(of: user, in: conversation, after: index) { kinds.insert(.own) }
+        if hasProfileChange(in: conversation, after: index) { kinds.insert(.profile) }
+        return kinds
+    }
 
     /// Whether the mark is a place in this log, and every change after it is remembered.
     func covers(_ mark: ListMark) -> Bool {
@@ -190,7 +251,7 @@ final class ChangeJournal {
         young[key] ?? (index < oldEnd ? old[key] : nil) ?? Stamps()
     }
 
-    private static func key(_ conversation: ConversationID) -> UInt64 { StableHash.of(conversation.uuid) }
+    static func key(_ conversation: ConversationID) -> UInt64 { StableHash.of(conversation.uuid) }
 
     static func key(_ conversation: ConversationID, _ user: UserID) -> UInt64 {
         StableHash.mix(key(conversation) &+ StableHash.mix(StableHash.of(user.uuid)))

@@ -2,7 +2,7 @@ internal import NIOCore
 internal import RoostModel
 
 /// What a list shows of a conversation's newest events, so that most lists need no lookup in the tables. The leader
-/// keeps it with the cached conversation. It answers only what is the same for all members and at any time.
+/// keeps it with the cached conversation. It answers only what is the same at any time.
 struct ConversationSummary: Sendable, Equatable {
     /// A message that takes more bytes is not kept.
     private static let maxBytes: Int = 2_048
@@ -15,17 +15,24 @@ struct ConversationSummary: Sendable, Equatable {
     private(set) var last: Message?
     /// Who has sent the newest message of the main line, if that is known.
     private(set) var lastSender: UserID?
+    /// Nil until a lookup has shown that no message of the conversation will expire.
+    @OutOfLine fileprivate(set) var members: MemberReadings?
 
     /// Takes what a lookup has found, or knows nothing yet.
     init(lastSeq: UInt64, plainAfter: UInt64? = nil, last: Message? = nil) {
         (self.lastSeq, self.plainAfter, self.last) = (lastSeq, plainAfter ?? lastSeq, last.flatMap(Self.kept))
     }
 
-    var heapBytes: Int { 192 + (last.map { $0.content.storageCapacity + ($0.details == nil ? 0 : 256) } ?? 0) }
+    var heapBytes: Int { 192 + (last.map(Self.heapBytes(of:)) ?? 0) + (members?.heapBytes ?? 0) }
+
+    static func heapBytes(of message: Message) -> Int {
+        message.content.storageCapacity + (message.details == nil ? 0 : 256)
+    }
 
     mutating func add(_ event: Message) {
         if event.seq != lastSeq &+ 1 { self = ConversationSummary(lastSeq: event.seq &- 1) }
         lastSeq = event.seq
+        members = nil
         if let change = event.change {
             plainAfter = event.seq
             if change.target == last?.seq { last = nil }
@@ -42,6 +49,7 @@ struct ConversationSummary: Sendable, Equatable {
     mutating func merge(_ other: ConversationSummary) {
         (plainAfter, last) = (min(plainAfter, other.plainAfter), last ?? other.last)
         lastSender = lastSender ?? other.lastSender
+        members = members ?? other.members
     }
 
     /// How many messages are unread for a member who has read up to `seq`. Nil if only the tables can tell; otherwise
@@ -54,9 +62,14 @@ struct ConversationSummary: Sendable, Equatable {
     private static func kept(_ message: Message) -> Message? {
         // A reader is shown which of the reactions are their own, and extensions may add such things too.
         guard message.expiresAt == nil, message.state?.reactions.isEmpty ?? true,
-            message.details.map({ $0.extensions == $0.extensions.asSent }) ?? true,
-            message.payloadBytes + (message.details?.meta?.readableBytes ?? 0) <= maxBytes
+            message.details.map({ $0.extensions == $0.extensions.asSent }) ?? true
         else { return nil }
+        return compact(message)
+    }
+
+    /// Returns a copy that is fit to stay in memory, or nil if the message is too large.
+    static func compact(_ message: Message) -> Message? {
+        guard message.payloadBytes + (message.details?.meta?.readableBytes ?? 0) <= maxBytes else { return nil }
         guard message.content.storageCapacity > maxBytes else { return message }
         // A slice would keep a much larger buffer in memory.
         var copy: Message = message
@@ -93,6 +106,24 @@ package struct ConversationSummaries {
         var summary: ConversationSummary = found
         if let known = conversations[position].summary, known.lastSeq == found.lastSeq { summary.merge(known) }
         conversations.refresh(position) { $0.summary = summary }
+    }
+
+    /// Keeps what a lookup has found for one member, unless the conversation's summary makes that unnecessary.
+    func remember(_ reading: ReadingState, from lookup: ReadingLookup) {
+        guard let position = conversations.peek(lookup.conversation.id),
+            conversations.reading(
+                position, { $0.lastSeq == lookup.conversation.lastSeq && lookup.reading(in: $0) == nil })
+        else { return }
+        conversations.refresh(position) { conversation in
+            let lastSeq = conversation.lastSeq
+            // The values are taken out of their boxes, so that the arrays change without being copied.
+            var summary = conversation.summary.take() ?? ConversationSummary(lastSeq: lastSeq)
+            if summary.lastSeq != lastSeq { summary = ConversationSummary(lastSeq: lastSeq) }
+            var members = summary.members.take() ?? MemberReadings()
+            members.remember(reading, for: lookup.reader.user, version: lookup.version)
+            summary.members = members
+            conversation.summary = summary
+        }
     }
 
     func forget(_ id: ConversationID) {

@@ -21,33 +21,63 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     package func answer(in replica: ReplicaView) -> ReadStep<ListChanges> {
         let journal: ChangeJournal = replica.state.journal
         if journal.latest <= mark.index, journal.covers(mark) { return .answer(ListChanges(mark: replica.mark)) }
-        return replica.state.loadFewMemberships(of: page.list.user) ? changes(in: replica) : .load(page.needs, changes)
+        return withMemberships(in: replica, changes)
+    }
+
+    private func withMemberships(in replica: ReplicaView, _ next: @escaping ReadStep<ListChanges>.Next)
+        -> ReadStep<ListChanges>
+    {
+        replica.state.loadFewMemberships(of: page.list.user) ? next(replica) : .load(page.needs, next)
     }
 
     private func changes(in replica: ReplicaView) -> ReadStep<ListChanges> {
-        let (list, journal): (ConversationListRead, ChangeJournal) = (page.list, replica.state.journal)
-        let isCovered: Bool = journal.covers(mark) || replica.state.limits.planted.contains(.oldStateTrusted)
-        guard mark == .none || isCovered || replica.state.conversationCount(of: list.user) == 0 else {
-            return .answer(ListChanges(mark: nil))
+        let user = page.list.user
+        let journal = replica.state.journal
+        guard mark != .none, replica.state.conversationCount(of: user) > 0 else {
+            return changes(upTo: replica.mark, in: replica) { _ in .own }
         }
+        guard journal.covers(mark) || replica.state.limits.planted.contains(.oldStateTrusted) else {
+            return journal.contains(mark) ? storedChanges(in: replica) : .answer(ListChanges(mark: nil))
+        }
+        return changes(upTo: replica.mark, in: replica) { journal.changes(in: $0, for: user, after: mark.index) }
+    }
+
+    /// Looks up in the tables what the journal has forgotten. The journal is asked first, because it may forget more
+    /// meanwhile.
+    private func storedChanges(in replica: ReplicaView) -> ReadStep<ListChanges> {
+        let user = page.list.user
+        let journal = replica.state.journal
+        let ids = replica.state.views(of: user).map(\.id)
+        let remembered = ids.map { journal.changes(in: $0, for: user, after: mark.index) }
+        let freshness: Freshness = journal.floor <= replica.state.durableIndex ? .asTheyAre : .everything
+        let unknown = ReadStep.answer(ListChanges(mark: nil))
+        return .lookUp(for: user, freshness, otherwise: unknown) {
+            [partition = replica.partition, floor = journal.floor] store in
+            try store.listChanges(in: ids, for: user, partition: partition, after: mark.index, through: floor)
+        } then: { [now = replica.mark] (stored: [ListChangeKinds]?, replica: ReplicaView) in
+            guard let stored else { return unknown }
+            let kinds = Dictionary(zip(ids, zip(remembered, stored).map { $0.union($1) })) { first, _ in first }
+            return withMemberships(in: replica) { changes(upTo: now, in: $0) { kinds[$0] ?? [] } }
+        }
+    }
+
+    /// - Parameter kinds: tells how a conversation has changed between the read's mark and `now`.
+    private func changes(upTo now: ListMark, in replica: ReplicaView, kinds: (ConversationID) -> ListChangeKinds)
+        -> ReadStep<ListChanges>
+    {
+        let list = page.list
         var (places, removed): (Lowest<ConversationPlace>, [ConversationID]) = (Lowest(list.pageSize), [])
         var withNewProfiles: [ConversationID] = []
-        replica.state.forEachConversation(
-            of: list.user, where: { mark == .none || journal.hasAnyChange(in: $0, after: mark.index) }
-        ) { conversation in
-            let isOwn: Bool =
-                mark == .none || journal.hasOwnChange(of: list.user, in: conversation.id, after: mark.index)
+        replica.state.forEachConversation(of: list.user, where: { !kinds($0).isEmpty }) { conversation in
+            let changed = kinds(conversation.id)
             // What others do in a conversation that has left the list is not this user's business.
             guard conversation.isListed(for: list.user, isPinned: list.isPinned) else {
-                if isOwn, wantsRemoved { removed.append(conversation.id) }
+                if changed.contains(.own), wantsRemoved { removed.append(conversation.id) }
                 return
             }
-            if !isOwn, !journal.hasSharedChange(in: conversation.id, after: mark.index) {
-                guard journal.hasProfileChange(in: conversation.id, after: mark.index) else { return }
-                guard !isLean else {
-                    if list.after == nil, !conversation.isNamedGroup { withNewProfiles.append(conversation.id) }
-                    return
-                }
+            if changed == .profile, isLean {
+                if list.after == nil, !conversation.isNamedGroup { withNewProfiles.append(conversation.id) }
+                return
             }
             guard list.after.map({ $0 < conversation.place }) ?? true else { return }
             places.insert(conversation.place)
@@ -55,9 +85,9 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
         guard removed.count <= ReadLimits.members, withNewProfiles.count <= ReadLimits.conversations else {
             return .answer(ListChanges(mark: nil))
         }
-        let hasNewNames: Bool = replica.time - journal.renamedAt < ListChanges.newNameMicroseconds
+        let hasNewNames: Bool = replica.time - replica.state.journal.renamedAt < ListChanges.newNameMicroseconds
         return page.describe(places.take(), isLean: isLean, in: replica).then {
-            [now = replica.mark, removed, withNewProfiles] listed in
+            [removed, withNewProfiles] listed in
             let changes = ListChanges(mark: now, listed: listed, removed: removed, hasNewNames: hasNewNames)
             guard !withNewProfiles.isEmpty else { return .answer(changes) }
             return .load(.conversations(withNewProfiles, for: list.user)) { replica in
@@ -92,7 +122,7 @@ package struct ListChanges: Sendable, Equatable {
 }
 
 extension ReplicaView {
-    fileprivate var mark: ListMark { ListMark(index: state.appliedIndex, term: state.appliedTerm) }
+    fileprivate var mark: ListMark { state.journal.mark }
 }
 
 // Every list asks many partitions, so these codecs are written by hand.

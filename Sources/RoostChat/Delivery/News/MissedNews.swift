@@ -51,7 +51,7 @@ extension PartitionState {
             kinds.append(.outdated(.counts))
         }
         guard isListed, journal.hasNewMarks(in: conversation.id, after: index) else { return kinds }
-        let isLastSender = conversation.summary.map { $0.lastSender == user } ?? true
+        let isLastSender = conversation.summary?.lastSender.map { $0 == user } ?? true
         return kinds + [.receipts(needsFocus: session.isLean && conversation.isNamedGroup && !isLastSender)]
     }
 

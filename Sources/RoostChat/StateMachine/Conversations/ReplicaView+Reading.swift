@@ -14,6 +14,8 @@ package protocol ReadingStore {
     /// Whether it is certain that no message in the query's range mentions anybody, will expire, or is counted by the
     /// rules of an extension.
     func isPlain(_ query: MessageQuery) throws(StoreError) -> Bool
+    /// Whether any message of the conversation has a lifetime, and is not deleted yet.
+    func hasExpiringMessages(in conversation: ConversationID, partition: PartitionID) throws(StoreError) -> Bool
 }
 
 extension ReplicaView {
@@ -27,20 +29,30 @@ extension ReplicaView {
             guard let position = state.position(of: conversations[place].id) else { continue }
             state.conversations.reading(position) { cached in
                 let lookup = ReadingLookup(conversations[place], of: cached, for: user, in: self)
-                guard let reading = lookup.reading(in: cached) else { return lookups.append((place, lookup)) }
+                guard
+                    let reading = lookup.reading(in: cached) ?? (blocked.isEmpty ? lookup.remembered(in: cached) : nil)
+                else { return lookups.append((place, lookup)) }
                 described[place].reading = reading
             }
         }
         guard !lookups.isEmpty else { return .answer(described) }
         let (ids, index): ([ConversationID], UInt64) = (lookups.map { conversations[$0.place].id }, state.appliedIndex)
         return .lookUp(for: user, .messages(in: ids), otherwise: .answer(described)) { [lookups] store in
-            try lookups.map { (place: $0.place, found: try $0.lookup.reading(from: store, blocked: blocked)) }
-        } then: { [described] results, replica in
+            try lookups.map { _, lookup in
+                (
+                    found: try lookup.reading(from: store, blocked: blocked),
+                    isLasting: try blocked.isEmpty && lookup.isLasting(in: store)
+                )
+            }
+        } then: { [described, lookups] results, replica in
             var whole: [ConversationSnapshot] = described
-            for (place, found) in results {
+            for ((place, lookup), (found, isLasting)) in zip(lookups, results) {
                 whole[place].reading = found.reading
                 guard !replica.state.journal.hasAnyChange(in: whole[place].id, after: index) else { continue }
                 replica.state.summaries.complete(whole[place].id, with: found.summary)
+                // While the disk is full, a lookup does not wait for the rows of the member's own changes.
+                guard isLasting, lookup.lastOwnChange <= replica.state.durableIndex else { continue }
+                replica.state.summaries.remember(found.reading, from: lookup)
             }
             return .answer(whole)
         }
@@ -56,6 +68,12 @@ struct ReadingLookup: Sendable {
     private let unblocked: [SeqRange]?
     /// In a conversation with threads, the summary tells only this, and only if it is no reply.
     private var knownLast: Message?
+    /// The summary proves that no message will expire.
+    private let isKnownToLast: Bool
+    private let floor: UInt64
+    /// The entry that last changed the member's settings or their marks in threads, or a later one.
+    let lastOwnChange: UInt64
+    private let ignoresOwnChanges: Bool
 
     init(_ conversation: ConversationSnapshot, of state: ConversationState, for user: UserID, in replica: ReplicaView) {
         (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
@@ -67,6 +85,10 @@ struct ReadingLookup: Sendable {
         unblocked =
             conversation.type == .direct && (memberships.last?.after ?? 0 > 0 || end < .max)
             ? memberships.map { SeqRange(after: $0.after, through: min($0.through ?? conversation.lastSeq, end)) } : nil
+        isKnownToLast = state.summary?.lastSeq == conversation.lastSeq && state.summary?.members != nil
+        floor = state.retention.floor
+        lastOwnChange = replica.state.journal.lastChange(of: state.id, for: user, isMember: false)
+        ignoresOwnChanges = replica.state.limits.planted.contains(.oldReadingKept)
         guard reader.hasReplies, seesAllChanges, let summary = state.summary, summary.lastSeq == conversation.lastSeq,
             let last = summary.last, last.details?.thread == nil, !reader.hidden.contains(last.seq),
             reader.history.last?.contains(last.seq) == true
@@ -94,6 +116,31 @@ struct ReadingLookup: Sendable {
         }
         (reading.unread, reading.lastMessage) = (count, last)
         return reading
+    }
+
+    /// A hash of all that the member's row depends on, apart from the conversation's events and the time.
+    var version: UInt64 {
+        guard !ignoresOwnChanges else { return 0 }
+        var hash: UInt64 = 0
+        func add(_ value: UInt64) { hash = StableHash.mix(hash &+ value &+ 1) }
+        add(lastOwnChange)
+        add(reader.read)
+        add(floor)
+        for range in reader.history { add(range.after) }
+        return hash
+    }
+
+    /// Returns what an earlier lookup has found for this member, if nothing has changed for them since.
+    func remembered(in state: ConversationState) -> ReadingState? {
+        guard isKnownToLast, seesAllChanges else { return nil }
+        let blank = ReadingState(readSeq: unread.after, unread: 0, mentions: 0, lastMessage: nil, details: details)
+        return state.summary?.members?.completing(blank, for: reader.user, version: version)
+    }
+
+    /// Whether what is looked up now stays true until the next event or the next `version`.
+    func isLasting(in store: any ChatStore) throws -> Bool {
+        try seesAllChanges
+            && (isKnownToLast || !store.hasExpiringMessages(in: conversation.id, partition: reader.partition))
     }
 
     /// The summary has what the lookup has found out for all members, if its message is the conversation's newest.

@@ -32,9 +32,15 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         var events = reader.messages(
             in: SeqRange(after: 0, through: head), limit: Int(limit), maxBytes: ReadLimits.bytes)
         events.wanted = .events(for: user)
+        // A device without a cursor mostly starts after the first event. Reading that one is enough to find out.
+        let probes = after == 0 && state.viewing(conversation, as: user) { $0.createdAt < since } == true
         return .lookUp(for: user, .messages(in: [conversation])) { [query = events] store -> Page in
-            let page = try Page(query, in: ranges, after: 0, from: store)
-            guard since > 0, page.messages.first.map({ $0.sentAt < since }) ?? true else { return page }
+            var first = query
+            if probes { first.limit = min(1, query.limit) }
+            let page = try Page(first, in: ranges, after: 0, from: store)
+            guard since > 0, page.messages.first.map({ $0.sentAt < since }) ?? true else {
+                return try probes ? Page(query, in: ranges, after: 0, from: store) : page
+            }
             let start = try store.lastSeq(partition: query.partition, conversation: conversation, sentBefore: since)
             return try Page(query, in: ranges, after: start, from: store)
         } then: { page, replica in

@@ -233,7 +233,7 @@ extension PartitionState {
             .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))
         // A mark that passes only the sender's own message changes nobody's ticks.
         guard former < min(seq, conversations[position].lastSeq - 1) else { return }
-        journal.noteMarks(in: conversation)
+        journal.noteMarks(withEventIn: conversation)
         output.readBySending.append((conversation, sender))
     }
 }

@@ -29,6 +29,8 @@ package enum StateChange: Sendable, Equatable {
     indirect case unsigned(UnsignCommand)
     case sendOrder(SendOrderRow)
     case sendOrderExpired(session: SessionID, conversation: ConversationID)
+    /// A replica adds these rows when it writes the others. They differ between replicas.
+    case journal([JournalRow])
 }
 
 extension StateChange {
@@ -110,7 +112,7 @@ extension StateChange {
         // A push mark changes too seldom to be worth the search.
         case .row(let change):
             isRoutine || change.isMerged ? nil : .row(table: change.table.number, change.row.keyCells)
-        case .message, .changed, .cursorsDropped, .stripped, .entryStripped, .idsForgotten, .unsigned: nil
+        case .message, .changed, .cursorsDropped, .stripped, .entryStripped, .idsForgotten, .unsigned, .journal: nil
         }
     }
 }

@@ -5,6 +5,9 @@ package import RoostProtocol
 
 /// A page of a user's list of conversations, or of those in it that have changed.
 package struct ConversationList: Sendable {
+    /// Reading names from this many leaders costs no more than asking first whether that is necessary.
+    fileprivate static let fewPartitions = 3
+
     package var places: [ConversationPlace] = []
     /// These lack the conversations that the user has just left. They are in the same order, except that messages from a
     /// blocked user move nothing up.
@@ -69,6 +72,23 @@ extension NodeService {
             list.state = list.isWhole ? .unusable : given ?? .unusable
         }
         return Gathered(value: ShownList(list: list, people: people.value), failure: found.failure ?? people.failure)
+    }
+
+    /// Returns the members that a conversation shows to one of them. If they are spread over many partitions, they are
+    /// found as for a list, and only the conversation's leader is asked whether any of their names is new.
+    package func members(of conversation: ConversationSnapshot, for user: UserID) async -> Gathered<[UserID: Person]> {
+        let users = conversation.members.map(\.user)
+        guard byPartition(users).count > ConversationList.fewPartitions else { return await findPeople(users) }
+        var list = ConversationList(isWhole: true, state: .unusable)
+        list.askedAt = now()
+        let partition = PartitionID(of: conversation.id.uuid, count: configuration.partitions)
+        let page = ConversationPageRead(ConversationListRead(of: user, after: nil, limit: 1), describing: 0)
+        let probe = ListChangesRead(page, after: .none, wantsRemoved: false)
+        if case .success(let changes) = await read(probe, of: partition), let mark = changes.mark {
+            list.hasNewNames = changes.hasNewNames
+            list.leaderIndexes = [(partition, mark.index)]
+        }
+        return await people(Set(users), in: list).people
     }
 
     private typealias FoundPeople = (people: Gathered<[UserID: Person]>, isCurrent: Bool)

@@ -156,10 +156,11 @@ extension Partition {
     func flushState(urgent: Bool) {
         let index = state.appliedIndex
         guard !isRetired, !isAbandoned, let (taken, urgency) = rows.take(through: index, urgent: urgent) else { return }
-        let write = PartitionWrite(
+        var write = PartitionWrite(
             partition: id, changes: isPlanted(.marksNotStored) ? withoutMarks(taken) : taken,
             appliedIndex: isPlanted(.appliedAhead) ? index + 1 : index, lastStamp: state.lastStamp)
-        node.onCore {
+        if let journal = inPlace(&state, { $0.takeJournalRows() }) { write.changes.append(journal) }
+        node.onCore { [write] in
             $0.writer.write(write, urgency) { [handle = self.handle] in
                 handle.onCore { $0.stateWritten(through: index) }
             }

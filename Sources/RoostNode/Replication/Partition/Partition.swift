@@ -94,6 +94,9 @@ actor Partition: CoreActor {
             restored.lacksState
             ? PartitionState(partition: id, limits: stateLimits)
             : PartitionState(partition: id, limits: stateLimits, restoring: restored.state, source: tables)
+        let termRuns = restored.termRuns.map { RaftTermRun(firstIndex: $0.firstIndex, term: $0.term) }
+        let baseRun = RaftTermRun(firstIndex: restored.base.index, term: restored.base.term)
+        state.storeJournal(terms: restored.base.terms + [baseRun] + termRuns)
         hlc = HybridLogicalClock(last: restored.state.lastStamp)
         let shares = max(1, context.configuration.partitions)
         filter = MessageFilter(
@@ -124,8 +127,7 @@ actor Partition: CoreActor {
             id: id, me: me,
             restored: RaftRestored(
                 hardState: restored.hardState, base: restored.base, configurations: configurations,
-                lastIndex: restored.lastIndex,
-                termRuns: restored.termRuns.map { RaftTermRun(firstIndex: $0.firstIndex, term: $0.term) },
+                lastIndex: restored.lastIndex, termRuns: termRuns,
                 appliedIndex: state.appliedIndex, lacksState: restored.lacksState),
             options: options, now: context.clock.now(), seed: seed)
         handle.target = self
