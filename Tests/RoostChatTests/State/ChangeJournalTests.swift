@@ -24,6 +24,28 @@ import Testing
         }
     }
 
+    @Test func onlyTheLastChangeThatNoEventShowsGetsARow() {
+        let journal = ChangeJournal(after: 10, capacity: 8)
+        let member = UserID(foldedUsername: "ada")
+        journal.beginStoring(terms: [RaftTermRun(firstIndex: 3, term: 1), RaftTermRun(firstIndex: 11, term: 2)])
+        #expect(journal.takeRows() == [JournalRow(key: .start, index: 10)])
+        let marks = [(2, 1), (3, 1), (3, 2), (11, 2)].map { ListMark(index: $0, term: $1) }
+        #expect(marks.map(journal.contains) == [false, true, false, false])
+
+        journal.begin(11, term: 2)
+        for number: UInt64 in [1, 2] { journal.noteMarks(in: id(number)) }
+        journal.note(id(1), for: member)
+        journal.begin(12, term: 2)
+        journal.noteMarks(withEventIn: id(1))
+        journal.noteDescription(of: id(1), for: [member])
+        let rows = [
+            JournalRow(key: JournalRow.Key(id(2)), index: 11),
+            JournalRow(key: JournalRow.Key(id(1), for: member), index: 12),
+        ]
+        #expect(journal.takeRows() == rows)
+        #expect(journal.takeRows().isEmpty)
+    }
+
     @Test func aMarkOfAnotherHistoryIsNotCovered() {
         let journal = ChangeJournal(after: 10, capacity: 8)
         for index in 11...UInt64(20) { journal.begin(index, term: index < 15 ? 2 : 7) }

@@ -153,6 +153,7 @@ final class ChangeJournal {
     func noteDescription(of conversation: ConversationID, for users: [UserID]) {
         let key = users.count == 1 ? Self.key(conversation, users[0]) : Self.key(conversation)
         update(key) { $0.described = index }
+        if users.count == 1 { store(JournalRow.Key(conversation, for: users[0])) }
     }
 
     /// Records a change of a member's profile, which lean lists do not count as a change of the conversation.
