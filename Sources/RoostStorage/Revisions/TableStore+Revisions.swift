@@ -14,9 +14,11 @@ extension TableStore {
     }
 
     package func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID> {
+        // The mark for all threads counts only in threads that have a row of their own.
         let sql: String = """
             SELECT 1 WHERE EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1 AND user = ?2 AND seq > ?3)
-            OR EXISTS (SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2)
+            OR EXISTS (
+                SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND root != \(ThreadFollow.allThreads))
             OR EXISTS (SELECT 1 FROM thread_sightings WHERE conversation = ?1 AND user = ?2)
             OR EXISTS (SELECT 1 FROM messages_above_marks WHERE conversation = ?1 AND seq > ?3 AND sender = ?2)
             """

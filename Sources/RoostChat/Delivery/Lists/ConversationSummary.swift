@@ -32,10 +32,11 @@ struct ConversationSummary: Sendable, Equatable {
     mutating func add(_ event: Message) {
         if event.seq != lastSeq &+ 1 { self = ConversationSummary(lastSeq: event.seq &- 1) }
         lastSeq = event.seq
-        members = nil
         if let change = event.change {
             plainAfter = event.seq
             if change.target == last?.seq { last = nil }
+            // A change of members affects only the rows of the users whom it names, and those get a new version.
+            if case .members = change.kind { return }
         } else {
             if let details = event.details, !details.mentions.isEmpty || details.ttl != nil { plainAfter = event.seq }
             if event.details?.movesReadMark == false { plainAfter = event.seq }
@@ -43,6 +44,7 @@ struct ConversationSummary: Sendable, Equatable {
             last = Self.kept(event)
             if event.isInMainLine { lastSender = event.sender }
         }
+        members = nil
     }
 
     /// Adds what another summary of the same events knows.

@@ -2,7 +2,8 @@ internal import RoostCore
 internal import RoostModel
 
 /// What lookups have found for single members of a conversation whose rows differ between members, as they do with
-/// threads, mentions and reactions. It is part of the conversation's summary, and ends with the next event.
+/// threads, mentions and reactions. It is part of the conversation's summary, and ends with the next event that is
+/// no change of members.
 struct MemberReadings: Sendable, Equatable {
     /// Beyond these limits nothing more is remembered, and the other members' rows are looked up each time.
     static let maxMembers = 1_024

@@ -19,7 +19,7 @@ package protocol RevisionStore {
 struct UpdateLookup: Sendable {
     let request: UpdateRequest
     let reading: ReadingLookup
-    /// The reading, if the conversation's summary tells it.
+    /// The reading, if the conversation's summary tells it or remembers it from an earlier lookup.
     let known: ReadingState?
     let isMember: Bool
 
@@ -29,8 +29,14 @@ struct UpdateLookup: Sendable {
         let snapshot: ConversationSnapshot = state.snapshot([], for: request.user)
         (self.request, isMember) = (request, state.members.isCurrent(request.user))
         reading = ReadingLookup(snapshot, of: state, for: request.user, in: replica)
-        known = reading.reading(in: state)
+        known = reading.reading(in: state) ?? reading.remembered(in: state)
     }
+
+    /// The reading, if it is known and nothing else is asked for.
+    var answer: ReadingState? { request.messages.isEmpty && request.needsConversation && isMember ? known : nil }
+
+    /// Whether the reading is to be kept. After a change of a message it is not, because more changes tend to follow.
+    var isWorthRemembering: Bool { known == nil && request.needsConversation && isMember && reading.seesAllChanges }
 }
 
 /// Answers an `UpdatesRead`, and looks up only once what several users are shown alike.
@@ -59,13 +65,8 @@ struct UpdatesBuilder {
     static func withoutTables(_ lookups: [UpdateLookup]) -> Updates? {
         var updates = Updates()
         for lookup in lookups {
-            guard lookup.request.messages.isEmpty, lookup.request.needsConversation, lookup.isMember,
-                let reading = lookup.known
-            else { return nil }
-            // A summary has the same small message for everybody.
-            if let last = reading.lastMessage { updates.copies = [.shown(last)] }
-            var item = Updates.Item()
-            item.describe(lookup, reading, lastMessage: reading.lastMessage.map { _ in 0 })
+            guard let reading = lookup.answer else { return nil }
+            let item = updates.item(for: lookup, knowing: reading)
             updates.items.append(item)
         }
         return updates
@@ -81,7 +82,14 @@ struct UpdatesBuilder {
 
     private init(lookups: [UpdateLookup], store: any ChatStore) { (self.lookups, self.store) = (lookups, store) }
 
+    private var unansweredReaders: [ConversationReader] { lookups.filter { $0.answer == nil }.map(\.reader) }
+
     private mutating func item(for lookup: UpdateLookup) throws -> Updates.Item {
+        if let reading = lookup.answer {
+            let item = updates.item(for: lookup, knowing: reading)
+            bytes += 128 + (item.conversation?.textBytes ?? 0)
+            return item
+        }
         var item = Updates.Item()
         for seq in lookup.request.messages.prefix(UpdatesRead.maxMessages) {
             if let place = try copy(of: seq, for: lookup) { item.copies.append(place) }
@@ -135,7 +143,7 @@ struct UpdatesBuilder {
     }
 
     private mutating func hasChosen(_ user: UserID, for seq: UInt64) throws -> Bool {
-        let users: Set<UserID> = try choosers[seq] ?? store.choosers(for: seq, among: lookups.map(\.reader))
+        let users: Set<UserID> = try choosers[seq] ?? store.choosers(for: seq, among: unansweredReaders)
         choosers[seq] = users
         return users.contains(user)
     }
@@ -168,9 +176,23 @@ struct UpdatesBuilder {
     }
 
     private mutating func hasOwnCounts(_ user: UserID) throws -> Bool {
-        let users: Set<UserID> = try usersWithOwnCounts ?? store.usersWithOwnCounts(among: lookups.map(\.reader))
+        let users: Set<UserID> = try usersWithOwnCounts ?? store.usersWithOwnCounts(among: unansweredReaders)
         usersWithOwnCounts = users
         return users.contains(user)
+    }
+}
+
+extension Updates {
+    /// Returns the item for a reading from the summary, which holds only a few small messages for all members.
+    fileprivate mutating func item(for lookup: UpdateLookup, knowing reading: ReadingState) -> Item {
+        var place: Int?
+        if let last = reading.lastMessage {
+            place = copies.lastIndex(of: .shown(last)) ?? copies.count
+            if place == copies.count { copies.append(.shown(last)) }
+        }
+        var item = Item()
+        item.describe(lookup, reading, lastMessage: place.map(UInt32.init))
+        return item
     }
 }
 

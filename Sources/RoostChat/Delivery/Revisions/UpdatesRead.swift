@@ -92,10 +92,30 @@ package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let state: ConversationState = replica.state.conversations[position]
         let lookups: [UpdateLookup] = requests.prefix(Self.maxRequests).map { UpdateLookup($0, of: state, in: replica) }
         if let known = UpdatesBuilder.withoutTables(lookups) { return .answer(known) }
-        return .lookUp(for: requests.first?.user, .messages(in: [conversation])) {
-            try UpdatesBuilder.build(lookups, from: $0)
-        } then: { updates, replica in
-            replica.isGone ? .refuse(.unavailable) : .answer(updates)
+        let index = replica.state.appliedIndex
+        let counted = lookups.first { $0.isWorthRemembering }
+        return .lookUp(for: requests.first?.user, .messages(in: [conversation])) { store in
+            (
+                updates: try UpdatesBuilder.build(lookups, from: store),
+                isLasting: try counted?.reading.isLasting(in: store) ?? false
+            )
+        } then: { found, replica in
+            guard !replica.isGone else { return .refuse(.unavailable) }
+            if found.isLasting, !replica.state.journal.hasAnyChange(in: conversation, after: index) {
+                Self.remember(found.updates, of: lookups, in: replica.state)
+            }
+            return .answer(found.updates)
+        }
+    }
+
+    /// Keeps the counts that were looked up, so that the next change of members needs no lookup.
+    private static func remember(_ updates: Updates, of lookups: [UpdateLookup], in state: PartitionState) {
+        for (lookup, item) in zip(lookups, updates.items) where lookup.isWorthRemembering {
+            // While the disk is full, a lookup does not wait for the rows of the member's own changes.
+            guard lookup.reading.lastOwnChange <= state.durableIndex,
+                let reading = updates.conversation(of: item)?.reading
+            else { continue }
+            state.summaries.remember(reading, from: lookup.reading)
         }
     }
 }
