@@ -7,10 +7,10 @@ import sys
 import time
 import uuid
 from collections import Counter
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 import aiohttp
 from aiohttp import web
@@ -22,9 +22,17 @@ from local_cluster import LocalCluster, local_nodes, write_cluster_json
 
 PORT = 24_800
 PUSH_PORT = PORT + 99
+Result = TypeVar("Result")
 
 
-def write_config(directory: Path, nodes: int) -> None:
+async def for_each(names: Sequence[str], work: Callable[[str], Awaitable[Result]]) -> list[Result]:
+    results: list[Result] = []
+    for start in range(0, len(names), 20):
+        results += await asyncio.gather(*map(work, names[start : start + 20]))
+    return results
+
+
+def write_config(directory: Path, nodes: int, **durability: int) -> None:
     hook = {"url": f"http://127.0.0.1:{PUSH_PORT}/", "secret": "whsec_" + "A" * 32, "events": ["push.*"]}
     rates = ("messages", "bytes", "deliveries", "calls", "cold_rows")
     write_cluster_json(
@@ -33,7 +41,7 @@ def write_config(directory: Path, nodes: int) -> None:
         cluster="company",
         limits={"max_members": 4_096} | {f"{rate}_per_second_user": 0 for rate in rates},
         timing={"heartbeat_seconds": 3_600},
-        durability={"scrub_days": 0},
+        durability={"scrub_days": 0} | durability,
         hooks=[hook | {"allow_private": True}],
     )
 
@@ -80,29 +88,43 @@ class Session:
 class Office:
     def __init__(self, client: aiohttp.ClientSession, pids: list[int]) -> None:
         self._client, self._pids = client, pids
+        self._tokens: dict[str, str] = {}
         self.key = ""
         self.pushes: asyncio.Queue[Record] = asyncio.Queue()
         self.response_bytes = 0
         """How long the last response was on the wire."""
 
     async def call(self, method: str, path: str, user: str = "", body: Record | None = None) -> Any:
-        url = f"http://127.0.0.1:{PORT if user else PORT + 2}{path}"
-        async with self._client.request(method, url, json=body, headers=self._headers(user)) as response:
+        """Makes a request as the user, at the user's node. Without a user, it goes to the admin port."""
+        if not user:
+            return await self._request(method, PORT + 2, path, "", body)
+        return await self._request(method, self._port_of(user), path, await self._token_of(user), body)
+
+    async def _request(self, method: str, port: int, path: str, token: str, body: Record | None) -> Any:
+        url = f"http://127.0.0.1:{port}{path}"
+        headers = {"Authorization": f"Bearer {token}", "Accept-Encoding": "gzip"} if token else {}
+        async with self._client.request(method, url, json=body, headers=headers) as response:
             data = await response.read()
             if not response.ok:
                 raise RuntimeError(f"{path}: {data!r}")
             self.response_bytes = len(data)
             return json.loads(gzip.decompress(data) if "content-encoding" in response.headers else data)
 
-    def _headers(self, user: str) -> dict[str, str]:
-        return {"Authorization": f"Bearer {self.key}", "Roost-As": user, "Accept-Encoding": "gzip"} if user else {}
+    def _port_of(self, user: str) -> int:
+        return PORT + 3 * (sum(user.encode()) % len(self._pids))
+
+    async def _token_of(self, user: str) -> str:
+        """People use their own tokens, because a session that is opened with an API key writes a log entry."""
+        if user not in self._tokens:
+            granted = await self._request("POST", PORT, "/api/server/tokens", self.key, {"user": user})
+            self._tokens[user] = granted["access_token"]
+        return self._tokens[user]
 
     async def connect(self, user: str, device: str = "desk") -> Session:
         """It asks for what the web chat does. Nodes ignore the options that they do not know."""
-        port = PORT + 3 * (sum(user.encode()) % len(self._pids))
         query = f"device_id={device}&start=now&features=changes,signals,polls,state,lean,notices&backlog=1000"
-        url = f"http://127.0.0.1:{port}/api/ws/me?{query}"
-        session = Session(await self._client.ws_connect(url, protocols=["roost.v1"], headers=self._headers(user)))
+        url = f"http://127.0.0.1:{self._port_of(user)}/api/ws/me?{query}"
+        session = Session(await self._client.ws_connect(url, protocols=["roost.v1", await self._token_of(user)]))
         await session.until("caught_up")
         return session
 
@@ -117,9 +139,16 @@ class Office:
 
     async def worst_lag(self) -> float:
         """In milliseconds, at the first node. It includes the time for which other processes had the cores."""
-        async with self._client.get(f"http://127.0.0.1:{PORT + 2}/metrics") as response:
+        return 1e3 * max(await self._samples("roost_core_loop_lag_worst", 0))
+
+    async def total(self, metric: str) -> float:
+        """The sum of a metric over all nodes."""
+        return sum([sum(await self._samples(metric, node)) for node in range(len(self._pids))])
+
+    async def _samples(self, metric: str, node: int) -> list[float]:
+        async with self._client.get(f"http://127.0.0.1:{PORT + 3 * node + 2}/metrics") as response:
             lines = (await response.text()).splitlines()
-        return max(1e3 * float(each.split()[-1]) for each in lines if each.startswith("roost_core_loop_lag_worst"))
+        return [float(line.split()[-1]) for line in lines if line.startswith(metric)]
 
     def megabytes(self) -> float:
         return max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self._pids) * 4_096 / 1e6
@@ -135,10 +164,12 @@ class Office:
 
 
 @asynccontextmanager
-async def running(program: Path, directory: Path, nodes: int) -> AsyncIterator[Office]:
+async def running(program: Path, directory: Path, nodes: int, *, keeps_data: bool = False) -> AsyncIterator[Office]:
+    """Unless the data is kept, the nodes are killed at the end, which is quicker than a shutdown."""
     with LocalCluster(directory, program, log="terminal") as cluster:
         cluster.start_nodes("--log-level", "error")
-        cluster.callback(cluster.stop_nodes)
+        if keeps_data:
+            cluster.callback(cluster.stop_nodes)
         pids = [cluster.pid(index) for index in range(nodes)]
         async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0), auto_decompress=False) as client:
             office = Office(client, pids)
