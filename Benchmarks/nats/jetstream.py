@@ -1,76 +1,80 @@
 #!/usr/bin/env python3
-"""The CPU time that three servers of NATS JetStream take for a message, at 1,000 a second among 32 pairs.
+"""Puts the same loads on three nodes of Roost and on three servers of NATS JetStream, and prints a table in Markdown.
 
-Each pair has a stream with three copies on disk, and a durable consumer that acknowledges every message. JetStream does
-not sync a message before it confirms it.
+It needs nats-server, aiohttp and nats-py.
 """
 
+import argparse
 import asyncio
-import json
-import os
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
-import time
-from contextlib import ExitStack
+from collections import defaultdict
+from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager
 from pathlib import Path
 
-import nats
-from nats.aio.msg import Msg
+from loads import LOADS, Driver, Load, Result, System
+from nats_system import running_nats
+from roost_system import running_roost
 
-PORTS = (24_800, 24_802, 24_804)
-PAIRS, RATE, MESSAGES = 32, 1000, 8000
-
-
-def start(port: int, directory: str) -> subprocess.Popen[bytes]:
-    routes = [f"nats://127.0.0.1:{other + 1}" for other in PORTS]
-    config = {
-        "server_name": f"server-{port}",
-        "listen": f"127.0.0.1:{port}",
-        "jetstream": {"store_dir": f"{directory}/{port}"},
-        "cluster": {"name": "baseline", "listen": f"127.0.0.1:{port + 1}", "routes": routes},
-    }
-    path = Path(directory, f"{port}.json")
-    path.write_text(json.dumps(config, indent=2))
-    return subprocess.Popen(["nats-server", "--config", path], stderr=subprocess.DEVNULL)
+Start = Callable[[str, Path], AbstractAsyncContextManager[System]]
+HEAD = """\
+| load | system | deliveries a second | median delay | 99 % within | servers' CPU for a delivery | clients' CPU |
+| --- | --- | --- | --- | --- | --- | --- |"""
 
 
-def cpu_seconds(pids: list[int]) -> float:
-    fields = [Path(f"/proc/{pid}/stat").read_text().split() for pid in pids]
-    return sum(int(each[13]) + int(each[14]) for each in fields) / os.sysconf("SC_CLK_TCK")
+async def measure(running: AbstractAsyncContextManager[System], seconds: float) -> dict[Load, Result]:
+    async with running as system:
+        driver = Driver(system)
+        return {load: await driver.measure(load, seconds) for load in LOADS}
 
 
-async def measure(pids: list[int]) -> None:
-    clients = [await nats.connect(f"127.0.0.1:{port}") for port in PORTS]
-    streams = [client.jetstream(timeout=30) for client in clients]
-    arrived: asyncio.Queue[Msg] = asyncio.Queue()
-    for pair in range(PAIRS):
-        await streams[0].add_stream(name=f"chat{pair}", num_replicas=3)
-        await streams[(pair + 1) % 3].subscribe(f"chat{pair}", durable="phone", cb=arrived.put)
-    before, began = cpu_seconds(pids), time.monotonic()
-    async with asyncio.timeout(60), asyncio.TaskGroup() as sends:
-        for number in range(MESSAGES):
-            await asyncio.sleep(began + number / RATE - time.monotonic())
-            pair = number % PAIRS
-            sends.create_task(streams[pair % 3].publish(f"chat{pair}", bytes(256)))
-        for _ in range(MESSAGES):
-            await arrived.get()
-    rate, cost = MESSAGES / (time.monotonic() - began), (cpu_seconds(pids) - before) / MESSAGES
-    print(f"{rate:.0f} delivered a second, {cost * 1e6:.0f} µs of CPU time for each")
-    for client in clients:
-        await client.close()
+def row(load: str, system: str, rounds: list[Result]) -> str:
+    median = Result(*map(statistics.median, zip(*rounds, strict=True)))
+    return (
+        f"| {load} | {system} | {median.deliveries_a_second:,.0f} | {median.median_delay_ms:.1f} ms "
+        f"| {median.p99_delay_ms:.1f} ms | {median.server_cpu_us:.0f} µs | {median.client_cpu_us:.0f} µs |"
+    )
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("roost", help="the program")
+    parser.add_argument("--nats-server", default="nats-server", help="the program (default: from the PATH)")
+    parser.add_argument("--seconds", type=int, default=5, help="of each load")
+    parser.add_argument("--rounds", type=int, default=3, help="how often the systems take turns")
+    options = parser.parse_args()
+    if min(options.seconds, options.rounds) < 1:
+        parser.error("--seconds and --rounds must be at least 1")
+    if not shutil.which(options.roost):
+        parser.error(f"there is no program {options.roost}")
+    if not shutil.which(options.nats_server):
+        parser.error(f"there is no program {options.nats_server}: install Debian's package nats-server")
+    return options
 
 
 def main() -> None:
-    if not shutil.which("nats-server"):
-        sys.exit("jetstream.py: nats-server is not installed: install Debian's package of that name")
-    with tempfile.TemporaryDirectory(prefix="roost-nats-") as directory, ExitStack() as running:
-        servers = [running.enter_context(start(port, directory)) for port in PORTS]
-        for server in servers:
-            running.callback(server.terminate)
-        time.sleep(8)  # The servers elect a leader.
-        asyncio.run(measure([server.pid for server in servers]))
+    options = parse_options()
+    systems: dict[str, tuple[Start, str]] = {
+        "Roost": (running_roost, options.roost),
+        "NATS": (running_nats, options.nats_server),
+    }
+    results: dict[tuple[Load, str], list[Result]] = defaultdict(list)
+    for number in range(1, options.rounds + 1):
+        for name, (running, program) in systems.items():
+            print(f"{name}: round {number} of {options.rounds}", file=sys.stderr, flush=True)
+            with tempfile.TemporaryDirectory(prefix="roost-nats-") as directory:
+                for load, result in asyncio.run(measure(running(program, Path(directory)), options.seconds)).items():
+                    results[load, name].append(result)
+    for _, program in systems.values():
+        print(subprocess.check_output([program, "--version"], text=True).strip())
+    print(f"\n{HEAD}")
+    for load in LOADS:
+        for name in systems:
+            print(row(load.name, name, results[load, name]))
 
 
 if __name__ == "__main__":
