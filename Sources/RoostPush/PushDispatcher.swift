@@ -93,7 +93,7 @@ struct PushDispatcher: FeaturePart {
         }
     }
 
-    private func lookUp(_ pushes: [Push]) async -> PushPayloads {
+    func lookUp(_ pushes: [Push]) async -> PushPayloads {
         let users = Set(pushes.map(\.target.user)).sorted()
         let preferences = Dictionary(
             pushes.map { ($0.target.user, NotifyPreferences(level: $0.subscription.level, blocked: $0.blocked)) }

@@ -33,6 +33,26 @@ import Testing
             to: PushSubscription(.webpush, token: token, keys: try keys().stored), mark: PushMark(target))
     }
 
+    @Test(arguments: [false, true]) func onlyAnUrgentPushGoesWithoutABadgeThatIsSlowToCount(isUrgent: Bool) async throws
+    {
+        var push = try push(to: "https://push.example/a")
+        if isUrgent {
+            push.urgent = UrgentNotice(
+                message: try #require(push.notice.message), recipient: user(1), name: "call",
+                fields: JSONText { $0.value("ring") }, seconds: 30, isWithdrawn: false)
+        }
+        try await TestServer.run { server in
+            let countedAt = server.node.now() + 6_000_000_000
+            server.node.state.withLockedValue {
+                $0.onReadAll = { _, request in
+                    request.read is BadgesRead && CallDeadline.current ?? 0 < countedAt ? .failure(.unavailable) : nil
+                }
+            }
+            let payloads = try await PushDispatcher(services: server.services).lookUp([push])
+            #expect((payloads.badges[user(1)] == nil) == isUrgent)
+        }
+    }
+
     @Test func encryptsTheExampleOfRFC8291() throws {
         let body = try keys().encrypt(
             ByteBuffer(string: "When I grow up, I want to be a watermelon"),

@@ -10,6 +10,8 @@ import Testing
 /// Pages, memberships and badges take few statements, and give the same results as the ways that take many.
 @Suite struct StatementCostTests {
     private static let members: [UserID] = (1...5).map { user($0) }
+    /// The seq of the message with which `newGroup` ends. The event before it has added members.
+    private static let firstMessage: UInt64 = 2
 
     /// Counts the statements that `body` runs, including those that begin and end transactions.
     private func statements(in store: SQLiteStore, _ body: () throws -> Void) throws -> Int {
@@ -97,13 +99,13 @@ import Testing
             let reaction = ReactionChange(users: [UserReactions(user: user(2), emoji: ["👍"])])
             try group.change(.reactions(reaction), seq, by: user(2))
             try group.reply(to: seq, by: user(3))
-            try group.reply(to: 1, by: user(3))
+            try group.reply(to: Self.firstMessage, by: user(3))
         }
         let history = HistoryRead(of: group.id, for: user(2), before: nil, after: nil, limit: 50)
         let store = group.replica.store
         #expect(try group.read(history).count == 50)
         #expect(try statements(in: store) { _ = try group.read(history) } == 5)
-        for root in [nil, 1] as [UInt64?] {
+        for root in [nil, Self.firstMessage] as [UInt64?] {
             var page: [Message] = []
             #expect(try statements(in: store) { page = try group.read(ThreadHistoryRead(history, root: root)) } == 5)
             #expect(page.count == 50)
@@ -137,6 +139,9 @@ import Testing
         var generator = SeededGenerator(seed: seed)
         for _ in 0..<300 { try act(in: &group, using: &generator) }
         try group.replica.flush()
+        for table in ["thread_replies", "reactions", "votes", "expiring"] {
+            #expect(try group.replica.count(table) > 0, "\(table)")
+        }
         for time: Int64 in [1, 1_150_000] {
             group.time = time
             for member in Self.members.suffix(3) { try expectPagesMatchSingleMessages(for: member, in: group) }
@@ -146,11 +151,12 @@ import Testing
     @Test func aPageCountsMoreRepliesThanItReadsAhead() throws {
         var group = try newGroup()
         group.send(by: group.ada)
-        try group.reply(to: 2, by: user(2))
+        try group.reply(to: Self.firstMessage + 1, by: user(2))
         var details = MessageDetails()
-        details.thread = try group.read(ThreadRootRead(conversation: group.id, seq: 1, user: user(2)))
+        details.thread = try group.read(ThreadRootRead(conversation: group.id, seq: Self.firstMessage, user: user(2)))
         for _ in 0...RelatedRows.maxReplies { group.send(by: user(2), details) }
-        let page = try group.read(HistoryRead(of: group.id, for: group.ada, before: 3, after: nil, limit: 50))
+        let page = try group.read(
+            HistoryRead(of: group.id, for: group.ada, before: Self.firstMessage + 2, after: nil, limit: 50))
         #expect(page.map { Int($0.details?.replies?.count ?? 0) } == [1, RelatedRows.maxReplies + 1])
     }
 
@@ -218,7 +224,7 @@ import Testing
     @Test func aBadgeAfterAStartTakesThreeStatementsInAChatWithThreads() throws {
         var group = try newGroup()
         for member in Self.members.dropFirst() {
-            try group.reply(to: 1, by: member, mentioning: [group.ada])
+            try group.reply(to: Self.firstMessage, by: member, mentioning: [group.ada])
             group.send(by: member)
         }
         try group.replica.flush()
@@ -250,11 +256,12 @@ import Testing
         var details = MessageDetails(mentions: [], ttl: 3_600)
         details.poll = Poll(options: ["a", "b"], isMultiple: false)
         group.send(by: bob, details)
-        try group.change(PollChange(users: [UserVotes(user: bob, options: [1])]).kind, 2, by: bob)
-        try group.change(.reactions(ReactionChange(users: [UserReactions(user: bob, emoji: ["👍"])])), 1, by: bob)
-        try group.reply(to: 1, by: group.ada)
+        try group.change(PollChange(users: [UserVotes(user: bob, options: [1])]).kind, Self.firstMessage + 1, by: bob)
+        let reaction = ReactionChange(users: [UserReactions(user: bob, emoji: ["👍"])])
+        try group.change(.reactions(reaction), Self.firstMessage, by: bob)
+        try group.reply(to: Self.firstMessage, by: group.ada)
         group.apply(
-            MarkThreadsCommand([ThreadMark(user: bob, conversation: group.id, root: ThreadFollow.allThreads, seq: 5)]))
+            MarkThreadsCommand([ThreadMark(user: bob, conversation: group.id, root: ThreadFollow.allThreads, seq: 6)]))
         group.apply(ChangeConversationCommand(group.id, by: group.ada, rules: RulesChange(history: .all)))
         group.send(by: group.ada)
         try group.replica.flush()
