@@ -17,7 +17,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "latency"))
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
 
-from harness import PORT, call
+from harness import PORT, Session, call
 from loads import GREETING, Chatters, Device
 from local_cluster import LocalCluster, StartError, local_nodes, write_cluster_json
 from meters import Failure, check_ports, need
@@ -35,7 +35,7 @@ class Chat:
     """Two connected users, who take turns in a direct conversation."""
 
     def __init__(self) -> None:
-        self.users = [Device(0), Device(0)]
+        self.users: list[Session] = [Device(0), Device(0)]
         self.direct = Chatters.create(self.users[0], "direct", self.users[1:])
         self.sent = 0
 

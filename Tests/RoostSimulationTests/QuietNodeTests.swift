@@ -20,6 +20,9 @@ import Testing
     @Test func tenMessagesInTenSecondsShareTheirRowsAndTheirCompaction() throws {
         let world = try World(seed: 1, nodes: 1)
         let all = try conversations(in: world)
+        // A member's first message changes their row, which is not routine.
+        for conversation in all { try world.write(in: conversation, by: "ada") }
+        world.run(25_000)
         var commits: [[PartitionWrite]] = []
         world.cluster.onSynced = { _, writes in commits.append(writes) }
         for conversation in all {
@@ -27,11 +30,12 @@ import Testing
             world.run(1_000)
         }
         world.run(4_200)
-        #expect(all.allSatisfy { world.cluster.storedSeqs(of: $0) == [[1]] })
+        #expect(all.allSatisfy { world.cluster.storedSeqs(of: $0) == [[1, 2]] })
         world.run(10_000)
         let withRows = commits.count { $0.contains { $0.appliedIndex != nil } }
         let withBases = commits.count { $0.contains { $0.base != nil } }
-        #expect((1...3).contains(withRows) && (1...3).contains(withBases))
+        #expect(withRows >= 1 && withRows <= 3)
+        #expect(withBases >= 1 && withBases <= 3)
     }
 
     @Test func rowsThatWaitAreReadAtOnceAndSurviveACrash() throws {
