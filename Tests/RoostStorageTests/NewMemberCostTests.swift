@@ -46,6 +46,8 @@ import Testing
         try group.replica.flush()
         let count = Mutex(0)
         try group.replica.store.readSnapshot { $0.trace { _ in count.withLock { $0 += 1 } } }
+        // The transaction that has installed the trace does not count.
+        count.withLock { $0 = 0 }
         let shared = try conversations(for: members)
         let statements = count.withLock { $0 }
         for (member, found) in zip(members, shared) {
