@@ -270,7 +270,7 @@ private final class Chats {
         func members(at node: NodeID) throws -> [UserID: Person] {
             try world.ask(at: node) { await $0.members(of: snapshot, for: ada) }.value
         }
-        /// A node numbers its calls to leaders.
+        /// A node numbers its calls, including those that prove a leadership.
         func nextCall() throws -> UInt64 {
             try #require(
                 world.cluster.onNode(world.node(1)) { $0.leaders.call(.read(AccountRead(ada).request)) { _ in } })
@@ -278,9 +278,13 @@ private final class Chats {
         for (round, user) in users.prefix(3).enumerated() {
             world.run(12_000)
             for node in world.cluster.nodeIDs { #expect(try members(at: node).count == 27) }
-            let before = try nextCall()
-            _ = try members(at: world.node(1))
-            #expect(try nextCall() - before == 2, "only the group's leader is asked")
+            let start = try nextCall()
+            let found = try members(at: world.node(1))
+            let middle = try nextCall()
+            let read = try world.ask(at: world.node(1)) { await $0.findPeople(found.keys) }.value
+            let end = try nextCall()
+            #expect(found == read)
+            #expect(middle - start + 3 <= end - middle, "one leader is asked instead of all eight")
             try chats.change(accountOf: user, .profile(ProfileChange(name: "名 \(round)")))
             for node in world.cluster.nodeIDs { #expect(try members(at: node)[user]?.name == "名 \(round)") }
         }
