@@ -2,11 +2,12 @@ import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
-import RoostNode
 import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing
+
+@testable import RoostNode
 
 /// Many nodes, and many members.
 @Suite(.simulated) struct ScaleTests {
@@ -28,6 +29,14 @@ import Testing
         let id = try world.conversation(.channel, "ada", "bob")
         try world.addCrowd(4_000, to: id, by: "ada")
         let leader = try #require(world.cluster.leader(of: 0))
+        // The leader passes over the crowd only if it has as many subscribers. They are another partition's, and get nothing.
+        let sessions = (UInt64(1)...4_000).map {
+            SubscribedSession(
+                slot: UInt32(100_000 + $0), session: SessionID($0), generation: Generation(term: 1, count: 1),
+                user: UserID(UUID128(high: 0, low: $0)), device: DeviceID(validated: "phone"), startAt: 0,
+                signals: false)
+        }
+        _ = world.cluster.onNode(leader) { $0.subscriptions.open(1, to: leader, sessions: sessions, reset: false) }
         let away = world.cluster.nodeIDs.first { $0 != leader }
         return (world, id, try world.device("ada", "phone", at: away), try world.device("bob", "phone", at: away))
     }
