@@ -5,7 +5,7 @@ import statistics
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
-from itertools import count
+from itertools import count, starmap
 from typing import NamedTuple, Protocol
 
 CONTENT_BYTES = 256
@@ -21,8 +21,11 @@ class System(Protocol):
 
     pids: Sequence[int]
 
-    async def open_chat(self, sender: int, receivers: Sequence[int], on_delivery: Callable[[str], None]) -> Send:
-        """Users are numbers, and user n connects to server n % 3. Receivers acknowledge each message."""
+    async def connect(self, user: int, on_delivery: Callable[[str], None]) -> None:
+        """User n connects to server n % 3, and acknowledges each message."""
+
+    async def open_chat(self, sender: int, receivers: Sequence[int]) -> Send:
+        """All these users are connected already."""
 
 
 class Load(NamedTuple):
@@ -101,22 +104,30 @@ class Driver:
     async def _chats_for(self, load: Load) -> list[Send]:
         shape = (load.chats, load.receivers)
         if shape not in self._chats:
-            chats = self._chats[shape] = []
+            members: dict[int, list[int]] = {}
             receivers: list[int] = []
             for _ in range(load.chats):
                 if len(receivers) <= 1:
-                    receivers = [next(self._users) for _ in range(load.receivers)]
-                chats.append(await self._system.open_chat(next(self._users), receivers, self._on_delivery))
+                    receivers = [await self._new_user() for _ in range(load.receivers)]
+                members[await self._new_user()] = receivers
+            chats = self._chats[shape] = await asyncio.gather(*starmap(self._system.open_chat, members.items()))
             async with asyncio.timeout(60):
                 await asyncio.gather(*(self._send(chat, load) for chat in chats))
             await asyncio.sleep(3)
         return self._chats[shape]
 
+    async def _new_user(self) -> int:
+        user = next(self._users)
+        await self._system.connect(user, self._on_delivery)
+        return user
+
     async def _send_at_rate(self, load: Load, chats: list[Send], seconds: float) -> None:
         began = time.monotonic()
         async with asyncio.TaskGroup() as sends:
             for number in range(int(seconds * load.rate)):
-                await asyncio.sleep(began + number / load.rate - time.monotonic())
+                # Overdue messages go out together, so that a busy client does not lower the rate.
+                if (early := began + number / load.rate - time.monotonic()) > 0:
+                    await asyncio.sleep(early)
                 sends.create_task(self._send(chats[number % len(chats)], load))
 
     async def _send_by_window(self, load: Load, chats: list[Send], seconds: float) -> None:

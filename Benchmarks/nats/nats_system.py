@@ -3,14 +3,14 @@
 import asyncio
 import json
 import subprocess
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
 import nats
 from loads import Send
-from nats.aio.client import Client
 from nats.aio.msg import Msg
+from nats.js import JetStreamContext
 
 PORTS = (24_900, 24_902, 24_904)
 ELECTION_SECONDS = 8
@@ -22,27 +22,29 @@ class Nats:
     def __init__(self, pids: Sequence[int], stack: AsyncExitStack) -> None:
         self.pids = pids
         self._stack = stack
-        self._clients: dict[int, Client] = {}
+        self._clients: dict[int, JetStreamContext] = {}
+        self._callbacks: dict[int, Callable[[Msg], Awaitable[None]]] = {}
 
-    async def open_chat(self, sender: int, receivers: Sequence[int], on_delivery: Callable[[str], None]) -> Send:
+    async def connect(self, user: int, on_delivery: Callable[[str], None]) -> None:
         async def receive(message: Msg) -> None:
+            """The library acknowledges the message when this returns."""
             on_delivery(message.data.decode())
 
-        name = f"chat{sender}"
-        streams = (await self._client_of(sender)).jetstream(timeout=30)
-        await streams.add_stream(name=name, num_replicas=3)
-        contexts = {user: (await self._client_of(user)).jetstream(timeout=30) for user in receivers}
-        # The library acknowledges a message when the callback returns.
-        await asyncio.gather(
-            *(each.subscribe(name, stream=name, durable=f"user{user}", cb=receive) for user, each in contexts.items())
-        )
-        return lambda text: streams.publish(name, text.encode())
+        client = await nats.connect(f"127.0.0.1:{PORTS[user % 3]}")
+        self._stack.push_async_callback(client.close)
+        self._clients[user] = client.jetstream(timeout=60)
+        self._callbacks[user] = receive
 
-    async def _client_of(self, user: int) -> Client:
-        if user not in self._clients:
-            self._clients[user] = await nats.connect(f"127.0.0.1:{PORTS[user % 3]}")
-            self._stack.push_async_callback(self._clients[user].close)
-        return self._clients[user]
+    async def open_chat(self, sender: int, receivers: Sequence[int]) -> Send:
+        name = f"chat{sender}"
+
+        async def subscribe(user: int) -> None:
+            await self._clients[user].subscribe(name, stream=name, durable=f"user{user}", cb=self._callbacks[user])
+
+        client = self._clients[sender]
+        await client.add_stream(name=name, num_replicas=3)
+        await asyncio.gather(*map(subscribe, receivers))
+        return lambda text: client.publish(name, text.encode())
 
 
 def start(program: str, port: int, directory: Path) -> subprocess.Popen[bytes]:

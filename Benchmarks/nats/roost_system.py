@@ -59,22 +59,19 @@ class Roost:
         wanted = {"name": "benchmark", "scope": "write"}
         self._key = (await self._call("POST", ADMIN_PORT, "/admin/apikeys", "", wanted))["key"]
 
-    async def open_chat(self, sender: int, receivers: Sequence[int], on_delivery: Callable[[str], None]) -> Send:
-        for user in sender, *receivers:
-            if user not in self._sessions:
-                self._sessions[user] = await self._connect(user)
-                self._readers.create_task(self._sessions[user].read(on_delivery))
+    async def open_chat(self, sender: int, receivers: Sequence[int]) -> Send:
         session = self._sessions[sender]
         wanted = {"type": "group", "name": "chat", "user_ids": [f"user{user}" for user in receivers]}
         conversation = (await self._call("POST", PORT, "/api/conversations", session.token, wanted))["id"]
         return lambda text: session.send(conversation, text)
 
-    async def _connect(self, user: int) -> Session:
+    async def connect(self, user: int, on_delivery: Callable[[str], None]) -> None:
         await self._call("PUT", PORT, f"/api/server/users/user{user}", self._key, {})
         granted = await self._call("POST", PORT, "/api/server/tokens", self._key, {"user": f"user{user}"})
         token = granted["access_token"]
         url = f"http://127.0.0.1:{PORT + 3 * (user % 3)}/api/ws/me?device_id=phone"
-        return Session(await self._client.ws_connect(url, protocols=["roost.v1", token]), token)
+        self._sessions[user] = Session(await self._client.ws_connect(url, protocols=["roost.v1", token]), token)
+        self._readers.create_task(self._sessions[user].read(on_delivery))
 
     async def _call(self, method: str, port: int, path: str, token: str, body: object) -> Any:
         headers = {"Authorization": f"Bearer {token}"} if token else {}
