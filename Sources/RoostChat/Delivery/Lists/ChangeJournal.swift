@@ -167,11 +167,11 @@ final class ChangeJournal {
     }
 
     private func update(_ key: UInt64, _ change: (inout Stamps) -> Void) {
-        func apply(to stamps: inout Stamps) {
+        func record(in stamps: inout Stamps) {
             stamps.any = index
             change(&stamps)
         }
-        apply(to: &young[key, default: old[key] ?? Stamps()])
+        record(in: &young[key, default: old[key] ?? Stamps()])
         latest = index
         guard young.count >= capacity else { return }
         (old, young, floor, oldEnd) = (young, [:], max(floor, oldEnd), index)
