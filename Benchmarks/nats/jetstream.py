@@ -16,9 +16,9 @@ from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager
 from pathlib import Path
 
-from loads import LOADS, Driver, Load, Result, System
 from nats_system import running_nats
 from roost_system import running_roost
+from workloads import LOADS, Driver, Load, Result, System
 
 Start = Callable[[str, Path], AbstractAsyncContextManager[System]]
 HEAD = """\

@@ -8,9 +8,9 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
 import nats
-from loads import Send
 from nats.aio.msg import Msg
 from nats.js import JetStreamContext
+from workloads import Send
 
 PORTS = (24_900, 24_902, 24_904)
 ELECTION_SECONDS = 8

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import aiohttp
-from loads import Send
+from workloads import Send
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
 
