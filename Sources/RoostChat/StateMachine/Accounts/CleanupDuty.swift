@@ -24,6 +24,8 @@ package struct CleanupDuty: Duty {
         var budget = 0
         var unanswered = 0
         var isRefused = false
+        /// What the account had asked for when the job took its last step.
+        var cleanup: AccountCleanup?
     }
 
     private static let concurrentJobs = 2
@@ -99,6 +101,12 @@ package struct CleanupDuty: Duty {
         guard let job = jobs[user], job.budget > 0, let cleanup = state.cleanups[user] else {
             return pause(user, until: now, into: &effects)
         }
+        // The account was deleted again, with another choice, before this job had ended. So the search starts over.
+        if let former = job.cleanup, former != cleanup {
+            jobs[user] = Job(secondPass: now + secondPassDelay)
+            return pause(user, until: now, into: &effects)
+        }
+        jobs[user]?.cleanup = cleanup
         if let partition = state.footprint(of: user).all.first(where: { $0.value >= job.partition }) {
             jobs[user]?.partition = partition.value
             jobs[user]?.budget -= 1
