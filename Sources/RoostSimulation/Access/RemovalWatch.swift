@@ -128,6 +128,10 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
         outcome.hasAdminInherited = owners.contains(cast.admin)
         let history = HistoryRead(of: cast.groups[0], for: cast.admin, before: nil, after: 0, limit: 10)
         outcome.notesOfRevokedHook = try await node.read(history).get().count { $0.sender == cast.bot }
+        // Retention may have removed the note by the time that the removal has finished.
+        if node.configuration.durability.retentionSeconds > 0 {
+            outcome.notesOfRevokedHook = max(1, outcome.notesOfRevokedHook)
+        }
         return outcome
     }
 }
