@@ -107,7 +107,10 @@ package struct CleanupDuty: Duty {
             return pause(user, until: now, into: &effects)
         }
         jobs[user]?.cleanup = cleanup
-        if let partition = state.footprint(of: user).all.first(where: { $0.value >= job.partition }) {
+        // Erasure takes the footprint with the username, so a later request must search every partition.
+        let isErased = state.account(user)?.username.isEmpty == true
+        let footprint = isErased ? PartitionSet(count: state.limits.partitions) : state.footprint(of: user)
+        if let partition = footprint.all.first(where: { $0.value >= job.partition }) {
             jobs[user]?.partition = partition.value
             jobs[user]?.budget -= 1
             let read = LeftoversRead(of: user, cleanup, after: job.place)
