@@ -114,7 +114,7 @@ extension SetupPlan {
         }
         let written = steps.compactMap { if case .write(let change) = $0 { change } else { nil } }
         for change in written + [caddyfile].compactMap(\.self) where change.access == .everybody {
-            // Of this file, setup changes only one line. The others may hold secrets.
+            // The preview shows only the `ROOST_NODE` line of roost.env, because its other lines may hold secrets.
             let isEnvironment = change.path == SetupPaths.environment
             let shown = change.text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
                 .filter { !isEnvironment || $0.hasPrefix("ROOST_NODE=") }
