@@ -66,8 +66,16 @@ class Company(Team):
         return request("POST", self.urls[node] + "/api/login", {"username": user.username, "password": PASSWORD} | more)
 
     def at_all_nodes(self, work):
+        """Does `work` at each node at the same time, and returns the sorted outcomes or statuses.
+
+        A request that is refused while its partition changes leaders gets 503, so it is repeated, as a client would.
+        """
+
+        def settled(node):
+            return until(lambda: (found := work(node)) not in ("unavailable", 503) and found)
+
         with ThreadPoolExecutor() as pool:
-            return sorted(pool.map(work, range(len(self.urls))))
+            return sorted(pool.map(settled, range(len(self.urls))))
 
 
 def outcome(response):
