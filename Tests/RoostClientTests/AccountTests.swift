@@ -156,6 +156,17 @@ import Testing
         #expect(state.person(Self.ann).presence == nil)
     }
 
+    @Test func aLostConnectionEndsOnlyThePresenceThatCameBeforeIt() {
+        var state = ChatState(me: .everybody)
+        let online = SessionJournal.Item.presence(UserPresence(user: Self.ann, status: .online))
+        _ = state.take(online)
+        _ = state.take(.notice(.disconnected(reason: "the connection broke", retryInMilliseconds: 0)))
+        #expect(state.person(Self.ann).presence == nil)
+        _ = state.take(.notice(.connecting(server: 0)))
+        _ = state.take(online)
+        #expect(state.person(Self.ann).presence == .online)
+    }
+
     @Test func theAnswerToAnOlderSubscriptionEndsNoPresence() {
         var journal = SessionJournal()
         let late = SubscribedFrame(id: MachineHarness.id(1))

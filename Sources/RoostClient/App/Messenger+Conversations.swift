@@ -193,13 +193,17 @@ extension Messenger {
             .filter { $0 != .everybody && !link.lookedUp.contains($0) }.sorted()
     }
 
+    /// The users may change while the session takes the list, and no second job starts beside this one.
     private func watch() async {
+        while !Task.isCancelled, case let users = usersToWatch, users != link.watched {
+            link.watched = users
+            await link.session?.watch(users)
+        }
+    }
+
+    private var usersToWatch: [UserID] {
         let shown = conversations.filter { chats[$0.id] != nil }.flatMap(\.members).map(\.id)
         var seen: Set = [state.me]
-        let users = (shown + conversations.compactMap(\.peer?.id)).filter { seen.insert($0).inserted }.prefix(500)
-            .sorted()
-        guard users != link.watched else { return }
-        link.watched = users
-        await link.session?.watch(users)
+        return (shown + conversations.compactMap(\.peer?.id)).filter { seen.insert($0).inserted }.prefix(500).sorted()
     }
 }

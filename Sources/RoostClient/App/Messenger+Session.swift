@@ -149,17 +149,14 @@ extension Messenger {
         link = Link(cursor: link.cursor)
         tokens.isDoubted = tokens.getToken != nil
         isLimited = false
-        become(status)
+        self.status = status
+        change { $0.forgetPresenceAndTyping() }
     }
 
     private func become(_ status: Status) {
         self.status = status
         // Any change releases the messages that have waited for a connection.
-        guard status != .online else { return change { _ in } }
-        change {
-            ($0.presence, $0.typing) = ([:], [:])
-            $0.effects.changed.formUnion($0.conversations.keys)
-        }
+        change { _ in }
     }
 
     // MARK: The session
@@ -300,12 +297,21 @@ extension Messenger {
 }
 
 extension ChatState {
+    /// Without a connection, neither is known.
+    mutating func forgetPresenceAndTyping() {
+        presence = [:]
+        typing = [:]
+        effects.changed.formUnion(conversations.keys)
+    }
+
     /// Returns why something was undone.
     mutating func take(_ item: SessionJournal.Item) -> RoostError? {
         switch item {
         // What can't be read belongs to a newer protocol.
         case .frame(let text): try? receive(frame: text)
         case .features(let names): offersState = names.contains("state")
+        // The same batch may go on with what the next connection has told, and a node tells that only once.
+        case .notice(.disconnected): forgetPresenceAndTyping()
         case .notice, .accountEnded: break
         case .subscribed(let users, let refused):
             refusedUsers = Set(refused)
