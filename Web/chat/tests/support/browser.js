@@ -156,8 +156,10 @@ export class Browser {
 
   /** Waits for a note with a text. It counts although it may have gone by itself before a busy machine looks. */
   async seeNote(text) {
-    await this.until(text => notes.splice(0).some(note => note.includes(text)), text)
-      .catch(error => { throw new Error(`there was no note with "${text}": ${error.message}`) })
+    await this.until(text => notes.splice(0).some(note => note.includes(text)), text).catch(async error => {
+      const alerts = await this.run(() => $$('[role=alert]').map(({ textContent }) => textContent).filter(Boolean))
+      throw new Error(`there was no note with "${text}", and the page's alerts are [${alerts}]: ${error.message}`)
+    })
   }
 
   /** Waits until a text is nowhere in the page, shown or hidden. */
