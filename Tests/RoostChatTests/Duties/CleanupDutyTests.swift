@@ -15,12 +15,12 @@ import Testing
             .map(\.after)
     }
 
-    private func driver(deleted: UInt64 = 1) -> DutyDriver<CleanupDuty> {
+    private func driver(deleted: UInt64 = 1, cleanup: AccountCleanup = .removeMessages) -> DutyDriver<CleanupDuty> {
         var driver = DutyDriver(
             CleanupDuty(proposalTimeoutMilliseconds: 5_000, seed: 1), Machine(limits: StateLimits(partitions: 2)))
         for number in 1...deleted {
             driver.apply(Command(account(number)))
-            driver.apply(Command(ChangeAccountCommand(user(number), .deleted(.removeMessages))))
+            driver.apply(Command(ChangeAccountCommand(user(number), .deleted(cleanup))))
         }
         return driver
     }
@@ -73,6 +73,32 @@ import Testing
         #expect(driver.answer([.woken]).isEmpty)
         driver.advance(seconds: 1)
         #expect(places(driver.receive(.tick)) == [nil])
+    }
+
+    @Test func aSecondDeletionWithAnotherChoiceGetsBothPassesOfItsOwn() {
+        var driver = driver(cleanup: .keepMessages)
+        #expect(pass(&driver).isEmpty)
+        driver.advance(seconds: 10)
+        for command in pass(&driver) { driver.apply(command) }
+        driver.apply(Command(ChangeAccountCommand(user(1), .deleted(.removeMessages))))
+        driver.advance(seconds: 1)
+        #expect(driver.receive(.tick).map(\.kind) == ["wake 10"])
+        #expect(pass(&driver).isEmpty)
+        driver.advance(seconds: 10)
+        #expect(pass(&driver) == [Command(ChangeAccountCommand(user(1), .cleanedUp))])
+    }
+
+    @Test func searchesEveryPartitionForAnAccountThatIsErased() {
+        var driver = DutyDriver(
+            CleanupDuty(proposalTimeoutMilliseconds: 5_000, seed: 1), Machine(limits: StateLimits(partitions: 2)))
+        driver.apply(Command(FootprintProgress(.complete, in: .zero)))
+        driver.apply(Command(account(1)))
+        driver.apply(Command(ChangeAccountCommand(user(1), .deleted(.keepMessages))))
+        driver.apply(Command(ChangeAccountCommand(user(1), .cleanedUp)))
+        driver.apply(Command(EraseAccountCommand(user(1), in: .zero)))
+        #expect(driver.machine.state.footprint(of: user(1)).all.count < 2)
+        driver.apply(Command(ChangeAccountCommand(user(1), .deleted(.removeMessages))))
+        #expect(pass(&driver).isEmpty)
     }
 
     @Test func twoAccountsAtATime() {
