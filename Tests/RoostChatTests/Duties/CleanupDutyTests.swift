@@ -96,8 +96,8 @@ import Testing
         driver.apply(Command(ChangeAccountCommand(user(1), .deleted(.keepMessages))))
         driver.apply(Command(ChangeAccountCommand(user(1), .cleanedUp)))
         driver.apply(Command(EraseAccountCommand(user(1), in: driver.machine.state.partition)))
-        #expect(driver.machine.state.footprint(of: user(1)).all.count < 2)
         driver.apply(Command(ChangeAccountCommand(user(1), .deleted(.removeMessages))))
+        #expect(driver.machine.state.footprint(of: user(1)).isEmpty)
         #expect(pass(&driver).isEmpty)
     }
 
