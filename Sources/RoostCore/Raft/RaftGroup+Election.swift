@@ -74,8 +74,15 @@ extension RaftGroup {
         if peer == leader, asked > term, !isLeaderLost { return loseLeader(now) }
         guard !isLed(now), !isStorageFull else { return }
         let granted = asked > term && isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
-        // Both have lost this term's leader, and this log is the longer one. So there is nothing to wait for.
-        if !granted, asked > term, log.lastTerm == term, isVoter, !isDraining { electionDeadline = now }
+        if !granted, asked > term, isVoter, !isDraining {
+            if log.lastTerm == term {
+                // Both have lost this term's leader, and this log is the longer one. So there is nothing to wait for.
+                electionDeadline = now
+            } else if hardState.vote == nil {
+                // No entry of this term has come, and the sender has given up on its leader, if it has one.
+                campaignSoon(now)
+            }
+        }
         // A grant carries the requested term. A refusal carries ours, so that a lagging candidate catches up.
         let reply = RaftMessage.preVoteReply(term: granted ? asked : term, granted: granted)
         outbox.send(reply, to: peer, after: outbox.hardStateTicket, into: &actions)
@@ -137,11 +144,15 @@ extension RaftGroup {
             }
         } else if hardState.vote == nil, leader == nil, !isDraining {
             // The candidate's log is behind this one, so it may well lose. Campaign soon in its place.
-            electionDeadline = electionDeadline.map { min($0, now + electionTimeout / 4) }
+            campaignSoon(now)
         }
         let reply = RaftMessage.voteReply(term: term, granted: granted)
         let ticket = options.planted.contains(.voteNotSynced) ? 0 : outbox.hardStateTicket
         outbox.send(reply, to: peer, after: ticket, into: &actions)
+    }
+
+    private mutating func campaignSoon(_ now: UInt64) {
+        electionDeadline = electionDeadline.map { min($0, now + electionTimeout / 4) }
     }
 
     private func isUpToDate(lastIndex: UInt64, lastTerm: UInt64) -> Bool {

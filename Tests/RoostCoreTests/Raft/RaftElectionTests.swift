@@ -199,6 +199,24 @@ import Testing
         #expect(lab[2].group.role == .leader)
     }
 
+    /// A node with bad links can win a term, and then bring none of its entries to the others.
+    @Test func aVoterThatRefusesAShorterLogCampaignsSoonInATermWithoutEntries() {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.isolate(3)
+        lab.propose(1, "a")
+        lab.settle()
+        lab.heal()
+        lab.isolate(1)
+        for voter in [2, 3] {
+            lab.receive(voter, .received(.preVoteReply(term: 5, granted: false), from: RaftPeer(1)))
+        }
+        lab.settle()
+        lab.receive(2, .received(.preVote(term: 6, lastIndex: 1, lastTerm: 1), from: RaftPeer(3)))
+        lab.run(milliseconds: 350)
+        #expect(lab[2].group.role == .leader)
+    }
+
     @Test func aLeaderWithoutAQuorumStepsDown() {
         var lab = RaftLab(voters: 3)
         lab.elect(1)
