@@ -167,8 +167,12 @@ extension PartitionState {
         pending.insert(
             .init(conversation: command.conversation, sender: command.sender, id: command.id),
             .init(index: index, seq: seq, sentAt: sentAt, contentHash: hash, expiresAt: expiresAt))
-        let mark: UInt64 = command.readMark(at: seq, from: conversations[position].readMark(of: command.sender))
-        if isMessage, command.importedTime == nil { noteSending(command, mark: mark, at: position, into: &output) }
+        // Calling `readMark(of:)` here would copy the whole conversation for each message.
+        let formerMark = conversations[position].cursors.seq(user: command.sender, device: .reader) ?? 0
+        let mark: UInt64 = command.readMark(at: seq, from: formerMark)
+        if isMessage, command.importedTime == nil {
+            noteSending(command, mark: mark, from: formerMark, at: position, into: &output)
+        }
         let row = MessageRow(
             conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
             sender: command.sender, contentHash: hash, number: number, target: command.change?.target ?? 0,
@@ -213,7 +217,7 @@ extension PartitionState {
 
     /// Sending a message in the main line moves the sender's read mark.
     private mutating func noteSending(
-        _ command: SendCommand, mark seq: UInt64, at position: Int, into output: inout ApplyOutput
+        _ command: SendCommand, mark seq: UInt64, from former: UInt64, at position: Int, into output: inout ApplyOutput
     ) {
         let sender: UserID = command.sender
         // An incoming hook is no member, and has no mark.
@@ -227,7 +231,6 @@ extension PartitionState {
         guard seq > 0 else { return }
         let conversation = conversations[position].id
         conversations.reading(position) { $0.announceThreadCounts(to: sender, into: &output) }
-        let former = conversations[position].readMark(of: sender)
         guard conversations[position].cursors.advance(user: sender, device: .reader, to: seq) else { return }
         output.changes.append(
             .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))

@@ -9,8 +9,14 @@ struct Submission: Sendable {
     var clientID: MessageID?
     /// Whether the node's features must see it before it is proposed. See `Screening`.
     var needsScreening: Bool
+    let isChange: Bool
 
-    var isChange: Bool { command.change != nil }
+    init(command: SendCommand, clientID: MessageID?, needsScreening: Bool) {
+        self.command = command
+        self.clientID = clientID
+        self.needsScreening = needsScreening
+        isChange = command.change != nil
+    }
 
     /// Large sends count more against `max_pending_sends`.
     var weight: Int { 1 + command.content.readableBytes / 4_096 }
