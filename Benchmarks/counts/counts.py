@@ -17,7 +17,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "latency"))
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
 
-from harness import write_config
+from harness import ADMIN_PORT, call, write_config
 from loads import PHONES, Chatters, MessageLoad, Phones
 from meters import Counts, Failure, InstructionMeter, Meter, NativeMeter, nodes
 
@@ -95,21 +95,32 @@ def idle_second(meter: Meter) -> Counts:
     raise Failure("the nodes do not come to rest: try again when the machine is less busy")
 
 
-def measure(meter: Meter, loads: Loads) -> dict[str, Counts]:
-    """The counts for one of each operation, and under "idle" for one second."""
-    time.sleep(AFTERMATH_SECONDS)
-    idle = idle_second(meter)
-    rows = {"idle": idle}
-    for name, load in loads.items():
+def terms() -> list[int]:
+    return [partition["term"] for partition in call(ADMIN_PORT, "/admin/partitions")]
+
+
+def measure_one(meter: Meter, name: str, load: Callable[[], int], idle: Counts) -> Counts:
+    """A new leader brings all sessions up to date, which adds up to a tenth. So such a run is repeated."""
+    for _ in range(3):
         print(f"  {name}", file=sys.stderr)
+        former = terms()
         meter.begin()
         began = time.monotonic()
         operations = load()
         if name == "connect" or name in MESSAGES:
             time.sleep(AFTERMATH_SECONDS)
         seconds = time.monotonic() - began
-        rows[name] = {key: (count - idle[key] * seconds) / operations for key, count in meter.end(name).items()}
-    return rows
+        counts = meter.end(name)
+        if terms() == former:
+            return {key: (count - idle[key] * seconds) / operations for key, count in counts.items()}
+    raise Failure("leaders keep changing: try again when the machine is less busy")
+
+
+def measure(meter: Meter, loads: Loads) -> dict[str, Counts]:
+    """The counts for one of each operation, and under "idle" for one second."""
+    time.sleep(AFTERMATH_SECONDS)
+    idle = idle_second(meter)
+    return {"idle": idle} | {name: measure_one(meter, name, load, idle) for name, load in loads.items()}
 
 
 def count(program: Path, options: argparse.Namespace, profiles: Path | None) -> dict[str, Counts]:

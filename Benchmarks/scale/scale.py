@@ -264,15 +264,19 @@ async def measure_channel(cluster, options):
     for _, writer in probes:
         writer.close()
     print(f"that message: {cpu} ms of CPU at the nodes, with other users and probes", flush=True)
-    for online in (1, min(options.online, options.members - 1)):
+    for online in (0, 1, min(options.online, options.members - 1)):
         await each(cluster, range(len(listeners) + 1, online + 1), connect, at_once=48)
         connected = last = time.monotonic()
         while time.monotonic() < last + 4:  # they get the earlier messages first
             await asyncio.sleep(0.5)
             last = max([last, *arrivals[-1:]])
         print(f"{online} online: caught up {last - connected:.1f} s after the last connected", flush=True)
-        cpu, slowest = await post(3)
-        print(f"{online} online: {cpu} ms of CPU per message at the nodes, last delivery after {slowest} ms, "
+        before = cluster.cpu_ms()
+        await asyncio.sleep(6)
+        idling = [(now - then) / 3 for now, then in zip(cluster.cpu_ms(), before)]
+        busy, slowest = await post(3)
+        cpu = [round(used - unused) for used, unused in zip(busy, idling)]
+        print(f"{online} online: {cpu} ms of CPU per message beyond idling, last delivery after {slowest} ms, "
               f"{cluster.kilobytes()} kB", flush=True)
     await beside_others(0, "nothing")
     await beside_others(4, "four such messages")
