@@ -50,7 +50,7 @@ DURABILITY = {"compaction_ms": 1000, "scrub_days": 0}
 SLOW_SHARE = 2
 SLOW_VISITORS = 20
 SLOW_TIMING = {
-    "election_ms": 4000,
+    "election_ms": 10_000,
     "raft_heartbeat_ms": 1500,
     "suspicion_periods": 100,
     "proposal_retry_ms": 30_000,
@@ -110,8 +110,9 @@ def measure_one(meter: Meter, name: str, load: Callable[[], int], idle: Counts) 
         if name == "connect" or name in MESSAGES:
             time.sleep(AFTERMATH_SECONDS)
         seconds = time.monotonic() - began
+        is_calm = terms() == former
         counts = meter.end(name)
-        if terms() == former:
+        if is_calm:
             return {key: (count - idle[key] * seconds) / operations for key, count in counts.items()}
     raise Failure("leaders keep changing: try again when the machine is less busy")
 
