@@ -158,16 +158,16 @@ struct MemberTable: Sendable {
 
     /// See `PartitionState.visitMembers`.
     func visit(since seq: UInt64, after user: UserID?, _ body: (UserID) -> Bool) -> UserID? {
-        var current = standings[
-            (user.map { user in standings.lowerBound { $0.user <= user } } ?? standings.startIndex)...]
+        var current = user.map { user in standings.lowerBound { $0.user <= user } } ?? standings.startIndex
         let firstPast = user.map { user in past.lowerBound { $0.user <= user } } ?? past.startIndex
-        var former = past[(seq <= pastEnd ? firstPast : past.endIndex)...]
+        var former = seq <= pastEnd ? firstPast : past.endIndex
         while true {
-            let (a, b) = (current.first?.user, former.first?.user)
+            let a = current == standings.endIndex ? nil : standings[current].user
+            let b = former == past.endIndex ? nil : past[former].user
             guard let next = a.map({ min($0, b ?? $0) }) ?? b else { return nil }
-            if a == next { current.removeFirst() }
-            if b == next { former.removeFirst() }
-            if !body(next) { return current.isEmpty && former.isEmpty ? nil : next }
+            if a == next { current = standings.index(after: current) }
+            if b == next { former = past.index(after: former) }
+            if !body(next) { return current == standings.endIndex && former == past.endIndex ? nil : next }
         }
     }
 

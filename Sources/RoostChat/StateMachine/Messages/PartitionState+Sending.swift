@@ -106,23 +106,28 @@ extension PartitionState {
         guard let position = position(of: command.conversation) else {
             return refusalOfFirst(command).map(CommandResult.rejected)
         }
-        return conversations.reading(position) {
-            refusal(of: command, in: $0).map(CommandResult.rejected) ?? holdUp(of: command.sender, in: $0, at: now)
-        }
+        if let rejection = refusal(of: command, atPosition: position) { return .rejected(rejection) }
+        // Passing the conversation on copies it, which most messages can do without.
+        guard !conversations[position].access.restraints.isEmpty else { return nil }
+        return holdUp(of: command.sender, in: conversations[position], at: now)
     }
 
-    private func refusal(of command: SendCommand, in conversation: ConversationState) -> Rejection? {
+    private func refusal(of command: SendCommand, atPosition position: Int) -> Rejection? {
         if command.details != nil, isWithdrawn(command) { return .ended }
+        let isDirect = conversations[position].isDirect
         // A direct message must never end up in a group that has taken its conversation's id.
-        if command.peer != nil && !conversation.isDirect { return .conflict }
-        guard let role = conversation.members.role(of: command.sender) else {
-            return isHook(command.sender, of: conversation) ? nil : .notMember
+        if command.peer != nil && !isDirect { return .conflict }
+        let members = conversations[position].members
+        guard let role = members.role(of: command.sender) else {
+            return isHook(command.sender, of: conversations[position]) ? nil : .notMember
         }
-        if let seq = command.details?.replyTo, !canRead(command.sender, conversation.id, seq) { return .unknownMessage }
-        if conversation.isDirect, conversation.members.isClosed { return .unknownUser }
+        if let seq = command.details?.replyTo, !canRead(command.sender, command.conversation, seq) {
+            return .unknownMessage
+        }
+        if isDirect, members.isClosed { return .unknownUser }
         // They would not see their own message on another device.
-        if conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
-        return conversation.type == .channel && role == .member ? .notAllowed : command.refusalByExtensions
+        if members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
+        return conversations[position].type == .channel && role == .member ? .notAllowed : command.refusalByExtensions
     }
 
     /// Checks a send to a conversation that does not exist yet.
@@ -149,7 +154,8 @@ extension PartitionState {
         into output: inout ApplyOutput
     ) -> CommandResult {
         let previousSentAt = conversations[position].lastSentAt
-        let isMessage = command.change == nil
+        let target = command.change?.target
+        let isMessage = target == nil
         let (seq, sentAt) = takeSeq(at: position, stamp: stamp, importedTime: command.importedTime)
         if isMessage {
             conversations[position].lastNumber += 1
@@ -175,7 +181,7 @@ extension PartitionState {
         }
         let row = MessageRow(
             conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
-            sender: command.sender, contentHash: hash, number: number, target: command.change?.target ?? 0,
+            sender: command.sender, contentHash: hash, number: number, target: target ?? 0,
             lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
             mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: deadline ?? 0)
         output.changes.append(.message(row))
