@@ -157,6 +157,7 @@ package struct SimulationRun {
         if breaches.isEmpty { answersAgain() }
         if breaches.isEmpty { breaches += checker.settle(milliseconds: 60_000) }
         if breaches.isEmpty { losesTheLast(checker) }
+        if breaches.isEmpty, options.scenario == .connections { losesTheLastAndItsNews(checker) }
         if breaches.isEmpty { meetsAgain(checker) }
         if breaches.isEmpty { breaches += workload.breachesOfChanges() }
         if breaches.isEmpty { reachesTheFeatures() }
@@ -190,7 +191,7 @@ package struct SimulationRun {
         }
     }
 
-    /// Drops the final deliveries without breaking a link. Only the stream status can reveal the loss.
+    /// Drops the final deliveries without breaking a link. The news that follows them, or the stream status, reveals the loss.
     private mutating func losesTheLast(_ checker: SimulationChecker) {
         guard options.allowed.contains(.lostDelivery), let device = workload.devices.first else { return }
         for a in cluster.nodeIDs {
@@ -199,6 +200,16 @@ package struct SimulationRun {
         workload.sayLast(device)
         breaches += checker.settle(milliseconds: 10_000)
         cluster.network.loseNone()
+    }
+
+    /// Also drops the receipts and other news that follow the deliveries, so that only the stream status can reveal the loss.
+    private mutating func losesTheLastAndItsNews(_ checker: SimulationChecker) {
+        guard options.allowed.contains(.lostDelivery), let device = workload.devices.first else { return }
+        cluster.network.losesStreams = true
+        workload.sayLast(device)
+        cluster.run(milliseconds: 3_000)
+        cluster.network.losesStreams = false
+        breaches += checker.settle(milliseconds: 10_000)
     }
 
     /// Checks that messages sent while sessions open arrive, even if no later message follows.

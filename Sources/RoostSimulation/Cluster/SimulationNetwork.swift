@@ -58,6 +58,8 @@ package final class SimulationNetwork: @unchecked Sendable {
     private var losses: [Pair: UInt64] = [:]
     /// Directions whose next delivery is lost within the sender.
     private var losing: Set<Side> = []
+    /// While this is set, all numbered frames of the leaders' streams are lost, and no link breaks.
+    package var losesStreams = false
     /// The latest batches that arrived on a link, to be repeated after a reconnect.
     private var recent: [Side: [ByteBuffer]] = [:]
 
@@ -335,6 +337,7 @@ package final class SimulationNetwork: @unchecked Sendable {
     }
 
     private func withoutLost(_ list: [PeerFrame], _ side: Side) -> [PeerFrame] {
+        if losesStreams { return list.filter { !Self.isNumbered($0) } }
         guard losing.contains(side),
             let place = list.firstIndex(where: { if case .deliver = $0 { true } else { false } })
         else { return list }
@@ -343,6 +346,13 @@ package final class SimulationNetwork: @unchecked Sendable {
         var list = list
         list.remove(at: place)
         return list
+    }
+
+    private static func isNumbered(_ frame: PeerFrame) -> Bool {
+        switch frame {
+        case .deliver, .footprints, .newsBatches: true
+        default: false
+        }
     }
 
     /// Of the frames that a sender repeats when it has lost a link.
