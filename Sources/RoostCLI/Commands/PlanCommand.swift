@@ -18,11 +18,12 @@ struct PlanCommand: ParsableCommand {
 
     @Option(
         name: .customLong("visits-a-day"),
-        help: "How often all users together open the app: a session, a list and a page of history (default: 20 a user)."
+        help:
+            "How often all users together open the app: a session, a list and a page of history (default: 20 × users)."
     )
     var visitsADay: Int?
 
-    @Option(help: "Devices that make those visits in one day (default: one for every 20 visits).")
+    @Option(help: "All devices that make those visits in a day, which the cache must hold (default: visits / 20).")
     var devices: Int?
 
     @Option(help: "Devices that are connected at the peak (default: a fifth of the users).")
