@@ -3,6 +3,18 @@ import RoostCore
 import Testing
 
 @Suite struct RaftElectionTests {
+    /// Voter 1 has led and is cut off. Voter 2 has its last entry, and voter 3 has missed it.
+    private func labWithLostLeader() -> RaftLab {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.isolate(3)
+        lab.propose(1, "a")
+        lab.settle()
+        lab.heal()
+        lab.isolate(1)
+        return lab
+    }
+
     @Test func threeElectOneAndReplicate() throws {
         var lab = RaftLab(voters: 3)
         lab.run(milliseconds: 1_500)
@@ -74,13 +86,7 @@ import Testing
     }
 
     @Test func aShorterLogIsRefused() {
-        var lab = RaftLab(voters: 3)
-        lab.elect(1)
-        lab.isolate(3)
-        lab.propose(1, "a")
-        lab.settle()
-        lab.heal()
-        lab.isolate(1)
+        var lab = labWithLostLeader()
         lab.now += 2_000 * RaftLab.millisecond
         lab.receive(3, .tick)
         lab.settle()
@@ -182,13 +188,7 @@ import Testing
     }
 
     @Test func aVoterThatRefusesAShorterLogCampaignsAtOnce() {
-        var lab = RaftLab(voters: 3)
-        lab.elect(1)
-        lab.isolate(3)
-        lab.propose(1, "a")
-        lab.settle()
-        lab.heal()
-        lab.isolate(1)
+        var lab = labWithLostLeader()
         lab.now += 2_000 * RaftLab.millisecond
         // Its own attempt has come to nothing, and the next is a whole timeout away.
         lab.receive(2, .tick)
@@ -201,13 +201,7 @@ import Testing
 
     /// A node with bad links can win a term, and then bring none of its entries to the others.
     @Test func aVoterThatRefusesAShorterLogCampaignsSoonInATermWithoutEntries() {
-        var lab = RaftLab(voters: 3)
-        lab.elect(1)
-        lab.isolate(3)
-        lab.propose(1, "a")
-        lab.settle()
-        lab.heal()
-        lab.isolate(1)
+        var lab = labWithLostLeader()
         for voter in [2, 3] {
             lab.receive(voter, .received(.preVoteReply(term: 5, granted: false), from: RaftPeer(1)))
         }
