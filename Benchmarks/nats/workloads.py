@@ -40,6 +40,7 @@ class Load(NamedTuple):
 
 
 LOADS = (
+    Load("32 pairs, 200 messages a second", chats=32, receivers=1, rate=200),
     Load("32 pairs, 1,000 messages a second", chats=32, receivers=1, rate=1_000),
     Load("32 pairs, as fast as possible", chats=32, receivers=1, window=16),
     Load("8 groups of 50, as fast as possible", chats=8, receivers=49, window=4),

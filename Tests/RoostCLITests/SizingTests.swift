@@ -65,7 +65,7 @@ import Testing
 
     @Test func threeIdleNodesCostWhatWasMeasured() {
         let idle = Sizing(Sizing.Load(messagesADay: 0, sessions: 0), nodes: 3)
-        #expect((3 * idle.idleCores * 1e3).rounded() == 41)
+        #expect((3 * idle.idleCores * 1e3).rounded() == 28)
     }
 
     @Test func theCacheHoldsTheUsersOfOneDay() {

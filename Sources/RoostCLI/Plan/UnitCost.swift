@@ -18,17 +18,17 @@ enum UnitCost: String, CaseIterable {
 
     var value: Double {
         switch self {
-        case .messageMicroseconds: 1_600
-        case .deliveryMicroseconds: 22
-        case .returningVisitMicroseconds: 25_000
-        case .wholeListVisitMicroseconds: 53_000
-        case .sessionMicroseconds: 1.9
-        case .linkMicroseconds: 6_200
-        case .partitionMicroseconds: 120
-        case .nodeMegabytes: 130
-        case .cachedUserKilobytes: 46
-        case .sessionKilobytes: 32
-        case .tlsSessionKilobytes: 22
+        case .messageMicroseconds: 1_500
+        case .deliveryMicroseconds: 16
+        case .returningVisitMicroseconds: 15_500
+        case .wholeListVisitMicroseconds: 18_000
+        case .sessionMicroseconds: 1.1
+        case .linkMicroseconds: 4_100
+        case .partitionMicroseconds: 100
+        case .nodeMegabytes: 140
+        case .cachedUserKilobytes: 48
+        case .sessionKilobytes: 31
+        case .tlsSessionKilobytes: 26
         case .presenceBytes: 200
         case .storedBytes: 430
         case .accountKilobytes: 2.4
