@@ -59,6 +59,14 @@ import Testing
         }
     }
 
+    @Test func sharingWithoutTheServiceWorkerLeadsToThePage() async throws {
+        try await withPages { server, _ in
+            let response = try await server.connect().call("POST", "/share", body: "text=Soup")
+            #expect(response.status == 303)
+            #expect(response.headers["location"] == "./#share-again")
+        }
+    }
+
     /// Nothing of the repository is needed where it runs.
     @Test(arguments: ["Web/chat/index.html", "Web/dashboard/index.html", "Clients/JavaScript/client.js"])
     func theProgramHasItsPages(_ path: String) {

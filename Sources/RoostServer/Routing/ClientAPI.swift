@@ -73,6 +73,11 @@ package struct ClientAPI: HTTPService {
     private func route(_ call: HTTPCall) async -> HTTPAnswer {
         let target: Substring = call.head.uri[...]
         if !target.begins(with: "/api/"), let page = chat.answer(call) { return .reply(page) }
+        // The web client's service worker normally takes what a phone's Share menu posts. Until somebody has signed in,
+        // there is no worker, so the node leads to the page, which asks the user to share again.
+        if call.head.method == .POST, call.path == "/share" {
+            return .reply(Response(status: .seeOther, headers: ["location": "./#share-again"]))
+        }
         guard target.begins(with: WebSocketAdmission.path) else {
             let answer: HTTPAnswer = await router.answer(call)
             guard case .reply(let response) = answer, target.begins(with: "/api/") else { return answer }
