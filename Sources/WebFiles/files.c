@@ -2864,5 +2864,215 @@ struct web_file web_file(size_t number) {
         };
         return (struct web_file){"/usr/share/javascript/marked/marked.min.js", bytes, sizeof bytes};
     }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-core.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-core.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-bash.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-bash.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-c.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-c.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-clike.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-clike.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-cpp.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-cpp.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-csharp.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-csharp.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-css.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-css.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-dart.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-dart.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-diff.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-diff.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-docker.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-docker.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-go.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-go.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-hcl.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-hcl.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-ini.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-ini.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-java.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-java.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-javascript.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-javascript.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-json.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-json.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-jsx.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-jsx.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-kotlin.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-kotlin.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-lua.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-lua.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-makefile.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-makefile.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-markup.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-markup.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-markup-templating.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-markup-templating.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-php.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-php.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-powershell.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-powershell.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-python.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-python.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-r.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-r.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-ruby.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-ruby.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-rust.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-rust.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-scala.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-scala.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-sql.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-sql.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-swift.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-swift.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-toml.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-toml.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-tsx.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-tsx.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-typescript.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-typescript.min.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/nodejs/prismjs/components/prism-yaml.min.js"
+        };
+        return (struct web_file){"/usr/share/nodejs/prismjs/components/prism-yaml.min.js", bytes, sizeof bytes};
+    }
     return (struct web_file){0};
 }

@@ -73,10 +73,11 @@ import Testing
         #expect(WebSource.program.file(path) != nil)
     }
 
-    @Test func theMarkdownParserIsServedWithItsNotice() throws {
+    @Test(arguments: ["/marked.min.js", "/prism-core.min.js"])
+    func aPackagesScriptIsServedWithItsNotice(_ path: String) throws {
         for source in [WebSource.program, .directory("/nowhere")] {
-            let file: WebFile = try #require(WebPages.chat(source).file(at: "/marked.min.js"))
-            #expect(String(buffer: file.bytes).contains("Copyright"))
+            let file: WebFile = try #require(WebPages.chat(source).file(at: path[...]))
+            #expect(String(buffer: file.bytes).contains(path == "/marked.min.js" ? "Copyright" : "@license MIT"))
         }
     }
 
@@ -86,7 +87,7 @@ import Testing
                 "/nothing", "/css", "/css/", "/package.json", "/.hidden", "/../../secret.txt",
                 "/css/../../../secret.txt",
                 "/%2e%2e/%2e%2e/secret.txt", "/client/../package.json", "//../../secret.txt", "/secret.txt",
-                "/marked.min.js/../marked.js",
+                "/marked.min.js/../marked.js", "/prism-core.min.js/../../package.json",
             ] {
                 let page = try await get(path, "", try await server.connect())
                 #expect(page.status == 404 && page.code == "not_found", "\(path): \(page.text)")

@@ -15,6 +15,7 @@ struct WebPages: Sendable {
             [
                 ("/client.js", "Clients/JavaScript"), ("/client/", "Clients/JavaScript"),
                 ("/marked.min.js", "/usr/share/javascript/marked"),
+                ("/prism-", "/usr/share/nodejs/prismjs/components"),
                 ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat"),
             ],
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")
