@@ -1,3 +1,4 @@
+import { beginSaving } from './dialogs/unsaved.js'
 import { element, listen, write } from './dom.js'
 import { explain } from './errors.js'
 import { t } from './language.js'
@@ -19,8 +20,10 @@ export function step(content, label, submit, doing) {
     if (button.ariaBusy) return
     button.ariaBusy = 'true'
     write(problem, '')
+    const markSaved = beginSaving(form)
     try {
       await submit(/** @type {Values} */ (Object.fromEntries(new FormData(form))))
+      markSaved()
     } catch (/** @type {any} */ error) {
       write(problem, explain(error, doing))
       const wrong = form.querySelector(error.code === 'wrong_code' ? '[name=code]' : 'input')

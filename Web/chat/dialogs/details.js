@@ -52,10 +52,10 @@ export function show(chat, isAdding = false) {
       section(t('Group settings'), () => element('div', {}, editor(chat), rules(chat), disappearing(chat))),
       section(t('Incoming webhooks'), () => showDialog('../programs/hooks', chat)), restricted,
     ] : [],
-    ...role === 'owner' ? [section(t('Delete group'), () => deletion(chat))] : [],
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
-      t('Leave group')))
+      t('Leave group')),
+    role === 'owner' ? section(t('Delete group'), () => deletion(chat)) : '')
   adding.open = isAdding
   if (isAdding) picker.querySelector('input').focus()
   const draw = () => {
@@ -124,6 +124,7 @@ function editor(chat) {
     if (values.description !== saved.description) await chat.setDescription(values.description)
     saved = values
     note(t('Saved'))
+    return true
   }
   const fields = [element('div', { className: 'line' }, photo, name), descriptionField(saved.description)]
   return form({ className: 'editor' }, fields, t('Save'), values => attempt(save(values)))

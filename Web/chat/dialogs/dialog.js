@@ -3,19 +3,21 @@ import { locale, t } from '../language.js'
 import { routeOf } from '../route.js'
 import { duration, nameOf } from '../text/summary.js'
 import { needStyles } from './show.js'
+import { beginSaving, guardUnsaved, hasUnsaved, requestClose } from './unsaved.js'
 
 needStyles('dialogs')
 
 const PAUSE_MS = 200
 
-/** A page on top of the page. Escape, Back, the cross and a click beside it close it. */
+/** A page on top of the page. Escape, Back, the cross and a click beside it close it, or ask if text is unsaved. */
 export function openDialog(title, ...content) {
   const heading = element('h2', { dir: 'auto' }, title)
-  const close = () => dialog.close()
+  const close = () => requestClose(dialog)
   const cross = element('button', { type: 'button', className: 'icon', onclick: close }, icon('close', t('Close')))
   const dialog = element('dialog', { ariaLabel: title, closedBy: 'any', tabIndex: -1 },
     element('header', {}, heading, cross), ...content)
   if (!('closedBy' in HTMLDialogElement.prototype)) closeOnClickBeside(dialog)
+  guardUnsaved(dialog)
   routeOf().showOnTop(dialog)
   dialog.focus()
   return dialog
@@ -29,7 +31,7 @@ function closeOnClickBeside(dialog) {
     isBeside = target === dialog && (x < left || x > right || y < top || y > bottom)
   })
   dialog.addEventListener('click', ({ target }) => {
-    if (isBeside && target === dialog && dialog.closedBy === 'any') dialog.close()
+    if (isBeside && target === dialog && dialog.closedBy === 'any') requestClose(dialog)
   })
 }
 
@@ -39,15 +41,20 @@ const alphabet = new Intl.Collator(locale, { numeric: true })
 export const byName = (one, other) =>
   alphabet.compare(nameOf(one), nameOf(other)) || alphabet.compare(one.username, other.username)
 
-/** A form with one purpose. `submit` gets its fields' values. */
+/** A form with one purpose. `submit` gets its fields' values, and resolves to true if it has saved them. */
 export function form(properties, fields, label, submit) {
   const button = element('button', { className: 'primary' }, label)
   const made = element('form', properties, ...fields, button)
   made.addEventListener('submit', async event => {
     event.preventDefault()
+    if (button.disabled) return
     button.disabled = true
-    await submit(Object.fromEntries(new FormData(made)), made)
-    button.disabled = false
+    const markSaved = beginSaving(made)
+    try {
+      if (await submit(Object.fromEntries(new FormData(made)), made)) markSaved()
+    } finally {
+      button.disabled = false
+    }
   })
   return made
 }
@@ -86,10 +93,11 @@ export function select(label, choices, chosen, change = _value => {}) {
   return element('label', {}, label, element('select', { onchange: ({ target }) => change(target.value) }, ...options))
 }
 
-/** It asks the server only once it is unfolded. */
+/** It asks the server only once it is unfolded. Content with unsaved text stays while it is folded. */
 export function section(title, content) {
   const made = element('details', { name: 'settings' }, element('summary', {}, title))
   made.addEventListener('toggle', async () => {
+    if (hasUnsaved(made)) return
     const shown = made.open && await content()
     made.children[1]?.remove()
     if (shown && made.open) made.append(shown)

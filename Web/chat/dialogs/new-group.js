@@ -22,6 +22,7 @@ export function show(wantsLink = false) {
     const group = { ...values, name: values.name.trim(), description, people, membersAdd }
     const chat = await attempt(roost.createGroup(group))
     if (!chat) return
+    dialog.close()
     route.go(chat.id)
     if (wantsLink || !people.length) showDialog('invite-links', chat)
   }))

@@ -12,6 +12,7 @@ import { handleOf } from '../text/summary.js'
 import { appearance } from './appearance.js'
 import { field, form, openDialog, option, section, select } from './dialog.js'
 import { photoButton } from './photo-button.js'
+import { beginSaving } from './unsaved.js'
 
 /** Everything about oneself. `more` goes at the end. */
 export function show(...more) {
@@ -37,6 +38,7 @@ function profile() {
     if (!await attempt(roost.updateProfile(change))) return
     saved = values.about
     note(t('Saved'))
+    return true
   })
 }
 
@@ -51,6 +53,7 @@ function followProfile(control, valueOf, onShown) {
     if (!control.isConnected || !roost.me) return stop()
     if (control.value !== shown && control.value !== valueOf(roost.me)) return
     control.value = valueOf(roost.me)
+    beginSaving(control.parentElement)()
     shown = control.value
     onShown?.(shown)
   })

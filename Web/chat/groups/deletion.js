@@ -21,5 +21,7 @@ export function deletion(chat) {
     return chat.deleteGroup()
   }, 'team')
   form.classList.add('final')
+  // The name is only a confirmation.
+  form.toggleAttribute('data-unguarded')
   return form
 }

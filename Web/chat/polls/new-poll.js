@@ -32,6 +32,8 @@ export function show(chatKey, send) {
   /** What is missing is not pointed out before the user has tried to send. */
   let wasSubmitted = false
 
+  // The draft keeps what is typed, so closing loses nothing.
+  form.toggleAttribute('data-unguarded')
   drawFields(begun.options)
   check()
   const dialog = openDialog(t('New poll'), form)
