@@ -1138,6 +1138,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/unsaved.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/unsaved.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dom.js"
         };
         return (struct web_file){"Web/chat/dom.js", bytes, sizeof bytes};

@@ -84,7 +84,7 @@ export class Route extends EventTarget {
   go(place, dialogsKept = 0) {
     const [conversationId, ...seqs] = place?.replace(/^[\da-f-]{36}/i, id => id.toLowerCase()).split('/') ?? [null]
     const [thread = 0, reply = 0] = seqs.map(seq => /^\d{1,15}$/.test(seq) ? Number(seq) : 0)
-    for (const dialog of this.dialogs.splice(dialogsKept)) dialog.close()
+    this.#closeDialogs(dialogsKept)
     if (this.#frame?.querySelector('[popover]')) hidePopover()
     if (!thread || conversationId !== this.open) {
       this.#skipsChat = thread > 0 && !this.isFixed && this.#frame?.querySelector('#talk')?.offsetParent === null
@@ -127,6 +127,15 @@ export class Route extends EventTarget {
     this.#frame.append(dialog)
     dialog.showModal()
     this.dispatchEvent(new Event('change'))
+  }
+
+  /** A dialog with unsaved text refuses, and asks the user. After a sign-out, none can refuse. */
+  #closeDialogs(kept) {
+    const refuses = dialog =>
+      dialog.open && routes.has(this.#frame) && !dialog.dispatchEvent(new Event('cancel', { cancelable: true }))
+    const closing = this.dialogs.slice(kept).filter(dialog => !refuses(dialog))
+    this.dialogs = this.dialogs.filter(dialog => !closing.includes(dialog))
+    for (const dialog of closing) dialog.close()
   }
 
   #followLink(event) {
