@@ -1,10 +1,12 @@
 import '../attachments/file-tray.js'
+import { ask } from '../ask.js'
 import { show, withModule } from '../dialogs/show.js'
 import { Follower, listen, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { learnOutsiders, withOutsiders } from '../mentions/outsiders.js'
 import { placeOf } from '../menu.js'
+import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { unreachedIn } from '../text/mentions.js'
 import { isFixedPoll, leads, lifetime, slowMode } from '../text/summary.js'
@@ -13,6 +15,7 @@ import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './draft
 import { formatByKey, isInCodeBlock } from './formatting.js'
 import { current } from './gone.js'
 import { edit, learnPeople, mayHaveLink, peopleIn, send } from './outgoing.js'
+import { dropEdit, keepEdit, moveEditToDraft, unfinishedEdit } from './unfinished-edits.js'
 import { placeholderOf } from './unstarted-chat.js'
 import { WritingAbout } from './writing-about.js'
 
@@ -29,8 +32,6 @@ export class MessageComposer extends Follower {
   #mentions
   #about = new WritingAbout(this.#parts)
   #chat
-  /** The edit that the user has last left unfinished for another chat. */
-  #leftEdit
   /** What Enter and "Send anyway" do after a hint: it sends now, or asks for a time. */
   #resume
   /** The text behind the @ signs for which outsiders were last searched. */
@@ -66,22 +67,18 @@ export class MessageComposer extends Follower {
     })
     also.addEventListener('change', () => keepDraft(this.#chat.id, { alsoInMain: also.checked }))
     this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
-    const isEditing = () => this.#about.editing || this.#leftEdit
-    this.untilRemoved(listen(window, 'roost-update', event => isEditing() && event.preventDefault()))
+    this.untilRemoved(listen(window, 'roost-update', event => this.#about.editing && event.preventDefault()))
   }
 
   /** A chat, or null for none. */
   show(chat, mayFocus) {
     this.querySelector('roost-recorder')?.remove()
-    const left = this.#leftEdit?.chatId === chat?.id && this.#leftEdit
-    const [message, text] = [this.#about.editing, this.#parts.input.value]
-    if (left) this.#leftEdit = undefined
-    if (message && text !== message.text) this.#leftEdit = { chatId: this.#chat.id, message, text }
+    const left = chat && unfinishedEdit(chat.id)
     this.#chat = chat
     this.#about.editing = null
     this.#mentions?.close()
     this.restore()
-    if (left) this.edit(left.message, left.text)
+    if (left) this.#showEdit(left.message, left.text)
     if (chat && mayFocus && !typesOnGlass.matches) this.focus()
   }
 
@@ -99,7 +96,10 @@ export class MessageComposer extends Follower {
 
   /** Whether one may write here, and what one writes about, can change while the chat is open. */
   draw() {
-    if (!this.#about.draw(this.#chat)) return this.#endAbout()
+    if (!this.#about.draw(this.#chat)) {
+      if (this.#about.editing && moveEditToDraft(this.#chat.id)) note(t('The message is gone. Your text is now a draft.'))
+      return this.#endAbout()
+    }
     if (!this.#chat) return
     this.#followUnsent()
     const { canSend, blocked, peer, ttl, slowSeconds } = this.#chat.conversation
@@ -121,20 +121,38 @@ export class MessageComposer extends Follower {
   /** Once the answered message is sent, the draft needs its `seq`, since it may no longer be loaded after a reload. */
   #followUnsent() {
     if (this.#about.replyTo?.seq !== null) return
-    const { id, seq, expiresAt } = current(this.#chat, this.#about.replyTo)
-    if (seq) keepDraft(this.#chat.id, { replyTo: this.#about.replyTo = { id, seq, expiresAt } })
+    const { seq, expiresAt } = current(this.#chat, this.#about.replyTo)
+    if (!seq) return
+    this.#about.replyTo = { ...this.#about.replyTo, seq, expiresAt }
+    keepDraft(this.#chat.id, { replyTo: this.#about.replyTo })
   }
 
   focus() { this.#parts.input.focus() }
 
-  reply({ id, seq, expiresAt }) {
-    this.#about.editing = null
-    keepDraft(this.#chat.id, { replyTo: { id, seq, expiresAt } })
-    this.restore()
-    this.focus()
+  reply({ id, seq, expiresAt, sender }) {
+    this.#leaveEdit(() => {
+      this.#about.editing = null
+      keepDraft(this.#chat.id, { replyTo: { id, seq, expiresAt, senderId: sender.id } })
+      this.restore()
+      this.focus()
+    })
   }
 
-  edit(message, text = message.text) {
+  edit(message) {
+    if (message.id === this.#about.editing?.id) this.focus()
+    else this.#leaveEdit(() => this.#showEdit(message, message.text))
+  }
+
+  /** Asks first if an edit would be lost. Otherwise `next` runs at once, since iOS opens its keyboard only then. */
+  async #leaveEdit(next) {
+    const chat = this.#chat
+    if (unfinishedEdit(chat.id) && !await ask(t('Discard what you have typed?'), [t('Discard')])) return
+    dropEdit(chat.id)
+    if (chat === this.#chat) next()
+  }
+
+  #showEdit(message, text) {
+    keepEdit(this.#chat.id, message, text)
     this.#about.editing = message
     this.#fill(text)
     this.draw()
@@ -149,8 +167,10 @@ export class MessageComposer extends Follower {
   }
 
   #cancel() {
-    this.#endAbout()
-    this.focus()
+    this.#leaveEdit(() => {
+      this.#endAbout()
+      this.focus()
+    })
   }
 
   #fill(text) {
@@ -201,7 +221,7 @@ export class MessageComposer extends Follower {
       this.#checkedNames = undefined
       this.#learnOutsiders()
     })
-    if (this.#about.editing) return
+    if (this.#about.editing) return keepEdit(this.#chat.id, this.#about.editing, value)
     keepDraft(this.#chat.id, { text: value })
     if (value) this.#chat.keystroke?.()
   }
@@ -312,9 +332,16 @@ export class MessageComposer extends Follower {
 
   /** An edit that is refused, such as one that is too long, comes back into the field. */
   async #sendEdit(chat, message, text) {
+    dropEdit(chat.id)
     if (text === message.text && !message.error) return
+    const userId = roost.me.id
     const isDone = await attempt(edit(chat, message, text).then(() => true))
-    if (!isDone && chat === this.#chat && !this.#about.editing) this.edit(message, text)
+    if (isDone || roost.me?.id !== userId) return
+    const isShown = this.isConnected && chat.id === this.#chat?.id
+    if (unfinishedEdit(chat.id) || (isShown && this.#about.editing)) {
+      addToDraft(chat.id, { text, replyTo: null, files: [], asFiles: false })
+    } else if (isShown) this.#showEdit(message, text)
+    else keepEdit(chat.id, message, text)
   }
 
   /** A poll takes over the message that the draft answers, and leaves the rest of the draft alone. */

@@ -1,20 +1,22 @@
 import { ask } from '../ask.js'
 import { forSending } from '../attachments/photo.js'
 import { load } from '../dialogs/show.js'
+import { listen } from '../dom.js'
 import { attempt, tooLarge } from '../errors.js'
 import { t } from '../language.js'
 import { withOutsiders } from '../mentions/outsiders.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { isOpen } from '../route.js'
-import { EVERYBODY, mentionsAfterEdit, mentionsIn } from '../text/mentions.js'
+import { EVERYBODY, mentionsAfterEdit, mentionsIn, withQuoted } from '../text/mentions.js'
 import { current } from './gone.js'
 import { UnstartedChat, release } from './unstarted-chat.js'
 
 /**
  * @typedef {import('/client.js').Chat} Chat
  * @typedef {import('/client.js').Message} Message
- * @typedef {{ text: string, replyTo: import('./gone.js').Reference | null, files: File[], asFiles?: boolean }
+ * @typedef {import('./gone.js').Reference & { senderId?: string }} Quoted
+ * @typedef {{ text: string, replyTo: Quoted | null, files: File[], asFiles?: boolean }
  *   & { link?: import('../previews/draft-preview.js').Link | null }
  *   & Pick<import('/client.js').Draft, 'poll' | 'preview' | 'alsoInMain'>} Draft
  */
@@ -68,6 +70,36 @@ export async function peopleFor(chat, text) {
 }
 
 /**
+ * The ids of those whom a new message mentions: by their names, and by quoting them.
+ * @param {Chat} chat @param {string} text @param {Quoted | null} replyTo
+ */
+export async function mentionsFor(chat, text, replyTo) {
+  // A draft that version 1.4 has stored does not name the sender.
+  const quotedId = replyTo?.senderId ?? chat.messages.find(({ id }) => id === replyTo?.id)?.sender.id
+  return withQuoted(mentionsIn(text, await peopleFor(chat, text)), quotedId, roost.me?.id)
+}
+
+/**
+ * The ids of those whom a message mentions with a new text. Whoever it quotes stays, also if their name goes.
+ * @param {Omit<Message, 'state'>} message @param {string} text @param {import('../text/mentions.js').Named[]} people
+ */
+export async function mentionsOfEdited(message, text, people) {
+  const { conversationId, replyTo, thread, mentions: before } = message
+  const mentions = mentionsAfterEdit(message, text, people)
+  // A reply in a thread points to the root without quoting it.
+  if (!replyTo || replyTo.seq === thread || before.every(id => mentions.includes(id))) return mentions
+  const quoted = replyTo.message ?? (await roost.fetchMessages(conversationId, [replyTo.seq]).catch(() => []))[0]
+  return withQuoted(mentions, before.find(id => id === quoted?.sender.id), roost.me?.id)
+}
+
+/**
+ * Until the client library has stored a text, a reload would lose it. So the browser asks first, and an update waits.
+ * @template Result @param {Promise<Result>} work
+ */
+const withoutReload = work =>
+  work.finally(listen(window, 'beforeunload', (/** @type {Event} */ event) => roost.me && event.preventDefault()))
+
+/**
  * Whether the server would refuse a file for its size. If so, the user is told.
  * @param {{ name: string, size: number }} file
  */
@@ -84,7 +116,7 @@ export function refusesSize({ name, size }) {
 export function send(chat, draft) {
   const sent = queue.then(() => attempt(handOver(chat, draft), 'send')).then(Boolean)
   queue = sent
-  return sent
+  return withoutReload(sent)
 }
 
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
@@ -93,7 +125,7 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
   const outgoing = await prepareFiles({ files, asFiles })
   if (!outgoing) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
-  const mentions = mentionsIn(text, await peopleFor(chat, text))
+  const mentions = await mentionsFor(chat, text, replyTo)
   // A caption stands below its files, so it goes with the last of them.
   while (outgoing.length > MAX_FILES) chat.send({ alsoInMain, files: outgoing.splice(0, MAX_FILES) })
   const sent = chat.send({
@@ -141,8 +173,10 @@ export const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve
  * @param {Chat} chat @param {Message} message @param {string} text
  */
 export async function edit(chat, message, text) {
-  const mentions = mentionsAfterEdit(message, text, await peopleFor(chat, text))
-  await chat.edit(message, { text: await withEmoji(text), mentions })
+  const [content, mentions] = await withoutReload(Promise.all([
+    withEmoji(text), peopleFor(chat, text).then(people => mentionsOfEdited(message, text, people)),
+  ]))
+  await chat.edit(message, { text: content, mentions })
   // Another refusal stands at the message itself.
   if (current(chat, message).state === 'failed') chat.retry(message).catch(() => {})
 }

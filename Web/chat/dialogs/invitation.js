@@ -3,6 +3,7 @@ import { explain } from '../errors.js'
 import { invitationTo, inviteIn, refusedInvites } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
+import { handleOf } from '../text/summary.js'
 import { form, openDialog } from './dialog.js'
 
 /**
@@ -21,12 +22,13 @@ export function show(route, code) {
   async function look() {
     try {
       const invite = await roost.describeInvite(code)
-      const groups = invite.group ? [invite.group] : invite.guest ? [] : invite.groups
+      const groups = invite.group ? [invite.group] : invite.groups
       const group = groups.find(({ id }) => !roost.conversations().get(id)?.role) ?? groups[0]
       problem.replaceChildren()
       if (!group) content.replaceChildren(...onlyForNewcomers())
       else if (roost.conversations().get(group.id)?.role) enter(group)
       else if (roost.me?.guest) content.replaceChildren(t('As a guest, you have the chats that others add you to.'))
+      else if (invite.guest) await offerToColleague(groups.filter(({ id }) => !roost.conversations().get(id)?.role))
       else offer(group)
     } catch (/** @type {any} */ error) {
       fail(error)
@@ -41,6 +43,19 @@ export function show(route, code) {
     refusedInvites.delete(code)
   }
 
+  /**
+   * A guest link admits nobody who has an account. But a colleague needs no link for an open group.
+   * @param {import('/client.js').Listing[]} groups
+   */
+  async function offerToColleague(groups) {
+    const open = await Promise.all(groups.map(({ id }) => isOpenGroup(id)))
+    const name = handleOf(roost.me)
+    content.replaceChildren(...groups.map((group, index) => open[index]
+      ? form({}, [invitationTo(group)], t('Join'), () => roost.join(group.id).then(enter, fail))
+      : element('div', {}, invitationTo(group, ''), element('p', {},
+        t('This link is for guests. Ask the person who sent it to add you, {name}, to the group.', { name })))))
+  }
+
   function join() { return roost.acceptInvite(code).then(enter, fail) }
 
   /** @param {{ id: string }} group */
@@ -51,6 +66,10 @@ export function show(route, code) {
   /** @param {unknown} error */
   function fail(error) { problem.replaceChildren(explain(error, 'join')) }
 }
+
+/** @param {string} id */
+const isOpenGroup = id =>
+  roost.previewGroup(id).then(() => true, error => error.code === 'unknown_conversation' ? false : Promise.reject(error))
 
 const onlyForNewcomers = () => [
   element('p', {}, t('This link is for creating an account, and you have one already.')),

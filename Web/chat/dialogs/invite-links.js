@@ -4,7 +4,7 @@ import { attempt } from '../errors.js'
 import { linkBox } from '../groups/link-box.js'
 import { locale, t } from '../language.js'
 import { roost } from '../roost.js'
-import { offersSignUp } from '../team/sign-up-offer.js'
+import { isClosedToNewcomers, offersSignUp, whoInvitesNewcomers } from '../team/sign-up-offer.js'
 import { when } from '../text/time.js'
 import { durations, form, openDialog, select } from './dialog.js'
 import { show as showDialog } from './show.js'
@@ -18,8 +18,10 @@ const DAY = 86_400
  * @param {import('/client.js').Chat} chat which need not stay open
  */
 export async function show(chat) {
-  if (await offersSignUp()) await showDialog('../team/invites', chat)
-  else openDialog(t('Invite to {chat}', { chat: chat.conversation.title }), ...inviteLinks(chat.invites))
+  const [maySignUp, isClosed] = await Promise.all([offersSignUp(), isClosedToNewcomers()])
+  if (maySignUp) return void await showDialog('../team/invites', chat)
+  openDialog(t('Invite to {chat}', { chat: chat.conversation.title }),
+    isClosed ? whoInvitesNewcomers() : '', ...inviteLinks(chat.invites))
 }
 
 /**

@@ -1,9 +1,9 @@
 import './people-picker.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { groupCreator } from '../groups/creation.js'
 import { descriptionField } from '../groups/description.js'
 import { t } from '../language.js'
-import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { field, form, openDialog, option } from './dialog.js'
 import { show as showDialog } from './show.js'
@@ -11,6 +11,7 @@ import { show as showDialog } from './show.js'
 /** Makes a group and opens it. Invite links are offered if they are wanted, or if nobody else is in it. */
 export function show(wantsLink = false) {
   const route = routeOf()
+  const createGroup = groupCreator()
   const picker = document.createElement('roost-people')
   const name = field(t('Name'), { name: 'name', required: true, maxLength: 256, autocomplete: 'off' })
   const fields = [name, descriptionField(), rules(), picker]
@@ -20,7 +21,7 @@ export function show(wantsLink = false) {
     const description = values.description.trim() || undefined
     const membersAdd = values.visibility === 'open' || undefined
     const group = { ...values, name: values.name.trim(), description, people, membersAdd }
-    const chat = await attempt(roost.createGroup(group))
+    const chat = await attempt(createGroup(group))
     if (!chat) return
     dialog.close()
     route.go(chat.id)

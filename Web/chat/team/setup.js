@@ -1,5 +1,6 @@
 import { field, openDialog } from '../dialogs/dialog.js'
 import { element } from '../dom.js'
+import { groupCreator } from '../groups/creation.js'
 import { linkBox } from '../groups/link-box.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
@@ -20,6 +21,7 @@ export function show() {
   const dialog = openDialog(t('Set up {team}', { team: currentTeam()?.name ?? '' }), place)
   /** @type {import('/client.js').Chat | undefined} */
   let group
+  const create = groupCreator()
   dialog.classList.add('team')
   dialog.closedBy = 'closerequest'
   dialog.addEventListener('close', () => inTab.removeItem(SETTING_UP))
@@ -41,7 +43,7 @@ export function show() {
   /** @param {string} name */
   async function createGroup(name) {
     // A second attempt, or a reload, must not make a second group.
-    group ??= await roost.createGroup({ name, people: [], visibility: 'open', history: 'all', membersAdd: true })
+    group ??= await create({ name, people: [], visibility: 'open', history: 'all', membersAdd: true })
     inTab.removeItem(SETTING_UP)
     await roost.team.update(await withDefaultGroup(group.id, true))
     offerLink()

@@ -1,4 +1,6 @@
+import { element, layer } from '../dom.js'
 import { admission } from '../groups/invitation.js'
+import { t } from '../language.js'
 import { routeOf } from '../route.js'
 import { currentTeam, isAdmin, mayInvite } from './current.js'
 
@@ -9,3 +11,14 @@ export async function offersSignUp() {
   if (!isAdmin()) await admission()
   return mayInvite()
 }
+
+/** Whether a link that creates no account is of no use to a new person. A page of its own may sign them up. */
+export async function isClosedToNewcomers() {
+  const hasOwnPage = layer().getRootNode().host.hasAttribute('invite-page')
+  return !hasOwnPage && (await admission()).registration === 'closed'
+}
+
+/** Tells somebody who cannot bring a new person in who can. */
+export const whoInvitesNewcomers = () => element('p', { className: 'newcomers' },
+  t('You can invite people who have an account here.'), ' ',
+  currentTeam() ? t('For somebody new, ask an admin of your team.') : t('For somebody new, ask whoever runs this server.'))
