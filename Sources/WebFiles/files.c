@@ -916,6 +916,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/unfinished-edits.js"
+        };
+        return (struct web_file){"Web/chat/chat/unfinished-edits.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/unread-marks.js"
         };
         return (struct web_file){"Web/chat/chat/unread-marks.js", bytes, sizeof bytes};
@@ -1201,6 +1207,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/forget-account.js"
         };
         return (struct web_file){"Web/chat/forget-account.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/creation.js"
+        };
+        return (struct web_file){"Web/chat/groups/creation.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -52,8 +52,9 @@ export function showMessenger(frame, route, signal) {
   })
   frame.querySelector('#search').addEventListener('input', () => show('../sidebar/search-results'))
   // Enter may come before the search has loaded. Afterwards, the search handles the key itself.
-  frame.querySelector('#search').addEventListener('keydown', ({ key }) => {
-    if (key !== 'Enter' || customElements.get('roost-results')) return
+  frame.querySelector('#search').addEventListener('keydown', event => {
+    if (event.key !== 'Enter' || customElements.get('roost-results')) return
+    event.preventDefault()
     withModule('../sidebar/search-results', () => frame.querySelector('roost-results').openBest())
   })
   route.addEventListener('change', () => showThread(frame, route), { signal })

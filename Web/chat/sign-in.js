@@ -51,6 +51,10 @@ export class SignIn extends HTMLElement {
     this.#parts.reveal.addEventListener('change', () => this.#reveal(this.#parts.reveal.checked))
     this.#parts.link.addEventListener('click', () => this.#link())
     addEventListener('hashchange', () => this.hidden || this.show())
+    // An automatic update would empty the form, perhaps while the user looks up their password.
+    addEventListener('roost-update', event => {
+      if (!this.hidden && ['name', 'username', 'password'].some(part => this.#parts[part].value)) event.preventDefault()
+    })
   }
 
   async show() {

@@ -25,7 +25,11 @@ export async function credentials(store, { purpose, fields = [], describe, creat
     form({ className: 'close-set' }, [name, ...fields], t('Create'), () => attempt(add())), secret, list)
 
   async function add() {
-    const [item, texts] = await create(name.control.value.trim())
+    const [item, texts] = await create(name.control.value.trim()).catch(error => {
+      // If only the response was lost, there is one whose secret nobody has seen. The list offers to revoke it.
+      store.list().then(items => list.replaceChildren(...items.reverse().map(row)), () => {})
+      throw error
+    })
     name.control.value = ''
     secret.dataset.id = item.id
     secret.replaceChildren(element('small', {}, t('Copy it now, and keep it secret. It cannot be shown again.')),

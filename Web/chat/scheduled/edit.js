@@ -1,4 +1,4 @@
-import { MEMBERS_PATIENCE_MS, learnPeople, peopleIn, withEmoji } from '../chat/outgoing.js'
+import { MEMBERS_PATIENCE_MS, learnPeople, mentionsOfEdited, peopleIn, withEmoji } from '../chat/outgoing.js'
 import { release } from '../chat/unstarted-chat.js'
 import { needStyles } from '../dialogs/show.js'
 import { element } from '../dom.js'
@@ -7,7 +7,6 @@ import { learnOutsiders, withOutsiders } from '../mentions/outsiders.js'
 import { roost } from '../roost.js'
 import { SavedCard } from '../saved/card.js'
 import { commentIn, linkIn, savedIn } from '../saved/note.js'
-import { mentionsAfterEdit } from '../text/mentions.js'
 import { isText } from '../text/summary.js'
 import { askForTime } from './time-dialog.js'
 
@@ -46,7 +45,7 @@ async function changesFor(item, text) {
   const chat = await roost.open(item.conversationId, { history: 0 })
   await learnPeople(chat, `${item.text} ${text}`, MEMBERS_PATIENCE_MS)
   await learnOutsiders(text, peopleIn(chat))
-  const mentions = mentionsAfterEdit(item, text, withOutsiders(text, peopleIn(chat)))
+  const mentions = await mentionsOfEdited(item, text, withOutsiders(text, peopleIn(chat)))
   release(chat)
   return { content, mentions }
 }

@@ -1,12 +1,11 @@
 import { draftOf, dropDraft, keepDraft } from '../chat/drafts.js'
-import { MAX_FILES, peopleFor, prepareFiles, withEmoji } from '../chat/outgoing.js'
+import { MAX_FILES, mentionsFor, prepareFiles, withEmoji } from '../chat/outgoing.js'
 import { UnstartedChat, release } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { isOpen } from '../route.js'
-import { mentionsIn } from '../text/mentions.js'
 import { askForTime } from './time-dialog.js'
 
 /**
@@ -42,7 +41,7 @@ export function show(shown, draft, composer) {
 async function schedule(chat, draft, files, at) {
   const { replyTo, preview, alsoInMain } = draft
   const text = await withEmoji(draft.text)
-  const mentions = mentionsIn(text, await peopleFor(chat, text))
+  const mentions = await mentionsFor(chat, text, replyTo)
   await roost.schedule(chat.conversation.id, text, {
     at, id: messageId(chat.id, draft), files, preview, alsoInMain, thread: chat.rootSeq, mentions,
     replyTo: /** @type {import('/client.js').Message | null} */ (replyTo) ?? undefined,

@@ -175,8 +175,11 @@ export class SearchResults extends Follower {
   /** The arrows go from the field through the results, and Enter opens the best match. */
   #key(event) {
     if (event.key === 'Escape' && (this.#field.value || this.#within)) event.preventDefault()
+    const opensBest = event.key === 'Enter' && event.target === this.#field
+    // The chat's field may have the focus before the key is typed, and would take it for a line break.
+    if (opensBest) event.preventDefault()
     if (event.key === 'Escape') this.close()
-    else if (event.key === 'Enter' && event.target === this.#field) this.openBest()
+    else if (opensBest) this.openBest()
     else if (event.key.startsWith('Arrow')) arrowKeys(event, [this.#field, ...this.#buttons])
   }
 }

@@ -79,6 +79,13 @@ export function mentionsAfterEdit(message, text, people) {
 }
 
 /**
+ * A reply also mentions the person whom it quotes, unless that is its sender or the list is full.
+ * @param {string[]} mentions @param {string | undefined} quotedId @param {string | undefined} senderId
+ */
+export const withQuoted = (mentions, quotedId, senderId) =>
+  quotedId && quotedId !== senderId ? [...new Set([...mentions, quotedId])].slice(0, MAX_MENTIONS) : mentions
+
+/**
  * What to write behind an @ so that it means this person and nobody else.
  * @param {Named} person @param {Named[]} people
  */
