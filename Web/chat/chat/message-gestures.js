@@ -25,12 +25,14 @@ export function listenTo(items, list) {
     // A mention of everybody leads to the members.
     return id ? show('person', id) : show('details', list.chat)
   }
+  const select = message => show('../selecting/selection', list, items, [message])
   const menu = (message, event) => {
     const { classList } = event.target.closest('roost-message')
     messageMenu(list.chat, message, placeOf(event), {
       reply: () => list.tell('reply', message),
       openThread: () => openThread(message),
       edit: () => list.tell('edit', message),
+      select: () => select(message),
     }).addEventListener('close', () => classList.remove('with-menu'))
     classList.add('with-menu')
   }
@@ -49,7 +51,8 @@ export function listenTo(items, list) {
     const file = button?.closest('roost-file')?.file
     const mention = event.target.closest('mark:not(a *)')
     if (!message || button?.closest('roost-voice')) return
-    if (file) show('file', file, list.chat, message)
+    if ((event.ctrlKey || event.metaKey) && !event.target.closest('a, button, input, label')) select(message)
+    else if (file) show('file', file, list.chat, message)
     else if (mention) showMentioned(message, mention.textContent)
     else if (button?.value) react(list.chat, message, button.value)
     else if (button?.classList.contains('quote')) showQuoted(message)
@@ -73,6 +76,7 @@ export function listenTo(items, list) {
     if (event.target !== item) return
     if (!item.message) return arrowKeys(event, [...items.children])
     if (event.key === 'Enter') menu(event.target.message, event)
+    else if (event.key === ' ') select(item.message)
     else if (event.key === 'r' && !event.ctrlKey && !event.metaKey) list.tell('reply', event.target.message)
     else if (event.key === 't' && !event.ctrlKey && !event.metaKey) threadButtonOf(item)?.click()
     else return arrowKeys(event, [...items.children])

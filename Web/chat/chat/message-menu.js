@@ -26,7 +26,7 @@ export function messageMenu(chat, message, place, actions) {
 
 const labelOf = message => `\u2068${nameOf(message.sender)}\u2069: ${summary(message)}`
 
-function entries(chat, message, place, { reply, openThread, edit }) {
+function entries(chat, message, place, { reply, openThread, edit, select }) {
   const copy = message.text && !message.call && ['copy', t('Copy text'), () => copyText(message.text)]
   const voice = message.attachments.find(file => kindOf(file) === 'voice')
   const download = voice && ['download', t('Download'), () => show('file', voice, chat, message)]
@@ -58,6 +58,7 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     maySave && roost.schedule && ['bell', t('Remind me'), () => show('../scheduled/remind', message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
+    there && ['sent', t('Select'), select],
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],
     isWhole && message.mine && isText(message) && !isFixedPoll(message) && chat.conversation.canSend &&
       ['edit', t('Edit'), edit],

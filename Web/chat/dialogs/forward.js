@@ -4,9 +4,11 @@ import { arrange, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
+import { note } from '../notes.js'
 import { personRow } from '../people.js'
 import { mayWriteTo } from '../rights.js'
 import { roost } from '../roost.js'
+import { allAtOnce, report } from '../selecting/batch.js'
 import { findChats } from '../sidebar/operators.js'
 import { searchable } from '../text/names.js'
 import { openDialog, searchField } from './dialog.js'
@@ -14,13 +16,16 @@ import { openDialog, searchField } from './dialog.js'
 /**
  * A conversation, or a person with whom there is none yet and whose id it then has.
  * @typedef {{ id: string, title: string, avatar: string | null, peer: import('/client.js').User | null }} Target
+ * @typedef {import('/client.js').Message} Message
  */
 
 /**
- * Sends a copy of a message to other chats.
- * @param {import('/client.js').Chat} chat @param {import('/client.js').Message} message
+ * Sends copies of one or several messages to other chats, in their order.
+ * @param {import('/client.js').Chat} chat @param {Message | Message[]} chosen
+ * @param {() => void} [finish] is called when the dialog closes, if something was forwarded and nothing has failed
  */
-export function show(chat, message) {
+export function show(chat, chosen, finish) {
+  const messages = [chosen].flat()
   const chats = roost.conversations()
   /** @type {Target[]} In the order in which they came: a row must not move away after a click. */
   const known = []
@@ -28,6 +33,8 @@ export function show(chat, message) {
   let matches = new Set()
   let morePeople = ''
   const done = new Set()
+  /** @type {Map<string, Message[]>} What a target has failed to get. Another try sends only that. */
+  const missing = new Map()
   const field = searchField(t('Find a chat'), search)
   field.addEventListener('input', draw)
   const list = element('ul')
@@ -36,7 +43,10 @@ export function show(chat, message) {
   }, t('Show more'))
   const remark = element('p', { className: 'empty', role: 'status' })
   draw()
-  closeWith(chat, message, openDialog(t('Forward'), field, element('div', { className: 'found' }, list, more, remark)))
+  const title = messages.length > 1 ? t('Forward {count} messages', { count: messages.length }) : t('Forward')
+  const dialog = openDialog(title, field, element('div', { className: 'found' }, list, more, remark))
+  dialog.addEventListener('close', () => done.size && !missing.size && finish?.())
+  for (const message of messages) closeWith(chat, message, dialog)
 
   /** @param {Target} target */
   function learn(target) {
@@ -62,7 +72,8 @@ export function show(chat, message) {
     arrange(list, found, row, (/** @type {HTMLElement} */ item, /** @type {Target} */ { id }) => {
       const button = /** @type {HTMLButtonElement} */ (item.lastChild)
       button.ariaDisabled = String(done.has(id))
-      write(button, done.has(id) ? t('Forwarded') : t('Send'))
+      const offer = missing.has(id) && messages.length > 1 ? t('Send again') : t('Send')
+      write(button, done.has(id) ? t('Forwarded') : offer)
     })
     more.hidden = !chats.hasMore
     write(remark, found.length ? morePeople : t('Nothing found.'))
@@ -77,20 +88,25 @@ export function show(chat, message) {
 
   /** @param {Target} target */
   async function forward(target) {
+    const wanted = missing.get(target.id) ?? messages
+    missing.delete(target.id)
     done.add(target.id)
     draw()
-    if (await attempt(handOver(target), 'send')) return
+    const failures = await handOver(target, wanted).catch(error => wanted.map(message => ({ message, error })))
+    if (!failures.length) return
+    note(report('send', failures, messages.length))
+    missing.set(target.id, failures.map(({ message }) => message))
     done.delete(target.id)
     draw()
   }
 
   /**
-   * Like any message, it waits on this device until it is accepted.
-   * @param {Target} target
+   * Like any message, the copies wait on this device until they are accepted.
+   * @param {Target} target @param {Message[]} wanted
    */
-  async function handOver({ id, peer }) {
+  async function handOver({ id, peer }, wanted) {
     const started = id === peer?.id ? await roost.openDirect(id, { history: 0 }) : null
     release(started)
-    return roost.forward(message, started?.id ?? id)
+    return allAtOnce(wanted, message => roost.forward(message, started?.id ?? id))
   }
 }

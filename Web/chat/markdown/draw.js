@@ -1,6 +1,6 @@
 import { element } from '../dom.js'
 import { t } from '../language.js'
-import { codeBlock, scroller } from '../text/code-block.js'
+import { codeBlock, colorCode, scroller } from '../text/code-block.js'
 import { classOfMention } from '../text/rich-text.js'
 
 /**
@@ -73,8 +73,22 @@ const make = part => typeof part === 'string' ? new Text() : MAKERS[part.kind](p
 /** @param {Drawn} node @param {Span} span */
 function fill(node, span) {
   node.span = span
-  draw(node.inside ?? node, span.children)
+  if (span.kind === 'block') fillCode(node.inside ?? node, span)
+  else draw(node.inside ?? node, span.children)
   if (span.kind === 'mention') node.className = classOfMention(node.textContent ?? '')
+}
+
+/**
+ * Code that has only grown keeps its colours, and the new part gets them later.
+ * @param {HTMLElement} code @param {Span} span
+ */
+function fillCode(code, { children, value }) {
+  const text = children.join('')
+  const shown = code.textContent ?? ''
+  if (text === shown) return
+  if (code.firstElementChild && text.startsWith(shown)) code.append(text.slice(shown.length))
+  else draw(code, children)
+  colorCode(code, String(value ?? ''))
 }
 
 /** @param {Text} node @param {string} text */

@@ -1,18 +1,9 @@
+import { nextMessage, startWorker, trusted } from '../start-worker.js'
+
 /** A long answer takes the parser some milliseconds. A text that takes longer goes to a second worker. */
 const [FIRST_PATIENCE_MS, PATIENCE_MS] = [150, 3000]
-const START_PATIENCE_MS = 30_000
-const PAUSE_AFTER_FAILURE_MS = 5000
 const MAX_ENTITIES = 200
 const SCRIPT = new URL('worker.js', import.meta.url)
-
-const same = (/** @type {string} */ text) => text
-const rules = { createScriptURL: same, createHTML: same }
-/** @type {typeof rules | undefined} */
-let policy
-/** For pages that demand Trusted Types. The policy sees only the worker's address and the names of entities. */
-const trusted = () => policy ??= Reflect.get(globalThis, 'trustedTypes')?.createPolicy('roost', rules) ?? rules
-
-let failedAt = -Infinity
 
 /**
  * @typedef {() => Omit<import('./read.js').Question, 'entities'> | undefined} Question
@@ -32,7 +23,7 @@ export const ask = question => askIn(quick, question).catch(() => askIn(slow, qu
 /** @param {Lane} lane @param {Question} question */
 function askIn(lane, question) {
   const turn = lane.lastTurn.then(async () => {
-    lane.worker ??= await start()
+    lane.worker ??= await startWorker(SCRIPT)
     const asked = question()
     if (!asked) return null
     lane.worker.postMessage({ ...asked, entities: entitiesIn(asked.text) })
@@ -40,44 +31,6 @@ function askIn(lane, question) {
   })
   lane.lastTurn = turn.catch(() => { lane.worker = undefined })
   return turn
-}
-
-async function start() {
-  if (performance.now() - failedAt < PAUSE_AFTER_FAILURE_MS) throw new Error('the parser has just failed to load')
-  // A worker's script must have the origin of the page, but it may import from another.
-  const address = SCRIPT.origin === location.origin ? SCRIPT.href
-    : URL.createObjectURL(new Blob([`import ${JSON.stringify(SCRIPT)}`], { type: 'text/javascript' }))
-  try {
-    const started = new Worker(trusted().createScriptURL(address), { type: 'module' })
-    await nextMessage(started, START_PATIENCE_MS)
-    return started
-  } catch (error) {
-    failedAt = performance.now()
-    throw error
-  } finally {
-    URL.revokeObjectURL(address)
-  }
-}
-
-/**
- * Ends the worker if it fails or takes too long.
- * @param {Worker} sender @param {number} patience @returns {Promise<any>}
- */
-function nextMessage(sender, patience) {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(giveUp, patience)
-    sender.onerror = giveUp
-    sender.onmessage = ({ data }) => {
-      clearTimeout(timer)
-      resolve(data)
-    }
-
-    function giveUp() {
-      clearTimeout(timer)
-      sender.terminate()
-      reject(new Error('the parser has not answered'))
-    }
-  })
 }
 
 /**

@@ -1,4 +1,5 @@
 import { copyText } from '../clipboard.js'
+import { withModule } from '../dialogs/show.js'
 import { element, icon } from '../dom.js'
 import { t } from '../language.js'
 
@@ -10,7 +11,13 @@ export function codeBlock(language, text = '') {
   /** @type {import('../markdown/draw.js').Drawn} */
   const block = element('div', { className: 'code', dir: 'ltr', inside },
     element('div', {}, element('small', {}, language), button), scroller('pre', t('Code'), inside))
+  if (text) colorCode(inside, language)
   return block
+}
+
+/** @param {HTMLElement} code @param {string} language */
+export function colorCode(code, language) {
+  if (language) withModule('../code/colors', (/** @type {any} */ { color }) => color(code, language))
 }
 
 /** @param {string} tag @param {string} ariaLabel @param {HTMLElement} content */
