@@ -946,6 +946,30 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/code/colors.js"
+        };
+        return (struct web_file){"Web/chat/code/colors.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/code/languages.js"
+        };
+        return (struct web_file){"Web/chat/code/languages.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/code/runs.js"
+        };
+        return (struct web_file){"Web/chat/code/runs.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/code/worker.js"
+        };
+        return (struct web_file){"Web/chat/code/worker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/devices/claim.js"
         };
         return (struct web_file){"Web/chat/devices/claim.js", bytes, sizeof bytes};
@@ -1828,6 +1852,30 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/selecting/batch.js"
+        };
+        return (struct web_file){"Web/chat/selecting/batch.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/selecting/picks.js"
+        };
+        return (struct web_file){"Web/chat/selecting/picks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/selecting/selection.js"
+        };
+        return (struct web_file){"Web/chat/selecting/selection.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/selecting/transcript.js"
+        };
+        return (struct web_file){"Web/chat/selecting/transcript.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/shortcuts.js"
         };
         return (struct web_file){"Web/chat/shortcuts.js", bytes, sizeof bytes};
@@ -1936,6 +1984,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/start-worker.js"
+        };
+        return (struct web_file){"Web/chat/start-worker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/step.js"
         };
         return (struct web_file){"Web/chat/step.js", bytes, sizeof bytes};
@@ -1975,6 +2029,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/chat.css"
         };
         return (struct web_file){"Web/chat/styles/chat.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/code.css"
+        };
+        return (struct web_file){"Web/chat/styles/code.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2107,6 +2167,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/second-factor.css"
         };
         return (struct web_file){"Web/chat/styles/second-factor.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/selecting.css"
+        };
+        return (struct web_file){"Web/chat/styles/selecting.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

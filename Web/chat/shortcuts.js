@@ -35,6 +35,7 @@ export function leadToField(event, frame) {
   const isText = event.type === 'paste' || (isCommand ? code === 'KeyV' : /^(.|Dead)$/u.test(key))
   const shortcuts = target.matches('roost-message') ? [' ', '/', 'r', 't'] : [' ', '/']
   if (!isText || isField(target) || isCovered(frame) || (!pointedAt && shortcuts.includes(key))) return false
+  if (target.closest('.selecting, .selection-bar')) return false
   const near = frame.contains(target) ? target : pointedAt
   const fields = [near?.closest('roost-thread')?.querySelector('textarea'), ...frame.querySelectorAll('textarea')]
   // A field that is hidden takes no focus.

@@ -18,6 +18,7 @@ const NAMES = [
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
   '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',
   '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../quiet/level',
+  '../selecting/selection',
 ]
 const VISITED = own('roost.visited')
 

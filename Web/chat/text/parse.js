@@ -31,7 +31,7 @@ export function parse(text, names = []) {
 
 function pieceOf(match) {
   const [whole, block, doubled, code = doubled] = match
-  if (block !== undefined) return [{ kind: 'block', text: codeIn(block) }, whole.length]
+  if (block !== undefined) return [{ kind: 'block', text: codeIn(block), language: languageIn(block) }, whole.length]
   if (code !== undefined) return [{ kind: 'code', text: code }, whole.length]
   const address = addressIn(whole)
   return address ? [{ kind: 'link', text: address }, address.length] : []
@@ -48,6 +48,7 @@ function labelIn(text) {
   return found?.[1].trim() && !LIKE_ADDRESS.test(found[1]) && found
 }
 
+const languageIn = block => LANGUAGE.exec(block)?.[0].trim() ?? ''
 const codeIn = block => block.replace(LANGUAGE, '').replace(/\r?\n$/, '')
 
 function withMentions(text, names) {

@@ -28,7 +28,6 @@ export const classOfMention = text => roost.me && mentionsIn(text, [roost.me, EV
 const draw = {
   text: plain,
   code: text => element('code', {}, text),
-  block: text => codeBlock('', text),
   mention: text =>
     element('mark', { className: classOfMention(text), dir: 'auto', role: 'button', tabIndex: -1 }, text),
   link: text => link(targetOf(text), text),
@@ -49,6 +48,7 @@ const enclose = {
 function nodeOf(part, isCut) {
   // A label can say anything, so the title tells where the link leads.
   if (part.label) return Object.assign(link(targetOf(part.text), part.label), { title: part.text, dir: 'auto' })
+  if (part.kind === 'block') return codeBlock(part.language, part.text)
   if (!part.children) return draw[part.kind](part.text, isCut)
   const made = enclose[part.kind](part)
   for (const child of part.children) made.append(nodeOf(child, isCut && child === part.children.at(-1)))
