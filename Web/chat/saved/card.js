@@ -1,12 +1,12 @@
 import { drawThumbnail } from '../attachments/message-file.js'
 import { Follower, element, write } from '../dom.js'
 import { direction, t } from '../language.js'
+import { followSaved } from '../later/follow-saved.js'
 import { roost } from '../roost.js'
 import { placeOfMessage, routeOf } from '../route.js'
 import { richText } from '../text/rich-text.js'
 import { nameOf, origin, summary } from '../text/summary.js'
 import { commentIn, savedIn } from './note.js'
-import { followOriginal } from './originals.js'
 
 /** @typedef {import('/client.js').Message} Message */
 
@@ -26,14 +26,15 @@ export class SavedCard extends Follower {
   #place
   #title = element('strong', { dir: direction() })
   #words = element('span', { dir: 'auto' })
-  #button = element('button', { type: 'button', className: 'quote', tabIndex: -1 }, this.#title, this.#words)
+  #button = element('button', { type: 'button', className: 'quote' }, this.#title, this.#words)
   /** @type {Message | null | undefined} It is null if it is gone, and undefined until a node has answered. */
   #original
 
-  /** @param {import('./note.js').Place} place */
-  constructor(place) {
+  /** @param {import('./note.js').Place} place @param {number} tabIndex The list of messages has its own keys. */
+  constructor(place, tabIndex = -1) {
     super()
     this.#place = place
+    this.#button.tabIndex = tabIndex
     this.#button.addEventListener('click', (/** @type {Event} */ event) => {
       // The list would take this for the quote of a reply.
       event.stopPropagation()
@@ -43,7 +44,7 @@ export class SavedCard extends Follower {
 
   connectedCallback() {
     this.append(this.#button)
-    this.untilRemoved(followOriginal(this.#place, original => this.#show(original)))
+    this.untilRemoved(followSaved(this.#place, original => this.#show(original)))
   }
 
   /** @param {Message | null | undefined} original */

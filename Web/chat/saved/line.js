@@ -1,8 +1,8 @@
 import { Follower, write } from '../dom.js'
+import { followSaved } from '../later/follow-saved.js'
 import { summary } from '../text/summary.js'
-import { followOriginal } from './originals.js'
 
-/** The words of the message that a reminder is about, for a line in a list. It is empty while they are not known. */
+/** The words of the message that a note points to, for a line in a list. It is empty while they are not known. */
 export class SavedWords extends Follower {
   #place
 
@@ -13,7 +13,7 @@ export class SavedWords extends Follower {
   }
 
   connectedCallback() {
-    this.untilRemoved(followOriginal(this.#place, original => write(this, original ? `: ${summary(original)}` : '')))
+    this.untilRemoved(followSaved(this.#place, original => write(this, original ? `: ${summary(original)}` : '')))
   }
 }
 

@@ -4,7 +4,7 @@ import { wordsReady } from '../text/summary.js'
 /** @typedef {import('/client.js').Message} Message */
 
 /** A longer delay would overflow the timer, which would then fire at once. */
-const MAX_DELAY_MS = 2 ** 31 - 1
+export const MAX_DELAY_MS = 2 ** 31 - 1
 
 /** @type {Map<string, { seqs: Set<number>, messages: Promise<Message[]> }>} The next request of each conversation. */
 const batches = new Map()

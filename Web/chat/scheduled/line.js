@@ -12,7 +12,8 @@ export function draw(composer, counts) {
   const shown = composer.querySelector('.scheduled')
   if (!counts) return shown?.remove()
   const line = shown ?? element('button', {
-    type: 'button', className: 'scheduled', ariaHasPopup: 'dialog', onclick: () => show('../scheduled/list'),
+    type: 'button', className: 'scheduled', ariaHasPopup: 'dialog',
+    onclick: () => show('../later/dialog', 'scheduled'),
   }, icon('sending'), element('span'), element('span', { className: 'error' }))
   write(line.children[1], counts.waiting ? t('{count} scheduled', { count: counts.waiting }) : '')
   write(line.children[2], counts.failed ? t('{count} not sent', { count: counts.failed }) : '')

@@ -1,7 +1,9 @@
 import { release } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
 import { t } from '../language.js'
+import { later } from '../later/state.js'
 import { roost } from '../roost.js'
+import { savedIn } from '../saved/note.js'
 import { noteFor, openNotes } from '../saved/save.js'
 import { askForTime } from './time-dialog.js'
 
@@ -9,11 +11,19 @@ import { askForTime } from './time-dialog.js'
 let unconfirmed = null
 
 /**
- * Asks when to remind the user of a message. A reminder is a saved message that is scheduled.
+ * Asks when to remind the user of a message. A reminder is a saved message that is scheduled. A message
+ * has one reminder, so a second time replaces the first.
  * @param {import('/client.js').Message} message
  */
 export function show(message) {
   askForTime(t('Remind me'), async at => {
+    await later().update()
+    const earlier = later().reminderOf(savedIn(message) ?? message)
+    if (earlier) {
+      await roost.reschedule(earlier, { at })
+      unconfirmed = null
+      return true
+    }
     const notes = await openNotes()
     release(notes)
     const { text, meta } = noteFor(message)

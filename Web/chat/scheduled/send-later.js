@@ -1,11 +1,15 @@
-import { draftOf, dropDraft, keepDraft } from '../chat/drafts.js'
+import { ask } from '../ask.js'
+import { draftOf, dropDraft, keepDraft, loadDrafts } from '../chat/drafts.js'
 import { MAX_FILES, mentionsFor, prepareFiles, withEmoji } from '../chat/outgoing.js'
 import { UnstartedChat, release } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
+import { element } from '../dom.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { isOpen } from '../route.js'
+import { summary } from '../text/summary.js'
+import { fingerprintOf, isRevision } from './attempt.js'
 import { askForTime } from './time-dialog.js'
 
 /**
@@ -25,7 +29,9 @@ export function show(shown, draft, composer) {
     if (!files) return false
     const chat = shown instanceof UnstartedChat ? await shown.start() : shown
     try {
-      await schedule(chat, draft, files, at)
+      const id = await messageId(chat, draft)
+      if (!id) return false
+      await schedule(chat, draft, { id, files, at })
     } finally {
       if (chat !== shown && !isOpen(shown.id)) release(chat)
     }
@@ -37,29 +43,59 @@ export function show(shown, draft, composer) {
   }).addEventListener('close', () => composer.focus())
 }
 
-/** @param {Chat} chat @param {Draft} draft @param {import('/client.js').Draft['files']} files @param {number} at */
-async function schedule(chat, draft, files, at) {
+/**
+ * @param {Chat} chat @param {Draft} draft
+ * @param {{ id: string, files: import('/client.js').Draft['files'], at: number }} options
+ */
+async function schedule(chat, draft, { id, files, at }) {
   const { replyTo, preview, alsoInMain } = draft
   const text = await withEmoji(draft.text)
   const mentions = await mentionsFor(chat, text, replyTo)
   await roost.schedule(chat.conversation.id, text, {
-    at, id: messageId(chat.id, draft), files, preview, alsoInMain, thread: chat.rootSeq, mentions,
+    at, id, files, preview, alsoInMain, thread: chat.rootSeq, mentions,
     replyTo: /** @type {import('/client.js').Message | null} */ (replyTo) ?? undefined,
+  }).catch(error => {
+    if (error.code !== 'already_sent') throw error
+    // Now that the user knows, another attempt is meant as another message.
+    keepDraft(chat.id, { scheduling: null })
+    throw new Error(t('Your earlier attempt has already been sent. Scheduling this sends another message.'))
   })
 }
 
-/** @param {Draft} draft */
-const fingerprintOf = ({ text, files }) => JSON.stringify([text.trim(), ...files.map(({ name, size }) => [name, size])])
+/**
+ * A request that failed may have reached a node. So the draft keeps its id, also after a change or a reload, and a
+ * retry replaces the first attempt. If the draft has become another message, the user decides.
+ * @param {Chat} chat @param {Draft} draft @returns {Promise<string | null>} It is null if the user has cancelled.
+ */
+async function messageId(chat, draft) {
+  await loadDrafts()
+  const fingerprint = fingerprintOf(draft)
+  const { scheduling } = draftOf(chat.id)
+  let id = scheduling?.id ?? newId()
+  if (scheduling && !isRevision(scheduling.fingerprint, fingerprint)) {
+    const earlier = (await roost.scheduled()).find(item => item.id === id)
+    const answer = earlier && await ask(t('An earlier version of this draft is already scheduled.'),
+      [t('Replace it'), t('Keep both')], element('blockquote', { className: 'clip', dir: 'auto' }, summary(earlier)))
+    if (answer === null) return null
+    if (answer !== t('Replace it')) id = newId()
+  }
+  keepDraft(chat.id, { scheduling: { id, fingerprint } })
+  // A read waits for the write before it, so the id is stored before a node can have it.
+  await loadDrafts()
+  return id
+}
 
 /**
- * A request that failed may have reached a node. So the same draft keeps its id, also after a reload, and a retry
- * replaces the first attempt. A different draft must not replace it, and gets a new id.
- * @param {string} key @param {Draft} draft @returns {string}
+ * Deletes what an unconfirmed attempt has scheduled, because the user has sent that draft at once instead.
+ * @param {string} conversationId @param {Draft & { scheduling: { id: string, fingerprint: string } }} draft
  */
-function messageId(key, draft) {
-  const fingerprint = fingerprintOf(draft)
-  const { scheduling } = draftOf(key)
-  const id = scheduling?.fingerprint === fingerprint ? scheduling.id : newId()
-  keepDraft(key, { scheduling: { id, fingerprint } })
-  return id
+export function withdraw(conversationId, draft) {
+  if (!isRevision(draft.scheduling.fingerprint, fingerprintOf(draft))) return
+  const stop = roost.on('status', unschedule)
+  unschedule()
+
+  function unschedule() {
+    if (roost.status !== 'online') return
+    roost.unschedule({ conversationId, id: draft.scheduling.id }).then(stop, error => error.retryable || stop())
+  }
 }

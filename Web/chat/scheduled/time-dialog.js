@@ -40,8 +40,14 @@ export function askForTime(title, save, { editor, initial = morningAfter(roost.n
     spellOut()
   }
 
+  /** Whether the message has become due during its edit, and the user has chosen no other time. */
+  function isOverdue() {
+    return Boolean(editor) && time.control.value === fieldValue(initial) && initial <= roost.now()
+  }
+
   /** The field has the browser's order of day and month, which may not be that of the page's language. */
   function spellOut() {
+    if (isOverdue()) return write(caption, t('Its time has come. It is sent when you save.'))
     const at = parseTime(time.control.value, roost.now(), initial)
     write(caption, typeof at === 'number' ? `${dueTime(at, roost.now())} · ${zone}` : zone)
   }
@@ -49,7 +55,7 @@ export function askForTime(title, save, { editor, initial = morningAfter(roost.n
   /** @param {Event} event */
   function submit(event) {
     event.preventDefault()
-    const at = parseTime(time.control.value, roost.now(), initial)
+    const at = isOverdue() ? roost.now() : parseTime(time.control.value, roost.now(), initial)
     if (typeof at === 'number') return void choose(at)
     write(problem, at === 'skipped' ? t('The clocks skip that time. Choose another.')
       : t('Choose a time within the next 12 months.'))
@@ -67,7 +73,7 @@ export function askForTime(title, save, { editor, initial = morningAfter(roost.n
     button.ariaBusy = choices.ariaBusy = null
     if (!isSaved) return
     dialog.close()
-    note(t('Scheduled: {time}', { time: dueTime(at, roost.now()) }))
+    if (at > roost.now()) note(t('Scheduled: {time}', { time: dueTime(at, roost.now()) }))
   }
 }
 
@@ -79,7 +85,8 @@ function drawPresets(parent, choose) {
   const draw = (button, { id, count, at }) => {
     write(button.firstChild, distance.format(count, id))
     write(button.lastChild, dueTime(at, roost.now()))
-    button.onclick = () => choose(at)
+    // The clock may have been corrected since the button was drawn, and a time in the past would send at once.
+    button.onclick = () => choose(presets(roost.now()).find(preset => preset.id === id)?.at ?? at)
   }
   arrange(parent, presets(roost.now()), make, draw)
 }

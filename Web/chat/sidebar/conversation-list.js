@@ -1,4 +1,4 @@
-import { hasMention, hasNews } from './conversation-row.js'
+import { hasFailure, hasMention, hasNews } from './conversation-row.js'
 import { arrowKeys, enterAt } from '../arrow-keys.js'
 import { Follower, arrange, element, listen, write } from '../dom.js'
 import { conversationMenu } from '../chat/conversation-menu.js'
@@ -61,7 +61,7 @@ export class ConversationList extends Follower {
     const mayHaveArchived = archived.length > 0 || (hasMore && items.length >= LOADED_AHEAD)
     if (!mayHaveArchived) this.#archived = false
     const [marked, mentioned] = [new Set(markedUnread()), new Set(withPassedMentions())]
-    const isWaiting = chat => hasNews(chat) || marked.has(chat.id) || mentioned.has(chat.id)
+    const isWaiting = chat => hasNews(chat) || hasFailure(chat) || marked.has(chat.id) || mentioned.has(chat.id)
     // A chat that is being read keeps its row until another one is opened.
     const isUnread = chat => isWaiting(chat) ||
       (chat.id === route.open && [...this.#rows.children].some(row => row.itemId === chat.id))

@@ -26,7 +26,7 @@ export class ConversationRow extends HTMLElement {
     this.link.ariaCurrent = open ? 'page' : null
     const { type, unread, threadUnread, totalUnread = unread } = conversation
     this.#parts.marked.hidden = !isMarked || totalUnread > 0
-    this.toggleAttribute('unread', isMarked || hasNews(conversation))
+    this.toggleAttribute('unread', isMarked || hasNews(conversation) || hasFailure(conversation))
     this.toggleAttribute('calm', isMentionsOnly(conversation))
     this.draftedThread = draftedThread
     const ownDraft = open ? '' : draftWords(conversation.id)
@@ -81,6 +81,9 @@ export const hasMention = ({ mentions, threadMentions }) => mentions > 0 || thre
 
 /** Whether a chat has something unread that deserves attention. In a muted chat, only a mention does. */
 export const hasNews = chat => chat.muted ? hasMention(chat) : (chat.badge ?? chat.unread + chat.threadUnread) > 0
+
+/** Whether a scheduled message of this chat was not sent. */
+export const hasFailure = chat => chat.scheduled?.failed > 0
 
 export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? roost.me?.notify) === 'mentions'
 

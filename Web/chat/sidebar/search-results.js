@@ -3,6 +3,8 @@ import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
+import { findSaved } from '../later/search.js'
+import { later } from '../later/state.js'
 import { onNewDay } from '../new-day.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
@@ -25,6 +27,7 @@ export class SearchResults extends Follower {
     chats: section(t('Chats'), chatRow),
     people: section(t('People'), personRow),
     groups: section(t('Open groups'), openGroupRow),
+    saved: section(t('Later'), messageRow),
     messages: section(t('Messages'), messageRow),
   }
   #suggestions = element('div', { className: 'suggestions', role: 'group', ariaLabel: t('Narrow the search') })
@@ -41,6 +44,8 @@ export class SearchResults extends Follower {
   #groups = []
   #people = null
   #hits = null
+  /** The words and filters of the text, once they are worked out. */
+  #query = null
   /** Resolves when the chats, people and groups for the text are drawn. */
   #namesFound
 
@@ -58,7 +63,7 @@ export class SearchResults extends Follower {
     }
     this.#more.addEventListener('click', () => this.#hits.loadMore())
     this.untilRemoved(roost.conversations().on('change', () => this.#text && this.#draw()), () => this.#forget())
-    this.untilRemoved(onNewDay(() => this.#text && this.#draw()))
+    this.untilRemoved(onNewDay(() => this.#text && this.#draw()), later().follow(() => this.#text && this.#draw()))
     if (this.#field.value) this.#search()
   }
 
@@ -87,7 +92,8 @@ export class SearchResults extends Follower {
     if (!this.#text || !this.#name) return shown?.click()
     if (!loadedChats(this.#name).length || roost.conversations().hasMore) await this.#namesFound
     const best = this.#buttons.find(button => button.matches('.result'))
-    if (text === this.#field.value && (shown || !this.#sections.messages.root.contains(best ?? null))) best?.click()
+    const isMessage = [this.#sections.saved, this.#sections.messages].some(({ root }) => root.contains(best ?? null))
+    if (text === this.#field.value && (shown || !isMessage)) best?.click()
   }
 
   get #buttons() { return [...this.querySelectorAll('button')].filter(each => !each.matches('[hidden], .operator')) }
@@ -121,8 +127,13 @@ export class SearchResults extends Follower {
     this.#hits = hits
     this.#people = null
     this.#groups = []
+    this.#query = null
     this.#draw()
-    meaning.then(({ suggestions }) => hits === this.#hits && this.#suggest(suggestions))
+    meaning.then(({ suggestions, words, options, problem }) => {
+      if (hits !== this.#hits) return
+      if (problem === undefined) this.#query = { words, options: { conversationId: this.#within?.id, ...options } }
+      this.#suggest(suggestions)
+    })
     this.#namesFound = this.#findNames(name, hits)
   }
 
@@ -158,13 +169,15 @@ export class SearchResults extends Follower {
     const people = found.people.filter(({ id }) => !known.has(id))
     // Messages wait for the people, who would push them aside under the user's finger.
     const isAnswered = this.#people !== null && this.#hits.isAnswered
-    const messages = isAnswered ? this.#hits.messages : []
-    const isEmpty = !chats.length && !people.length && !groups.length && !messages.length
+    const saved = isAnswered && this.#query ? findSaved(this.#query.words, this.#query.options) : []
+    const messages = isAnswered ? this.#hits.messages.filter(({ id }) => !saved.some(each => each.id === id)) : []
+    const isEmpty = !chats.length && !people.length && !groups.length && !saved.length && !messages.length
     this.#sections.chats.show(chats)
     this.#sections.people.show(people)
     this.#sections.groups.show(groups)
     if (found.more) this.#sections.people.root.hidden = false
     write(this.#morePeople, found.more)
+    this.#sections.saved.show(saved)
     this.#sections.messages.show(messages)
     this.#more.hidden = !isAnswered || !this.#hits.hasMore
     write(this.#remark, isAnswered ? remark(this.#hits, isEmpty) : '')

@@ -1,9 +1,10 @@
 import { Follower } from '../dom.js'
+import { t } from '../language.js'
 import { INDEXED_AFTER_MS } from '../mentions/search-delay.js'
 import { roost } from '../roost.js'
 import { followOriginal } from '../saved/originals.js'
 import { lastWords, wordsReady } from '../text/summary.js'
-import { writeLine } from './conversation-row.js'
+import { hasFailure, writeLine } from './conversation-row.js'
 
 /** @typedef {import('/client.js').Conversation} Conversation */
 
@@ -57,6 +58,7 @@ export class WaitingLine extends Follower {
 
   #draw() {
     if (!this.#chat) return
+    if (hasFailure(this.#chat)) return writeLine(this, { words: [t('A scheduled message was not sent')] })
     const lastMessage = this.#mention ?? this.#chat.lastMessage
     writeLine(this, lastWords({ type: this.#chat.type, lastMessage }))
     wordsReady(lastMessage)?.then(() => this.#draw())

@@ -3,7 +3,7 @@ import { t } from '../language.js'
 import { writeName } from '../people.js'
 import { addressOf, routeOf } from '../route.js'
 import { titleOf } from '../text/summary.js'
-import { drawCount, hasMention } from './conversation-row.js'
+import { drawCount, hasFailure, hasMention } from './conversation-row.js'
 import { WaitingLine } from './waiting-line.js'
 
 /** @typedef {import('/client.js').Conversation} Conversation */
@@ -19,7 +19,8 @@ export function drawWaiting(welcome, chats, mentioned) {
   const section = welcome.parentElement?.querySelector('.waiting') ?? addSection(welcome)
   const [, list, more] = section.children
   const isMentioned = (/** @type {Conversation} */ chat) => hasMention(chat) || mentioned.has(chat.id)
-  const rank = (/** @type {Conversation} */ chat) => chat.type === 'self' || isMentioned(chat) ? 0 : chat.peer ? 1 : 2
+  const rank = (/** @type {Conversation} */ chat) =>
+    chat.type === 'self' || hasFailure(chat) || isMentioned(chat) ? 0 : chat.peer ? 1 : 2
   const shown = [...chats].sort((one, other) => rank(one) - rank(other)).slice(0, SHOWN)
   section.toggleAttribute('hidden', !chats.length)
   more.toggleAttribute('hidden', chats.length <= SHOWN)

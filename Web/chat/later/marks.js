@@ -1,0 +1,67 @@
+import { element, icon } from '../dom.js'
+import { t } from '../language.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { dueTime } from '../scheduled/words.js'
+import { later } from './state.js'
+
+export const styles = 'later'
+
+/** @type {WeakSet<HTMLElement>} */
+const followed = new WeakSet()
+
+/**
+ * Keeps the marks on a frame's messages up to date, and calls for attention when a scheduled message fails.
+ * @param {HTMLElement} frame @param {AbortSignal} signal
+ */
+export function follow(frame, signal) {
+  if (signal.aborted || followed.has(frame)) return
+  followed.add(frame)
+  const drawAll = () => frame.querySelectorAll('roost-message').forEach(drawMarks)
+  const stops = [later().follow(drawAll), callAttention(frame), () => followed.delete(frame)]
+  signal.addEventListener('abort', () => stops.forEach(stop => stop()))
+  drawAll()
+}
+
+/** @param {import('/client.js').Message} message */
+export const isSaved = message => later().isSaved(message)
+
+/**
+ * Shows beside a message's time whether it is saved, and whether a reminder is set for it.
+ * @param {Element & { message?: import('/client.js').Message }} shown
+ */
+export function drawMarks(shown) {
+  const { message } = shown
+  if (!message) return
+  const reminder = !message.deleted && later().reminderOf(message)
+  drawMark(shown, 'save', !message.deleted && isSaved(message) ? t('Saved for later') : '')
+  drawMark(shown, 'bell', reminder ? `${t('Reminder')}: ${dueTime(reminder.at, roost.now())}` : '')
+}
+
+/** @param {Element} shown @param {string} name of the icon @param {string} label An empty one removes the mark. */
+function drawMark(shown, name, label) {
+  const mark = shown.querySelector(`.later-mark.${name}`)
+  if ((mark?.getAttribute('title') ?? '') === label) return
+  mark?.remove()
+  if (!label) return
+  const fresh = element('span', { className: `later-mark ${name}`, title: label }, icon(name, label))
+  shown.querySelector('.meta [data-part=time]')?.before(fresh)
+}
+
+/**
+ * A line above the chats stays for as long as a scheduled message has failed, and a note tells of each new failure.
+ * @param {HTMLElement} frame @returns {() => void} what ends that
+ */
+function callAttention(frame) {
+  const line = element('button', { type: 'button', className: 'later-failed' },
+    icon('failed'), t('A scheduled message was not sent'))
+  line.dataset.show = '../later/dialog'
+  let known = 0
+  return roost.conversations().subscribe(({ items }) => {
+    const count = items.reduce((sum, { scheduled }) => sum + (scheduled?.failed ?? 0), 0)
+    if (!count) line.remove()
+    else if (!line.isConnected) frame.querySelector('#sidebar > search')?.after(line)
+    if (count > known) note(t('A scheduled message was not sent'))
+    known = count
+  })
+}

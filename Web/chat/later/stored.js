@@ -1,0 +1,48 @@
+import { indexedDBStore } from '../client.js'
+import { own } from '../storage.js'
+import { fitting, keyOf } from './entries.js'
+
+/**
+ * @typedef {import('/client.js').Message} Message
+ * @typedef {object} Stored What a device keeps of Later, so that it opens without a connection.
+ * @property {number} checkedTo The seq up to which the notes to oneself have been looked through.
+ * @property {import('./entries.js').Note[]} notes
+ * @property {Message[]} originals
+ * @property {import('/client.js').ScheduledMessage[]} scheduled
+ */
+
+/** The most characters that the originals take, and the most that the scheduled messages take. */
+const MAX_CHARACTERS = 2_000_000
+
+/** This is the database of the drafts, which is emptied at a sign-out and when somebody else signs in. */
+const store = indexedDBStore(own('roost-drafts'))
+
+/** @param {string} userId @returns {Promise<Stored | undefined>} */
+export async function readStored(userId) {
+  const [record] = await store.read('later', userId, userId).catch(() => [])
+  return record && JSON.parse(record[1])
+}
+
+/**
+ * Errors are ignored, because the nodes have everything.
+ * @param {string} userId @param {Stored} state
+ */
+export function writeStored(userId, { checkedTo, notes, originals, scheduled }) {
+  const newest = [...new Set(notes.map(({ place }) => keyOf(place)))]
+  const ranks = new Map(newest.map((key, index) => [key, index]))
+  const rank = (/** @type {Message} */ message) => ranks.get(keyOf(message)) ?? -1
+  const ordered = [...originals].sort((one, other) => rank(one) - rank(other))
+  const json = JSON.stringify({
+    checkedTo,
+    notes,
+    originals: fitting(ordered.map(withoutQuote), MAX_CHARACTERS),
+    scheduled: fitting(scheduled.map(withoutQuote), MAX_CHARACTERS),
+  })
+  return store.write([['later', userId, json]]).catch(() => {})
+}
+
+/**
+ * Nothing would remove the words of a quoted message when that is deleted.
+ * @param {Message} message
+ */
+const withoutQuote = message => ({ ...message, replyTo: null, error: message.error && { code: message.error.code } })

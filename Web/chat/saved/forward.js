@@ -1,0 +1,20 @@
+import { t } from '../language.js'
+import { later } from '../later/state.js'
+import { savedIn } from './note.js'
+import { fetchOriginal } from './originals.js'
+
+/**
+ * Returns what forwarding a message sends. For a note, that is the saved message, since others cannot use its link.
+ * @param {import('/client.js').Message} message
+ */
+export async function contentToForward(message) {
+  const place = savedIn(message)
+  if (!place) return message
+  const original = await fetchOriginal(place).catch(async error => {
+    await later().restored
+    const copy = later().originalOf(place)
+    return copy === undefined ? Promise.reject(error) : copy
+  })
+  if (!original) throw new Error(t('That message is not there any more.'))
+  return original
+}
