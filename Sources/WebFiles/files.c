@@ -1366,6 +1366,54 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/dialog.js"
+        };
+        return (struct web_file){"Web/chat/later/dialog.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/entries.js"
+        };
+        return (struct web_file){"Web/chat/later/entries.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/follow-saved.js"
+        };
+        return (struct web_file){"Web/chat/later/follow-saved.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/marks.js"
+        };
+        return (struct web_file){"Web/chat/later/marks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/saved-row.js"
+        };
+        return (struct web_file){"Web/chat/later/saved-row.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/search.js"
+        };
+        return (struct web_file){"Web/chat/later/search.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/state.js"
+        };
+        return (struct web_file){"Web/chat/later/state.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/later/stored.js"
+        };
+        return (struct web_file){"Web/chat/later/stored.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/manifest.webmanifest"
         };
         return (struct web_file){"Web/chat/manifest.webmanifest", bytes, sizeof bytes};
@@ -1756,6 +1804,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/saved/forward.js"
+        };
+        return (struct web_file){"Web/chat/saved/forward.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/saved/line.js"
         };
         return (struct web_file){"Web/chat/saved/line.js", bytes, sizeof bytes};
@@ -1780,21 +1834,27 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/attempt.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/attempt.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/scheduled/edit.js"
         };
         return (struct web_file){"Web/chat/scheduled/edit.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Web/chat/scheduled/line.js"
+#embed "../../Web/chat/scheduled/hold.js"
         };
-        return (struct web_file){"Web/chat/scheduled/line.js", bytes, sizeof bytes};
+        return (struct web_file){"Web/chat/scheduled/hold.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Web/chat/scheduled/list.js"
+#embed "../../Web/chat/scheduled/line.js"
         };
-        return (struct web_file){"Web/chat/scheduled/list.js", bytes, sizeof bytes};
+        return (struct web_file){"Web/chat/scheduled/line.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2071,6 +2131,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/hover.css"
         };
         return (struct web_file){"Web/chat/styles/hover.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/later.css"
+        };
+        return (struct web_file){"Web/chat/styles/later.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

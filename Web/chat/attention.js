@@ -16,13 +16,13 @@ let count = ''
 /** Tells of new messages as quietly as the place allows: by title and badge, a sound, or a notification. */
 export function callAttention(chat) {
   let knownThreadUnread
-  roost.conversations().subscribe(({ totalUnread: unread, threadUnread }) => {
+  roost.conversations().subscribe(({ items, totalUnread: unread, threadUnread }) => {
     closeOutdated()
     if (threadUnread !== knownThreadUnread && notifications.isOn()) {
       import('./notify.js').then(({ closeReadThreads }) => closeReadThreads()).catch(() => {})
     }
     knownThreadUnread = threadUnread
-    count = unread ? `(${unread}) ` : ''
+    count = (items.some(chat => chat.scheduled?.failed) ? '⚠ ' : '') + (unread ? `(${unread}) ` : '')
     drawTitle()
     if (unread) navigator.setAppBadge?.(unread).catch(() => {})
     else navigator.clearAppBadge?.().catch(() => {})

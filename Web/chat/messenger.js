@@ -37,6 +37,10 @@ export function showMessenger(frame, route, signal) {
     roost.on('gone', ({ conversationId, to }) => to === Number.MAX_SAFE_INTEGER && dropDraft(conversationId)))
   const showCall = () => withModule('../calls/window', module => module.showCall(frame, signal))
   signal.addEventListener('abort', roost.subscribe(state => state.call && showCall()))
+  signal.addEventListener('abort', roost.conversations().subscribe(({ items }) => {
+    const hasLater = items.some(({ type, scheduled }) => type === 'self' || scheduled)
+    if (hasLater) withModule('../later/marks', marks => marks.follow(frame, signal))
+  }))
   frame.addEventListener('click', ({ target }) => {
     const name = target.closest('[data-show]')?.dataset.show
     // A page can show settings of its own instead.

@@ -1,6 +1,6 @@
 import { drawThumbnail } from '../attachments/message-file.js'
 import { hueOf } from '../avatar.js'
-import { withModule } from '../dialogs/show.js'
+import { loaded, withModule } from '../dialogs/show.js'
 import { arrange, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
@@ -122,6 +122,7 @@ export class ChatMessage extends HTMLElement {
     this.#parts.time.title = exact(message.sentAt)
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
+    loaded.get('../later/marks')?.drawMarks(this)
     this.#drawReactions(message)
     // An application's own client may show replies among the messages, and then no thread shows them again.
     if (roost.hasThreads !== false && (message.replies || message.thread || drawn.message?.replies)) {

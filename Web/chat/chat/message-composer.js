@@ -52,7 +52,7 @@ export class MessageComposer extends Follower {
       ['poll', t('Poll'), () => this.#newPoll()],
       isSecureContext && ['location', t('Location'), () => show('../phone/location', this.#chat.id, this)],
       this.#maySchedule ? ['sending', t('Send later'), () => this.#sendLater()]
-        : roost.schedule && ['sending', t('Scheduled messages'), () => show('../scheduled/list')],
+        : roost.schedule && ['sending', t('Scheduled messages'), () => show('../later/dialog', 'scheduled')],
       typesOnGlass.matches ? ['info', t('Formatting'), () => show('help', false)]
         : ['info', t('Formatting and keys'), () => show('help')]))
     this.#parts.send.addEventListener('contextmenu', event => {
@@ -325,6 +325,7 @@ export class MessageComposer extends Follower {
   /** What cannot be sent becomes a draft again. */
   async #sendNew(chat, draft) {
     dropDraft(chat.id)
+    if (draft.scheduling) withModule('../scheduled/send-later', ({ withdraw }) => withdraw(chat.conversation.id, draft))
     if (await send(chat, draft)) return this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id }))
     addToDraft(chat.id, draft)
     this.restore()

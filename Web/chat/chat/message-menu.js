@@ -45,6 +45,7 @@ function entries(chat, message, place, { reply, openThread, edit, select }) {
   const { role, type, silencedUntil } = chat.conversation
   const there = !message.deleted
   const isWhole = there && !message.streaming
+  const isSaved = loaded.get('../later/marks')?.isSaved(message)
   const maySave = there && !routeOf().isFixed && mayWriteTo(roost.me)
   // Of a large group only some members are known: for the others the server decides.
   const sender = chat.members.find(({ id }) => id === message.sender.id) ?? { ...message.sender, role: 'member' }
@@ -54,7 +55,8 @@ function entries(chat, message, place, { reply, openThread, edit, select }) {
     there && chat.conversation.canSend && !chat.rootSeq && roost.hasThreads !== false &&
       ['thread', t('Reply in thread'), openThread],
     isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
-    maySave && type !== 'self' && ['save', t('Save for later'), () => show('../saved/save', message)],
+    maySave && type !== 'self' &&
+      ['save', isSaved ? t('Remove from Later') : t('Save for later'), () => show('../saved/save', message, !isSaved)],
     maySave && roost.schedule && ['bell', t('Remind me'), () => show('../scheduled/remind', message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,

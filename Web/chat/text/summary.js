@@ -145,10 +145,10 @@ export const origin = ({ sender }, { type, title }) =>
 export const typists = ({ type, typing }) =>
   type === 'direct' ? t('typing…') : t('{names} are typing…', { names: names(typing), count: typing.length })
 
-/** What was said last in a conversation, and by whom. For a reminder, `about` is the place of its saved message. */
+/** What was said last in a conversation, and by whom. For a note, `about` is the place of its saved message. */
 export function lastWords({ type, lastMessage: last }) {
   if (!last) return { words: [t('No messages yet')] }
-  const about = last.scheduled && !last.deleted ? savedIn(last) : null
+  const about = last.deleted ? null : savedIn(last)
   return { by: about ? '' : speaker(type, last), words: [summary(last)], isReply: Boolean(last.thread), about }
 }
 
