@@ -101,7 +101,7 @@ class Selection {
     this.#list.classList.remove('selecting')
     for (const box of this.#items.querySelectorAll('.pick')) box.remove()
     if (!this.#route.dialogs.includes(this)) return
-    this.#route.dialogs = this.#route.dialogs.filter(dialog => dialog !== this)
+    this.#route.dialogs = this.#route.dialogs.filter((/** @type {unknown} */ dialog) => dialog !== this)
     this.#route.dispatchEvent(new Event('change'))
   }
 
