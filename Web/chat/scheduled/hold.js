@@ -6,6 +6,8 @@
 /** A message is held when it is due within this time. A tab in the background runs its timers once a minute. */
 const MARGIN_MS = 2 * 60_000
 const HOLD_MS = 4 * 60_000
+/** Two devices agree on the cluster's time within this. */
+const CLOCK_ERROR_MS = 2000
 
 /** Holds back one scheduled message while it is edited. */
 export class Hold {
@@ -68,6 +70,8 @@ export class Hold {
     const item = this.#current()
     if (!item || item.error || this.#isEnded) return null
     if (!this.#ownTimes.has(item.at)) {
+      // The user has pressed "Send now" on another device, and means it.
+      if (this.#dueAt && item.at <= this.#client.now() + CLOCK_ERROR_MS) return null
       this.#ownTimes.add(item.at)
       this.#dueAt = item.at
       this.#heldUntil = 0

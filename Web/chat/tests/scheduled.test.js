@@ -3,6 +3,8 @@ import { Buffer } from 'node:buffer'
 import process from 'node:process'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { fingerprintOf, isRevision } from '../scheduled/attempt.js'
+import { Hold } from '../scheduled/hold.js'
 import { fieldValue, parseTime, presets } from '../scheduled/times.js'
 import { Key } from './support/browser.js'
 import { Scene, skip } from './support/scene.js'
@@ -31,6 +33,37 @@ test('a failure is never told in the words of the API', async () => {
   globalThis.HTMLElement ??= class {}
   const { whyFailed } = await import('../scheduled/words.js')
   assert.equal(whyFailed({ code: 'of_a_later_version', detail: 'x', message: 'x' }), 'That did not work.')
+})
+
+test('a draft stays the same message through a correction, but not through a rewrite', () => {
+  const isSame = (...texts) => isRevision(...texts.map(text => fingerprintOf({ text, files: [] })))
+  for (const text of ['see you at 9', 'see you at 10', 'Ann, see you at 9']) assert.ok(isSame('see you at 9', text), text)
+  for (const text of ['send the bill', '']) assert.ok(!isSame('see you at 9', text), text)
+})
+
+test('a hold moves only a message that is nearly due, and gives the latest chosen time back', async () => {
+  let now = 0
+  let item = { at: HOUR_MS }
+  const hold = new Hold({ now: () => now, reschedule: async (_, { at }) => item = { at } }, () => item)
+  await hold.renew()
+  assert.equal(item.at, HOUR_MS)
+  for (now = HOUR_MS - 60_000; now < 2 * HOUR_MS; now += 60_000) {
+    await hold.renew()
+    assert.ok(item.at > now + 60_000 && item.at <= now + 240_000)
+  }
+  item = { at: now + 10_000 }
+  await hold.renew()
+  await hold.release()
+  await hold.renew()
+  assert.equal(item.at, now + 10_000)
+})
+
+test('a hold neither follows a saved edit nor brings a deleted message back', async () => {
+  const client = { now: () => 0, reschedule: () => requests++ }
+  let requests = 0
+  const saved = new Hold(client, () => ({ at: 1 }))
+  await Promise.all([saved.save(async () => {}), saved.renew(), saved.release(), new Hold(client, () => {}).renew()])
+  assert.equal(requests, 0)
 })
 
 describe('later', { skip, timeout: 600_000 }, () => {
@@ -120,6 +153,49 @@ describe('later', { skip, timeout: 600_000 }, () => {
     const items = await scheduledIn(chat)
     assert.deepEqual(items.map(({ text, at }) => [text, at > earliest]), [['only once', true]])
     await ann.unschedule(items[0])
+  })
+
+  test('a draft that is changed after a lost response is scheduled once, or not at all if it is sent', async () => {
+    const chat = await scene.openGroup('Valley')
+    await page.type('textarea', 'see you at 9')
+    await page.run(loseResponses)
+    for (const addition of ['', ':30']) {
+      await page.type('textarea', addition)
+      await chooseUnderAttach('Send later')
+      await page.click('.presets button', '1 hour')
+      await page.see('dialog .error', 'No connection')
+      await scene.closeDialogs()
+    }
+    await page.run(async () => void delete (await import('/roost.js')).roost.schedule)
+    assert.deepEqual((await scheduledIn(chat)).map(({ text }) => text), ['see you at 9:30'])
+    await page.see('.scheduled', '1 scheduled')
+    await scene.say(chat, '')
+    await page.until(() => !$('.scheduled'))
+  })
+
+  test('an edit outlasts a click beside it and the time of its message, and can follow a sent one', async () => {
+    const chat = await scene.openGroup('Deadline')
+    const item = await ann.schedule(chat.id, 'first', { at: ann.now() + 100_000 })
+    await page.click('.scheduled')
+    await page.click('roost-scheduled button', 'Edit')
+    await page.type('dialog textarea', ' and second')
+    await page.until(async at => (await import('/later/state.js')).later().scheduled[0].at > at, item.at)
+    await page.pressAt({ x: 3, y: 3 })
+    await page.click('.ask button', 'Cancel')
+    await page.run(async () => {
+      const { roost } = await import('/roost.js')
+      const now = roost.now
+      roost.now = () => now.call(roost) + 101_000
+      document.dispatchEvent(new Event('visibilitychange'))
+    })
+    await page.see('form.schedule small', 'Its time has come')
+    await page.run(async () => void delete (await import('/roost.js')).roost.now)
+    await ann.reschedule(item, { at: ann.now() })
+    await until(chat, () => chat.messages.length === 1)
+    await page.click('dialog .primary', 'Save')
+    await page.click('.ask button', 'Edit the sent message')
+    await until(chat, () => chat.messages[0].text === 'first and second')
+    await scene.closeDialogs()
   })
 
   test('a message for a chat that the user has left can be read and deleted', async () => {
