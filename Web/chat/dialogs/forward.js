@@ -8,6 +8,7 @@ import { note } from '../notes.js'
 import { personRow } from '../people.js'
 import { mayWriteTo } from '../rights.js'
 import { roost } from '../roost.js'
+import { contentToForward } from '../saved/forward.js'
 import { allAtOnce, report } from '../selecting/batch.js'
 import { findChats } from '../sidebar/operators.js'
 import { searchable } from '../text/names.js'
@@ -107,6 +108,9 @@ export function show(chat, chosen, finish) {
   async function handOver({ id, peer }, wanted) {
     const started = id === peer?.id ? await roost.openDirect(id, { history: 0 }) : null
     release(started)
-    return allAtOnce(wanted, message => roost.forward(message, started?.id ?? id))
+    const contents = new Map(wanted.map(message => [message, contentToForward(message)]))
+    // The messages keep their order although some originals have to be fetched.
+    await Promise.allSettled(contents.values())
+    return allAtOnce(wanted, async message => roost.forward(await contents.get(message) ?? message, started?.id ?? id))
   }
 }

@@ -13,7 +13,7 @@ const NAMES = [
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../chat/mention-list', '../mentions/jump', '../sidebar/waiting', '../pins/bar',
   '../phone/location', '../saved/card', '../saved/line', '../saved/save',
-  '../later/dialog', '../later/marks', '../saved/forward',
+  '../later/dialog', '../later/marks',
   '../scheduled/line', '../scheduled/remind', '../scheduled/send-later',
   '../calls/actions', '../calls/line', '../calls/window',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
