@@ -91,6 +91,9 @@ function isQuiet() {
 function reload() {
   const isSafe = !roost.storageError && ['beforeunload', 'roost-update']
     .every(type => dispatchEvent(new Event(type, { cancelable: true })))
-  if (isSafe) location.reload()
-  return isSafe
+  if (!isSafe) return false
+  // The lists of messages store their reading positions now.
+  dispatchEvent(new Event('roost-reload'))
+  location.reload()
+  return true
 }

@@ -35,6 +35,8 @@ function senderOf({ sender, meta }) {
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */
 export class ChatMessage extends HTMLElement {
   #parts
+  /** Names the sender to screen readers where the bubble shows no name. */
+  #spokenSender = element('span', { className: 'unseen' })
   #drawn = {}
   /** What somebody has watched grow is not folded up under their eyes. */
   #limit = LONG
@@ -70,6 +72,8 @@ export class ChatMessage extends HTMLElement {
     this.classList.toggle('joined', joined)
     this.classList.toggle('failed', message.state === 'failed')
     this.#parts.avatar.hidden = this.#parts.sender.hidden = !introduced
+    this.#spokenSender.hidden = introduced
+    this.#spokenSender.dataset.sender = `${message.mine ? t('You') : senderOf(message)}:`
     if (introduced) {
       this.#parts.avatar.show(message.sender)
       this.#parts.avatar.ariaLabel = nameOf(message.sender)
@@ -86,6 +90,7 @@ export class ChatMessage extends HTMLElement {
     this.role = 'listitem'
     this.tabIndex = -1
     this.append(copy('message'))
+    this.querySelector('.bubble').before(this.#spokenSender)
     return parts(this)
   }
 

@@ -19,6 +19,7 @@ import { drawThreadCount } from '../threads/count.js'
 import { followRootless } from '../threads/rootless.js'
 import { conversationMenu } from './conversation-menu.js'
 import { dropDraft, loadDrafts } from './drafts.js'
+import { keepPlaces, placesBeforeUpdate } from './places.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
 import { markUnread } from './unread-marks.js'
 import { UnstartedChat, release, userIn } from './unstarted-chat.js'
@@ -48,7 +49,7 @@ export class ChatView extends Follower {
   /** Why the wanted conversation could not be opened. */
   #problem = ''
   /** Where the user has left each chat, by its id. */
-  #places = new Map()
+  #places = new Map(placesBeforeUpdate)
 
   connectedCallback() {
     this.#route = routeOf(this)
@@ -67,6 +68,7 @@ export class ChatView extends Follower {
         mayAddTo(conversation) && ['link', t('Invite with a link'), () => show('invite-links', this.#chat)],
         ['camera', t('Photos and files'), () => show('selection', this.#chat, 'withFiles')],
         ['pin', t('Pinned messages'), () => show('selection', this.#chat, 'pinned')],
+        ['sending', t('Go to a date'), () => show('../history/go-to-day', this.#list)],
         !this.#route.isFixed &&
           ['search', t('Search in this chat'), () => this.#search(conversation)],
       ])
@@ -77,6 +79,8 @@ export class ChatView extends Follower {
     this.untilRemoved(
       roost.on('status', status => status === 'online' && this.#retry()),
       roost.on('change', () => this.#chat && this.#draw()),
+      // The list stores the place in the open chat.
+      listen(window, 'roost-reload', () => keepPlaces([...this.#places].filter(([id]) => id !== this.#chat?.id))),
       asTimePasses(() => this.#chat && this.#drawTimes()),
       () => this.#replace(this.#wanted = null))
     // Once the list and the field are in the page too.

@@ -1,7 +1,7 @@
 import './chat-event.js'
 import './chat-message.js'
 import { enterAt } from '../arrow-keys.js'
-import { show, withModule } from '../dialogs/show.js'
+import { isFirstVisit, show, withModule } from '../dialogs/show.js'
 import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -10,11 +10,18 @@ import { roost } from '../roost.js'
 import { ALSO_EVERYBODY } from '../text/mentions.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
+import { keepPlaces } from './places.js'
 import { ReadMark, canBeUnread, firstUnread } from './read-mark.js'
 import { ScrollAnchor } from './scroll-anchor.js'
 import { passedMentions } from './unread-marks.js'
 
 const PAUSE_AFTER_FAILURE_MS = 3000
+/** The most places that the arrow returns to. When there are more, the oldest is dropped. */
+const MAX_ORIGINS = 20
+/** This many messages fill a view. */
+const MESSAGES_IN_VIEW = 25
+/** The longest time that the view keeps its height for a message that is being sent. */
+const SENDING_PATIENCE_MS = 5000
 
 /**
  * The messages of a chat or a thread, as far as they are near the view. Tells by `reply` and `edit` what is to be
@@ -24,6 +31,8 @@ export class MessageList extends Follower {
   chat
   #view = element('div', { className: 'view' })
   #items = element('div', { role: 'list', ariaLabel: t('Messages') })
+  #earlier = element('p', { className: 'earlier', hidden: true },
+    t('Earlier messages appear when there is a connection.'))
   #below = element('b', { className: 'count' })
   #latest = element('button', { type: 'button', className: 'latest', hidden: true },
     icon('down', t('Go to the latest message')), this.#below)
@@ -50,15 +59,36 @@ export class MessageList extends Follower {
   #mentionedAfter
   /** Counts the jumps. Only the last one moves the view. */
   #jumps = 0
+  /** @type {import('./places.js').Place[]} The places below the view that the user has jumped away from. */
+  #origins = []
+  /** The chat was opened for a jump that has not arrived yet, so the user has had no place in it. */
+  #isOpening = false
+  /** The floating date, once its code is loaded. */
+  #date
+  #hasAskedForDate = false
+  /** The conversation's last message, which stands in for a history that could not be loaded. */
+  #standIn
+  /** While the view keeps its height: the user's last message until then, and the timer that ends the wait. */
+  #sending
   #leave
   #frame
   #loading
 
   connectedCallback() {
-    this.#view.append(this.#items)
+    this.#view.append(this.#earlier, this.#items)
     this.append(this.#view, this.#latest)
     this.#view.addEventListener('scroll', () => this.#moved(), { passive: true })
-    this.#latest.addEventListener('click', () => this.toLatest())
+    this.#latest.addEventListener('click', ({ detail }) => this.#goDown(detail === 0))
+    this.#items.addEventListener('keydown', event => {
+      if (event.key !== 'End' || event.target.parentNode !== this.#items || this.#latest.hidden) return
+      event.preventDefault()
+      event.stopImmediatePropagation()
+      this.#goDown(true)
+    })
+    this.#items.addEventListener('focusin', () => this.#chooseTabStop())
+    this.#items.addEventListener('click', ({ target }) => {
+      if (target.matches('.day')) show('../history/go-to-day', this, this.#entryOf(target.parentNode)?.sentAt)
+    })
     listenTo(this.#items, this)
     // While it is hidden, it cannot find the place of the first unread message.
     new IntersectionObserver(() => this.#schedule()).observe(this)
@@ -74,7 +104,11 @@ export class MessageList extends Follower {
         // The cluster's time comes right behind the status.
         queueMicrotask(() => { this.#liveSince = roost.now() })
         beginAbsence()
+        this.#hasAskedForDate = false
+        this.#schedule()
       }),
+      listen(window, 'roost-reload', () => this.chat && keepPlaces([[this.chat.id, this.place]])),
+      listen(this.parentNode, 'sending', () => this.#holdHeight()),
       ...['focus', 'visibilitychange', 'close'].map(event => listen(window, event, () => this.#schedule(), true)),
       listen(this.getRootNode(), 'close', () => this.#schedule(), true),
       () => this.show(null))
@@ -83,20 +117,37 @@ export class MessageList extends Follower {
   tell(event, detail) { this.dispatchEvent(new CustomEvent(event, { detail })) }
 
   /** Where the user has scrolled to, for a later `show`. Undefined at the end. */
-  get place() { return this.chat ? this.#anchor.place : undefined }
+  get place() {
+    const place = this.chat ? this.#anchor.place : undefined
+    return place && { ...place, origins: this.#origins }
+  }
+
+  /** The place that the arrow returns to after a jump from here. */
+  get origin() {
+    const place = this.#isOpening ? undefined : this.#anchor.placeInView
+    return place && { ...place, focused: this.#focusedItem?.itemId }
+  }
+
+  get #focusedItem() { return this.#items.querySelector(':scope > :focus-within') }
 
   /** Null: none. With `isJumping`, nothing is read before `jumpTo` has arrived. */
   show(chat, isJumping = false, place = undefined) {
     this.#leave?.()
     if (chat !== this.chat) {
       this.#mentions?.remove()
-      this.#mentions = this.#mentionedAfter = this.#withLines = undefined
+      this.#mentions = this.#mentionedAfter = this.#withLines = this.#standIn = undefined
     }
+    this.#releaseHeight()
+    this.#date?.update()
+    this.#isOpening = isJumping
     this.chat = chat
     this.#items.replaceChildren()
     this.#readMark.show(isJumping ? null : chat)
-    this.#latest.hidden = true
+    this.#latest.hidden = this.#earlier.hidden = true
     if (!chat) return
+    // Somebody who comes by a link or a search has yet to read from the first unread message on.
+    const { unread, readSeq } = chat.conversation
+    this.#origins = isJumping && unread ? [{ seq: readSeq + 1 }] : place?.origins ?? []
     this.#unread = this.#missed = firstUnread(chat)
     this.#checkedSeq = 0
     this.#window = new MessageWindow()
@@ -115,7 +166,7 @@ export class MessageList extends Follower {
   }
 
   /** If the message has gone meanwhile, the next one takes its place. */
-  #returnTo({ seq, offset }) {
+  #returnTo({ seq, offset = -0.9 * this.#view.clientHeight }) {
     const { messages, timeline, hasOlder } = this.chat
     const message = messages.find(each => each.seq >= seq)
     if (!message || (hasOlder && timeline[0].seq > seq)) return
@@ -141,19 +192,41 @@ export class MessageList extends Follower {
     this.#schedule()
   }
 
-  get #timeline() { return this.#withLines?.(this.chat.timeline) ?? this.chat.timeline }
+  get #timeline() {
+    const { timeline } = this.chat
+    if (!this.#standIn || timeline.some(({ id }) => id === this.#standIn.id)) {
+      return this.#withLines?.(timeline) ?? timeline
+    }
+    const isEarlier = ({ seq }) => seq && seq < this.#standIn.seq
+    return [...timeline.filter(isEarlier), this.#standIn, ...timeline.filter(each => !isEarlier(each))]
+  }
 
-  /** Shows a message, loaded or not, and marks it for a moment. One that is not sent yet has only its id. */
-  async jumpTo(seq, id) {
+  #chooseStandIn() {
+    const { messages, hasOlder, rootSeq, conversation: { lastMessage } } = this.chat
+    if (!hasOlder || rootSeq || !lastMessage || messages.some(({ seq }) => seq)) this.#standIn = undefined
+    // A message that waits to be sent is in the timeline, and the one before it stays.
+    else if (!messages.some(({ id }) => id === lastMessage.id)) this.#standIn = lastMessage
+  }
+
+  #entryOf(item) { return item && this.#timeline.find(({ id }) => id === item.itemId) }
+
+  /**
+   * Shows a message, loaded or not, and marks it for a moment. One that is not sent yet has only its id. `part` is its
+   * height in the view, where 1 is the top.
+   */
+  async jumpTo(seq, id, { part = 0.5, origin = this.origin } = {}) {
     const { chat } = this
     const jump = ++this.#jumps
-    const find = () => chat.messages.find(message => seq ? message.seq === seq : message.id === id)
+    const find = () => chat.timeline.find(message => seq ? message.seq === seq : message.id === id)
     try {
       if (!find()) await chat.jumpTo(seq)
       // The chat is told even of a jump that needs nothing loaded, because that ends an earlier one.
       else if (seq) chat.jumpTo(seq).catch(() => {})
     } finally {
-      if (chat === this.chat) this.#readMark.show(chat)
+      if (chat === this.chat) {
+        this.#readMark.show(chat)
+        this.#isOpening = false
+      }
     }
     if (chat !== this.chat || jump !== this.#jumps) return
     this.#missed = null
@@ -162,10 +235,76 @@ export class MessageList extends Follower {
     this.#window.around(this.#timeline, message.id)
     this.#draw()
     const shown = this.#elementOf(message)
-    this.#anchor.to(shown)
+    this.#anchor.to(shown, part)
+    if (origin) this.#origins = [...this.#origins, origin].slice(-MAX_ORIGINS)
     this.#moved()
-    shown.focus({ preventScroll: true })
-    shown.animate([{ backgroundColor: 'var(--chosen)' }, {}], { duration: 1500, easing: 'ease-in' })
+    pointOut(shown)
+  }
+
+  /** Returns to where the user has jumped from, or else goes to the end. */
+  async #goDown(isByKeyboard) {
+    const { chat } = this
+    const origin = this.#origins.at(-1)
+    await (origin ? attempt(this.#goBack(origin)) : this.toLatest())
+    if (chat !== this.chat) return
+    const focused = origin?.focused && this.#elementOf({ id: origin.focused })
+    if (focused && this.#isInView(focused)) pointOut(focused)
+    // The arrow may be hidden now, and the message that had the focus is out of view.
+    else if (isByKeyboard) this.#lastInView?.focus({ preventScroll: true })
+  }
+
+  async #goBack(origin) {
+    const { chat } = this
+    const jump = ++this.#jumps
+    this.#readMark.maySkip = false
+    await chat.jumpTo(origin.seq)
+    // The place is the top of the view, so the messages after it must be loaded too.
+    if (chat.hasNewer && newestSeq(chat) < origin.seq + MESSAGES_IN_VIEW) await chat.loadNewer()
+    if (chat !== this.chat || jump !== this.#jumps) return
+    this.#origins = this.#origins.filter(other => other !== origin)
+    if (!chat.messages.some(({ seq }) => seq >= origin.seq)) return this.toLatest(false)
+    if (origin.offset === undefined) this.#unread = firstUnread(chat)
+    this.#readMark.maySkip = false
+    this.#returnTo(origin)
+    this.#moved()
+  }
+
+  #isInView(item) {
+    const view = this.#view.getBoundingClientRect()
+    const { top, bottom } = item.getBoundingClientRect()
+    return bottom > view.top && top < view.bottom
+  }
+
+  /** The last message that can take the focus without scrolling on. */
+  get #lastInView() {
+    if (this.#anchor.atEnd) return this.#items.lastElementChild
+    const { bottom } = this.#view.getBoundingClientRect()
+    let item = this.#anchor.firstInView()
+    while (item?.nextElementSibling?.getBoundingClientRect().bottom <= bottom) item = item.nextElementSibling
+    return item
+  }
+
+  /** The Tab key enters and leaves the list without scrolling, which would mark unread messages as read. */
+  #chooseTabStop() {
+    const stop = this.#focusedItem ?? this.#lastInView
+    if (stop?.tabIndex !== 0) enterAt(stop, this.#items.children)
+  }
+
+  /**
+   * The composer shrinks as soon as the user sends, but a message with a photo is drawn some frames later. The view
+   * keeps its height until then, so that the messages move only once.
+   */
+  #holdHeight() {
+    if (!this.chat) return
+    clearTimeout(this.#sending?.timer)
+    this.#view.style.maxBlockSize = `${this.#view.getBoundingClientRect().height}px`
+    this.#sending = { after: lastOwnId(this.chat), timer: setTimeout(() => this.#releaseHeight(), SENDING_PATIENCE_MS) }
+  }
+
+  #releaseHeight() {
+    clearTimeout(this.#sending?.timer)
+    this.#sending = undefined
+    this.#view.style.maxBlockSize = ''
   }
 
   /** With `maySkip`, the unread messages that this passes over count as read. */
@@ -241,6 +380,7 @@ export class MessageList extends Follower {
 
   #arrange() {
     const { conversation, hasOlder, hasNewer } = this.chat
+    this.#chooseStandIn()
     const timeline = this.#timeline
     const { start, end } = this.#window.of(timeline, this.#anchor.atEnd)
     const group = conversation.type !== 'direct' && conversation.type !== 'self'
@@ -248,12 +388,13 @@ export class MessageList extends Follower {
     const date = today()
     const draw = (item, message, index) => item.show(message, {
       // What goes on above is not known yet: no day begins here until it is.
-      before: timeline[start + index - 1] ?? (hasOlder ? message : null),
+      before: timeline[start + index - 1] ?? (hasOlder && !this.#standIn ? message : null),
       unread: message.id === this.#unread?.id, group, canSend: conversation.canSend, names, chat: this.chat, date,
     })
     const make = ({ kind }) => document.createElement(kind ? 'roost-event' : 'roost-message')
     arrange(this.#items, timeline.slice(start, end), make, draw)
-    enterAt(this.#items.lastElementChild, this.#items.children)
+    this.#earlier.hidden = !hasOlder || start > 0 || roost.status === 'online'
+    if (this.#sending && this.#sending.after !== lastOwnId(this.chat)) this.#releaseHeight()
     write(this.#below, String(conversation.unread || ''))
     this.#anchor.isGrowing = timeline.slice(start, end).some(({ streaming }) => streaming)
     this.#anchor.follows = end === timeline.length && !hasNewer && !this.#isLoneRoot
@@ -272,9 +413,34 @@ export class MessageList extends Follower {
   #moved() {
     if (!this.chat) return
     this.#latest.hidden = this.#anchor.atEnd || this.#isLoneRoot
+    const first = this.#entryOf(this.#anchor.firstInView())
+    this.#drawArrow(first)
+    this.#drawDate(first)
+    this.#chooseTabStop()
     this.#mentions?.update()
     this.#readMark.update()
     this.#extend()
+  }
+
+  /** The arrow points down, so it forgets the places that the view has reached or passed. */
+  #drawArrow(first) {
+    if (!this.#isOpening) this.#origins = this.#origins.filter(({ seq }) => !this.#anchor.atEnd && !(seq <= first?.seq))
+    const label = this.#origins.length ? t('Back to where you were') : t('Go to the latest message')
+    this.#latest.title = this.#latest.firstChild.ariaLabel = label
+  }
+
+  /** A first visit loads the floating date only once the user leaves the end. */
+  #drawDate(first) {
+    if (this.#date) return this.#date.update(first?.sentAt, this.#anchor.atEnd)
+    if (this.#hasAskedForDate || (isFirstVisit && this.#anchor.atEnd)) return
+    this.#hasAskedForDate = true
+    withModule('../history/floating-date', ({ FloatingDate }) => {
+      if (this.#date) return
+      this.#date = new FloatingDate(this)
+      this.#date.update()
+      this.#view.after(this.#date.button)
+      this.#schedule()
+    })
   }
 
   /** Keeps a view's height of messages ready on either side. */
@@ -311,6 +477,13 @@ export class MessageList extends Follower {
 
   #elementOf(message) { return message && [...this.#items.children].find(item => item.itemId === message.id) }
 }
+
+function pointOut(item) {
+  item.focus({ preventScroll: true })
+  item.animate([{ backgroundColor: 'var(--chosen)' }, {}], { duration: 1500, easing: 'ease-in' })
+}
+
+const lastOwnId = ({ messages }) => messages.findLast(({ mine }) => mine)?.id
 
 const newestSeq = ({ messages }) => messages.findLast(({ seq }) => seq)?.seq ?? 0
 

@@ -58,7 +58,8 @@ export class ReadMark {
     const chat = this.#chat
     clearTimeout(this.#timer)
     if (chat?.conversation.unread && !document.hidden) this.#timer = setTimeout(() => this.update(), LOOK_EVERY_MS)
-    if (!chat || !this.isWatched) return
+    // Until a chat is loaded, the list shows only its last message, and a mark on that would cover all the others.
+    if (!chat?.messages.some(({ seq }) => seq) || !this.isWatched) return
     const { top, bottom } = this.#view.getBoundingClientRect()
     const sent = [...this.#items.children].filter(item => item.message?.seq)
     const begins = item => item.querySelector('.bubble').getBoundingClientRect().top

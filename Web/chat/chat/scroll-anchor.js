@@ -19,11 +19,17 @@ export class ScrollAnchor {
   #placed = -1
   /** Where `hold` has scrolled. */
   #top = -1
+  /** `hold` has scrolled, and the event of that is still to come. */
+  #hasScrolled = false
 
   constructor(view, content) {
     this.#view = view
     this.#content = content
     view.addEventListener('scroll', () => {
+      const isOwn = this.#hasScrolled && view.scrollTop === this.#top
+      this.#hasScrolled = false
+      // The page may have changed between its own scrolling and this event. That shift is not the user's choice.
+      if (isOwn && this.#held) this.hold()
       // The event of its own scrolling to the end comes late, when the view may have shrunk.
       if (!this.atEnd || !this.follows || view.scrollTop !== this.#top) this.#take()
     }, { passive: true })
@@ -35,10 +41,16 @@ export class ScrollAnchor {
   get atEnd() { return this.#held === null }
 
   /** The first message in view and its distance, for `restore`. Undefined at the end. */
-  get place() {
-    let item = this.#held
+  get place() { return this.atEnd ? undefined : this.placeInView }
+
+  /** The same as `place`, but also at the end. */
+  get placeInView() {
+    const first = this.#held ?? this.firstInView()
+    let item = first
     while (item && !item.message?.seq) item = item.nextElementSibling
-    if (item) return { seq: item.message.seq, offset: this.#offset + this.#distance(item) - this.#distance(this.#held) }
+    if (!item) return undefined
+    const drift = this.#held ? this.#offset - this.#distance(first) : 0
+    return { seq: item.message.seq, offset: this.#distance(item) + drift }
   }
 
   restore(element, offset) {
@@ -54,6 +66,7 @@ export class ScrollAnchor {
     if (this.#held && (!this.#held.isConnected || scrollHeight <= clientHeight)) this.#take()
     this.#view.scrollTop = this.atEnd ? scrollHeight : scrollTop + this.#distance(this.#held) - this.#offset
     this.#top = this.#view.scrollTop
+    if (this.#top !== scrollTop) this.#hasScrolled = true
     if (this.#held) this.#placed = this.#top
   }
 
@@ -81,11 +94,11 @@ export class ScrollAnchor {
     const { scrollHeight, scrollTop, clientHeight } = this.#view
     const isExact = scrollTop === this.#placed || (this.isGrowing && scrollTop <= this.#top)
     const nearEnd = scrollHeight - scrollTop - clientHeight < (isExact ? 2 : NEAR_END)
-    this.#held = nearEnd && this.follows ? null : this.#firstInView()
+    this.#held = nearEnd && this.follows ? null : this.firstInView()
     if (this.#held) this.#offset = this.#distance(this.#held)
   }
 
-  #firstInView() {
+  firstInView() {
     const { top } = this.#view.getBoundingClientRect()
     return [...this.#content.children].find(child => child.getBoundingClientRect().bottom > top) ?? null
   }
