@@ -898,6 +898,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/places.js"
+        };
+        return (struct web_file){"Web/chat/chat/places.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/reacting.js"
         };
         return (struct web_file){"Web/chat/chat/reacting.js", bytes, sizeof bytes};
@@ -1285,6 +1291,24 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/groups/rules.js"
         };
         return (struct web_file){"Web/chat/groups/rules.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/history/find-day.js"
+        };
+        return (struct web_file){"Web/chat/history/find-day.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/history/floating-date.js"
+        };
+        return (struct web_file){"Web/chat/history/floating-date.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/history/go-to-day.js"
+        };
+        return (struct web_file){"Web/chat/history/go-to-day.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2125,6 +2149,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/frame.css"
         };
         return (struct web_file){"Web/chat/styles/frame.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/history.css"
+        };
+        return (struct web_file){"Web/chat/styles/history.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

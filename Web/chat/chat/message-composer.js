@@ -324,6 +324,7 @@ export class MessageComposer extends Follower {
 
   /** What cannot be sent becomes a draft again. */
   async #sendNew(chat, draft) {
+    this.dispatchEvent(new Event('sending', { bubbles: true }))
     dropDraft(chat.id)
     if (draft.scheduling) withModule('../scheduled/send-later', ({ withdraw }) => withdraw(chat.conversation.id, draft))
     if (await send(chat, draft)) return this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id }))

@@ -14,6 +14,7 @@ export function show(hasKeys = true) {
     [t('New line'), '⇧ ↵'], [t('Edit your last message'), '↑'], [t('Search'), `${control} K`],
     [t('Previous or next chat'), 'Alt ↑ ↓'], [t('Reply to the selected message'), 'R'], [t('Reply in thread'), 'T'],
     [t('Select several messages'), t('Space bar')],
+    [t('Back to where you were'), 'End'],
     [t('Send later'), `${control} ⇧ ↵`], [t('Formatting and keys'), `${control} /`],
   ].map(([what, key]) => row(what, '', key))
   const others = [row(t('Code block'), '```'), row(t('Notify everybody'), '@all'), row('🎉', ':tada:')]

@@ -12,6 +12,7 @@ const NAMES = [
   '../previews/late', '../programs/agents', '../programs/buttons', '../programs/hooks',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../chat/mention-list', '../mentions/jump', '../sidebar/waiting', '../pins/bar',
+  '../history/floating-date', '../history/go-to-day',
   '../phone/location', '../saved/card', '../saved/line', '../saved/save',
   '../later/dialog', '../later/marks',
   '../scheduled/line', '../scheduled/remind', '../scheduled/send-later',

@@ -1,4 +1,5 @@
 import { addToDraft, draftOf, dropDraft, loadDrafts } from '../chat/drafts.js'
+import { placesBeforeUpdate } from '../chat/places.js'
 import { hasEarlierUnread } from '../chat/read-mark.js'
 import { release as releaseChat } from '../chat/unstarted-chat.js'
 // The client loads this when it is first needed, by when the node that served the page may have failed.
@@ -18,6 +19,7 @@ import { asChat } from './thread-chat.js'
 
 /**
  * @typedef {import('/client.js').Thread} Thread
+ * @typedef {import('../chat/places.js').Place} Place
  * @typedef {import('../chat/message-composer.js').MessageComposer} MessageComposer
  */
 
@@ -113,8 +115,12 @@ export class ThreadPanel extends Follower {
       if (!this.isConnected) return releaseChat(chat)
       const [thread] = await Promise.all([chat.thread(this.#rootSeq), loadDrafts()])
       const shown = asChat(chat, thread)
-      if (!this.#route.reply && hasEarlierUnread(shown)) await thread.jumpTo(shown.conversation.readSeq).catch(() => {})
-      if (this.isConnected && thread.seq === this.#rootSeq) return this.#show(thread, shown)
+      const place = this.#route.reply ? undefined : placesBeforeUpdate.get(shown.id)
+      placesBeforeUpdate.delete(shown.id)
+      if (place || (!this.#route.reply && hasEarlierUnread(shown))) {
+        await thread.jumpTo(place?.seq ?? shown.conversation.readSeq).catch(() => {})
+      }
+      if (this.isConnected && thread.seq === this.#rootSeq) return this.#show(thread, shown, place)
       release(thread)
       // The address has named a reply instead of its root.
       if (this.isConnected) this.#route.go(`${thread.id}/${thread.seq}/${this.#rootSeq}`)
@@ -139,16 +145,16 @@ export class ThreadPanel extends Follower {
     this.#route.closeThread()
   }
 
-  /** @param {Thread} thread @param {import('/client.js').Chat} shown */
-  #show(thread, shown) {
+  /** @param {Thread} thread @param {import('/client.js').Chat} shown @param {Place} [place] */
+  #show(thread, shown, place) {
     const isJumping = this.#route.reply > 0
     this.#thread = thread
     this.#chatLink.hidden = this.#composer.hidden = this.#follow.hidden = false
     this.#chatLink.href = addressOf(thread.id)
     this.#composer.show(shown, !isJumping && this.#focused === this)
     this.untilRemoved(thread.subscribe(state => this.#draw(state)), () => this.#leave(thread))
-    this.#list.show(shown, isJumping)
-    this.#stopRevealing = keepRootRevealed(this, this.#list)
+    this.#list.show(shown, isJumping, place)
+    if (!place) this.#stopRevealing = keepRootRevealed(this, this.#list)
     this.untilRemoved(this.#stopRevealing)
     this.#jump()
   }
