@@ -75,6 +75,8 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     await page.see('roost-message b', 'welcome')
     await team.send({ type: 'markdown', text: '# Caf&eacute;' })
     await page.see('.markdown h3', 'Café')
+    await team.send('```js\nconst a = 1\n```')
+    await page.see('.code-keyword', 'const')
     await page.click('[data-part=about]')
     await page.click('dialog :has(> [aria-label=Close])')
     const state = await page.run(() => [location.hash, history.state, document.title, keys, $('#sidebar').offsetWidth])
