@@ -1,6 +1,6 @@
+import { loadPictures } from './attachments/message-file.js'
 import { element, icon } from './dom.js'
 import { t } from './language.js'
-import { roost } from './roost.js'
 import { HERE } from './storage.js'
 
 const RETRY_MS = 3000
@@ -53,7 +53,7 @@ export class UserAvatar extends HTMLElement {
     inView.unobserve(this)
     if (!avatar) return
     try {
-      const address = await roost.avatarURL(avatar, { fresh: this.#failures > 0 })
+      const address = await (await loadPictures()).avatarURL(avatar, this.#failures > 0)
       if (drawing === this.#drawing) await this.#cover(address).decode()
     } catch (error) {
       // Without a connection it is worth waiting.

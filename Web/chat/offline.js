@@ -18,9 +18,11 @@ export async function keepPage() {
   cache.put('folder', new Response(FILES)).catch(() => {})
   if (isServed) return
   // The first time the worker comes too late to have seen any of it.
+  const { active } = await ready()
   const loaded = performance.getEntriesByType('resource').map(({ name }) => name)
   const files = loaded.filter(url => url.startsWith(HERE) && !/(^|\/)(api|files)\//.test(url.slice(HERE.length)))
-  await cache.addAll([...new Set([location.origin + location.pathname, ...files])])
+  const page = location.origin + location.pathname
+  active?.postMessage({ page, files: [...new Set(files)].filter(url => url !== page) })
 }
 
 /** The worker asks the other nodes for a file that it has no copy of. */

@@ -10,6 +10,10 @@ const TURN_PATIENCE_MS = 5000
 const VERSION = /(^|")v\/[\da-f]{12}\//
 /** Behind a proxy during an upgrade, only some nodes have a version. */
 const MAX_TRIES = 8
+/** What the media type of each kind of file contains. Only these kinds, and the page, are kept. */
+const TYPES = { js: 'javascript', css: 'css', json: 'json', webmanifest: 'json', svg: 'svg', png: 'png', html: 'html' }
+/** An element of the page or of its markup, which a proxy's own page lacks. */
+const OWN_MARKUP = /<sign-in|<template id="messenger"/
 
 /** Once the node has failed, the rest of the page comes from the copy without asking, until the next page is opened. */
 let hasFailed = false
@@ -34,6 +38,42 @@ addEventListener('fetch', event => {
   event.respondWith((VERSION.test(url.slice(scope.length)) ? versioned : newest)(event.request))
 })
 
+// The first time, the worker starts too late to have seen the page's files, so `offline.js` names them.
+addEventListener('message', event => {
+  if (event.data?.files) event.waitUntil(keepFirstVisit(event.data))
+})
+
+/** Stores the page last, and only if all its files have come, so that a copy always opens. */
+async function keepFirstVisit({ page, files }) {
+  const cache = await caches.open(CACHE)
+  const add = async url => {
+    const response = await fetch(url)
+    if (!await isExpected(url, response)) throw new Error(`${url} is not the file that the page needs`)
+    await cache.put(url, response)
+  }
+  await Promise.all(files.filter(kindOf).map(add))
+  await add(page)
+}
+
+/** The key of `TYPES` for a URL, if it has one. */
+function kindOf(url) {
+  const { pathname } = new URL(url)
+  return pathname.endsWith('/') ? 'html' : Object.keys(TYPES).find(ending => pathname.endsWith(`.${ending}`))
+}
+
+/** Whether a response is the file that was asked for. A proxy may send a page of its own instead, with status 200. */
+async function isExpected(url, response) {
+  const kind = kindOf(url)
+  if (!kind || response?.status !== 200 || !response.headers.get('content-type')?.includes(TYPES[kind])) return false
+  return kind !== 'html' || OWN_MARKUP.test(await response.clone().text().catch(() => ''))
+}
+
+/** The copy of a file. An earlier worker may have kept a proxy's page in its place, which does not count. */
+async function copyOf(url, cache) {
+  const copy = await cache.match(new URL(url).pathname, { ignoreVary: true })
+  return await isExpected(url, copy) ? copy : undefined
+}
+
 /** Stores what the system's Share menu has posted for `phone/share.js`, and opens the page. No node sees it. */
 async function keepShared(request) {
   const cache = await caches.open(CACHE)
@@ -46,7 +86,7 @@ async function keepShared(request) {
 
 async function versioned(request) {
   const [cache, key] = [await caches.open(CACHE), new URL(request.url).pathname]
-  const copy = await cache.match(key, { ignoreVary: true })
+  const copy = await copyOf(request.url, cache)
   if (copy) return copy
   const own = fromOwnNode(request)
   let response = await unlessSilent(own)
@@ -54,7 +94,7 @@ async function versioned(request) {
     const other = fromAnotherNode(request, cache)
     response = await Promise.race([other, own.then(late => late?.ok ? late : other)]) ?? await own
   }
-  if (response?.ok) await keep(cache, key, response.clone())
+  if (await isExpected(request.url, response)) await keep(cache, key, response.clone())
   // No node has this version any more, so a copy of its page could not be completed.
   const page = response?.status === 404 && await (await cache.match(registration.scope))?.text()
   if (page && page.includes(request.url.slice(registration.scope.length))) await cache.delete(registration.scope)
@@ -63,9 +103,12 @@ async function versioned(request) {
 
 async function fromOwnNode(request) {
   for (let tries = 1; ; tries++) {
-    const response = await fetch(request).catch(() => null)
+    // The browser's own cache may have kept the wrong response of the try before.
+    const response = await fetch(request, tries > 1 ? { cache: 'reload' } : {}).catch(() => null)
     if (response) [isSilent, answers] = [false, answers + 1]
-    if (response?.status !== 404 || tries === MAX_TRIES) return response
+    const isWrong = response?.ok && kindOf(request.url) && !await isExpected(request.url, response)
+    if (!isWrong && response?.status !== 404) return response
+    if (tries === MAX_TRIES) return isWrong ? null : response
   }
 }
 
@@ -83,7 +126,7 @@ async function newest(request) {
   const isPage = request.mode === 'navigate'
   const key = new URL(request.url).pathname
   const cache = await caches.open(CACHE)
-  const copy = await cache.match(key)
+  const copy = await copyOf(request.url, cache)
   if (isPage) hasFailed = false
   // The manifest and its icons have no version. The page drops their copies when it updates itself.
   const page = isPage ? copy?.clone() : /\.(webmanifest|svg|png)$/.test(key) && await cache.match(registration.scope)
@@ -101,7 +144,9 @@ async function newest(request) {
     await response.clone().arrayBuffer()
     // An abort would also destroy a response that has arrived.
     clearTimeout(timer)
-    if (response.ok) await keep(cache, key, response.clone())
+    if (await isExpected(request.url, response)) await keep(cache, key, response.clone())
+    // A proxy's page may ask the user to sign on, so it is shown. In place of a file it is of no use.
+    else if (response.ok && !isPage && kindOf(request.url)) return await fallBack() ?? response
     return response
   } catch (error) {
     return await fallBack() ?? Promise.reject(error)
@@ -116,7 +161,7 @@ async function fromAnotherNode({ url }, cache) {
   for (const node of nodes.includes(standIn) ? new Set([standIn, ...nodes]) : nodes) {
     try {
       const response = await fetch(`${node}/${path}`, { signal: AbortSignal.timeout(FILE_PATIENCE_MS) })
-      if (!response.ok) continue
+      if (!await isExpected(url, response)) continue
       standIn = node
       // A response of our own, or a module would import the others from that node.
       return new Response(await response.blob(), { headers: response.headers })

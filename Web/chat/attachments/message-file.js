@@ -10,6 +10,11 @@ const RETRY_MS = 2000
 /** Below this ratio of width to height a picture gets a narrower bubble, so that it fits on the screen uncropped. */
 const TALL = 0.7
 
+/** Loads the code that keeps pictures on the device. Without a connection that fails, and is worth another try. */
+export const loadPictures = () => load('../attachments/pictures').catch(error => {
+  throw Object.assign(error, { retryable: true })
+})
+
 /** The player's class, once it is loaded. */
 let VoiceNote
 
@@ -41,14 +46,19 @@ export function fileLabel(file) {
 /** A file of a message. A picture or a video's poster has its final size from the start, and loads when in view. */
 export class MessageFile extends HTMLElement {
   #file
+  #message
+  /** The bytes of the user's own photo, until its message is sent and the device can keep them. */
+  #uploaded
   #image
   #retry
   #inView = new IntersectionObserver(entries => entries.at(-1).isIntersecting && this.#load())
 
   get file() { return this.#file }
 
-  show(file, tabIndex = -1) {
+  show(file, message, tabIndex = -1) {
     this.#file = file
+    this.#message = message
+    this.#keepOnceSent(file, message)
     if (this.firstChild) return
     const button = element('button', { type: 'button', tabIndex })
     this.append(kindOf(file) === 'voice' ? playerOf(file, tabIndex, button) : button)
@@ -74,6 +84,19 @@ export class MessageFile extends HTMLElement {
     clearTimeout(this.#retry)
   }
 
+  #keepOnceSent(file, message) {
+    if (kindOf(file) !== 'picture') return
+    const blob = this.#uploaded ?? file.blob
+    const isSent = file.id && message?.seq
+    this.#uploaded = isSent ? undefined : blob
+    if (blob && isSent) loadPictures().then(({ pictureURL }) => pictureURL({ ...file, blob }, message)).catch(() => {})
+  }
+
+  async #address(fresh) {
+    if (kindOf(this.#file) === 'video' || !this.#file.id) return roost.fileURL(this.#file, { fresh })
+    return (await loadPictures()).pictureURL(this.#file, this.#message, fresh)
+  }
+
   #shape(ratio) {
     if (!(ratio > 0 && ratio < Infinity)) return
     const button = this.querySelector('button')
@@ -84,7 +107,7 @@ export class MessageFile extends HTMLElement {
   async #load(failures = 0) {
     this.#inView.disconnect()
     try {
-      await draw(this.#image, await roost.fileURL(this.#file, { fresh: failures > 0 }))
+      await draw(this.#image, await this.#address(failures > 0))
       const { videoWidth, videoHeight, naturalWidth, naturalHeight } = this.#image
       // Not every sender tells the size.
       this.#shape(videoWidth / videoHeight || naturalWidth / naturalHeight)

@@ -1,7 +1,7 @@
 import { element } from '../dom.js'
-import { roost } from '../roost.js'
 import { kindOf } from '../text/summary.js'
 import { MAX_SHOWN_BYTES } from './message-file.js'
+import { pictureURL } from './pictures.js'
 
 /** @typedef {import('/client.js').Attachment} Attachment */
 
@@ -19,14 +19,19 @@ export function draw(quote) {
   if (shown?.key === key) return
   shown?.remove()
   if (!file) return
-  const image = element('img', { className: 'thumbnail', alt: '', loading: 'lazy', key })
+  const image = element('img', { className: 'thumbnail', alt: '', key })
   // The tiny version stays where the photo cannot be loaded.
   image.onerror = () => {
     image.hidden = !file.preview || image.src === file.preview
     if (!image.hidden) image.src = file.preview
   }
   if (file.preview) image.src = file.preview
-  if (isLoadable(file)) roost.fileURL(file).then(address => { image.src = address }, () => {})
+  const inView = new IntersectionObserver(entries => {
+    if (!entries.at(-1)?.isIntersecting) return
+    inView.disconnect()
+    pictureURL(file, quote.quoted).then(address => { image.src = address }, () => {})
+  })
+  if (isLoadable(file)) inView.observe(image)
   quote.prepend(image)
 }
 

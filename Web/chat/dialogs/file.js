@@ -1,16 +1,26 @@
 import { download } from '../attachments/download.js'
+import { pictureURL } from '../attachments/pictures.js'
+import { Zoom } from '../attachments/zoom.js'
 import { closeWith } from '../chat/close-with.js'
+import { current } from '../chat/gone.js'
 import { element, icon, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { direction, t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { kindOf, nameOf } from '../text/summary.js'
+import { placeOfMessage, routeOf } from '../route.js'
+import { richText } from '../text/rich-text.js'
+import { isText, kindOf, nameOf } from '../text/summary.js'
 import { clock, day } from '../text/time.js'
 import { openDialog } from './dialog.js'
+import { show as showDialog } from './show.js'
+
+export const styles = 'viewer'
 
 const TAGS = { picture: 'img', video: 'video', audio: 'audio' }
 const SWIPE_PIXELS = 60
+/** A longer caption is cut. The chat shows all of it. */
+const MAX_CAPTION = 2000
 
 /** Shows a picture, plays a video or a sound, and saves anything else. `among` gives the messages to go through. */
 export function show(file, chat, message, among) {
@@ -25,24 +35,55 @@ class Viewer {
   /** `{ message, index, file }`. A file gets its id only with the upload, so it is known by its place. */
   #shown
   #stop
+  #captionText = ''
   #stage = element('figure')
-  #caption = element('small', { className: 'clip' })
+  #origin = element('small', { className: 'clip' })
+  #zoom = new Zoom(this.#stage)
+  #caption = element('div', { className: 'caption', dir: 'auto', tabIndex: 0, role: 'note' })
+  #zoomOut = zoomButton('−', t('Zoom out'), () => this.#zoom.zoomOut())
+  #zoomIn = zoomButton('+', t('Zoom in'), () => this.#zoom.zoomIn())
+  #forward = action('forward', t('Forward'), () => showDialog('forward', this.#chat, this.#message))
+  #showInChat = action('thread', t('Show in chat'), () => routeOf(this.#dialog).go(placeOfMessage(this.#message)))
   #previous = button('back', t('Previous'), () => this.#step(-1))
   #next = button('next', t('Next'), () => this.#step(1))
-  #dialog = openDialog('', this.#previous, this.#stage, this.#next)
+  #dialog = openDialog('', this.#previous, this.#stage, this.#next, this.#caption,
+    element('footer', {}, this.#zoomOut, this.#zoomIn, this.#forward, this.#showInChat))
 
   constructor(chat, among) {
     this.#among = among
     this.#chat = chat
     this.#dialog.className = 'viewer'
     this.#dialog.querySelector('h2').after(
-      this.#caption, button('download', t('Download'), () => attempt(save(this.#shown.file))))
+      this.#origin, button('download', t('Download'), () => attempt(save(this.#shown.file))))
     const right = direction() === 'rtl' ? -1 : 1
-    this.#dialog.addEventListener('keydown', ({ key, target }) => {
+    this.#dialog.addEventListener('keydown', event => {
+      const { key, target } = event
+      if (event.ctrlKey || event.metaKey || event.altKey) return
+      if (target !== this.#caption && this.#zoom.useKey(key)) return event.preventDefault()
       const step = { ArrowRight: right, ArrowLeft: -right }[key]
       if (step && !target.matches('video, audio')) this.#step(step)
     })
-    onSwipe(this.#stage, way => this.#step(-way * right))
+    onSwipe(this.#stage, way => this.#zoom.isZoomed || this.#step(-way * right))
+    this.#dialog.addEventListener('close', chat.on('change', () => this.#drawMessage(this.#message)))
+    // The chat has not loaded every message whose photos the viewer goes through.
+    this.#dialog.addEventListener('close', roost.on('edited', ({ conversationId, seq, type, content, text }) => {
+      const { message } = this.#shown
+      if (conversationId !== message.conversationId || seq !== message.seq) return
+      this.#shown.message = { ...message, type, content, text }
+      this.#drawMessage(this.#message)
+    }))
+  }
+
+  /** The message of the file, which may have been sent or edited since the viewer opened. */
+  get #message() { return current(this.#chat, this.#shown.message) }
+
+  #drawMessage(message) {
+    this.#showInChat.hidden = !message.seq
+    this.#forward.hidden = !message.seq || message.streaming || routeOf(this.#dialog).isFixed
+    const text = isText(message) ? message.text : ''
+    this.#caption.hidden = !text
+    if (text !== this.#captionText) this.#caption.replaceChildren(richText(text, [], MAX_CAPTION))
+    this.#captionText = text
   }
 
   async show(shown) {
@@ -50,14 +91,19 @@ class Viewer {
     this.#stop?.()
     this.#stop = closeWith(this.#chat, message, this.#dialog)
     write(this.#dialog.querySelector('h2'), this.#dialog.ariaLabel = file.name)
-    this.#caption.replaceChildren(element('bdi', {}, nameOf(message.sender)),
+    this.#origin.replaceChildren(element('bdi', {}, nameOf(message.sender)),
       ` · ${day(message.sentAt, roost.now())} ${clock(message.sentAt)}`)
     // The keys must go on working when a button that has the focus goes.
     this.#dialog.focus()
     this.#previous.hidden = !this.#neighbour(-1)
     this.#next.hidden = !this.#neighbour(1)
     this.#stage.replaceChildren()
-    const media = await roost.fileURL(file).then(src => player(file, src), error => problem(explain(error)))
+    this.#zoom.reset()
+    this.#drawMessage(this.#message)
+    const isPicture = kindOf(file) === 'picture'
+    for (const control of [this.#zoomOut, this.#zoomIn]) control.hidden = !isPicture
+    const address = isPicture ? pictureURL(file, message) : roost.fileURL(file)
+    const media = await address.then(src => player(file, src), error => problem(explain(error)))
     if (shown === this.#shown && this.#dialog.open) this.#stage.replaceChildren(media)
   }
 
@@ -79,10 +125,15 @@ class Viewer {
 const button = (name, label, onclick) =>
   element('button', { type: 'button', className: `icon ${name}`, onclick }, icon(name, label))
 
+const action = (name, label, onclick) => element('button', { type: 'button', onclick }, icon(name), label)
+
+const zoomButton = (sign, label, onclick) =>
+  element('button', { type: 'button', className: 'zoom', ariaLabel: label, title: label, onclick }, sign)
+
 const problem = text => element('p', { className: 'empty' }, text)
 
 const player = (file, src) => element(TAGS[kindOf(file)], {
-  src, alt: file.name, controls: true, autoplay: true, playsInline: true,
+  src, alt: file.name, controls: true, autoplay: true, playsInline: true, draggable: false,
   onerror: ({ target }) => target.replaceWith(problem(t('This file cannot be shown here.'))),
 })
 
