@@ -69,9 +69,15 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
   after(() => scene?.stop())
 
   const isStored = async id => (await page.run(storedByPage)).records.some(key => key.endsWith(`blobs/${id}`))
-  const waitUntilStored = async id => { while (!await isStored(id)); }
-  const waitUntilRemoved = async id => { while ((await page.run(storedByPage)).records.some(isPictureKey(id))); }
-  const isPictureKey = id => key => key.startsWith('roost-pictures') && key.endsWith(id)
+
+  /** A picture has two records: its description and its bytes. */
+  const waitForRecords = (id, count) => page.until(async (id, count) => {
+    const { pictureDatabase } = await import(`${FILES}forget-account.js`)
+    const found = await Promise.all(['entries', 'blobs'].map(table => pictureDatabase.read(table, id, id)))
+    return found.flat().length === count
+  }, id, count)
+  const waitUntilStored = id => waitForRecords(id, 2)
+  const waitUntilRemoved = id => waitForRecords(id, 0)
 
   /** Bob sends a photo to the open chat, and the page stores it. */
   async function sendPhoto(to, text) {
@@ -90,7 +96,12 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
     await page.see('roost-tray img')
     await waitUntilStored((await scene.say(chat, 'Mine')).attachments[0].id)
     await page.reload()
-    await page.until(() => $$('roost-file.loaded').length === 2 && $('roost-message roost-avatar img')?.naturalWidth)
+    await page.see('roost-message', 'Mine')
+    await page.see('roost-file.loaded')
+    await page.until(() => {
+      $('roost-message roost-avatar').scrollIntoView()
+      return $$('roost-file.loaded').length === 2 && $('roost-message roost-avatar img')?.naturalWidth
+    })
     const requests = await page.run(() => performance.getEntriesByType('resource').map(({ name }) => name))
     assert.deepEqual(requests.filter(url => url.includes('/files/')), [])
   })
@@ -150,8 +161,11 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
   }
 
   test('a photo goes when its message expires', async () => {
-    const { message } = await sendPhoto(await scene.openGroup('Brief'), 'soon gone')
-    const { id } = message.attachments[0]
+    const brief = await scene.openGroup('Brief')
+    await brief.setTtl(3600)
+    const { message, id } = await sendPhoto(brief, 'soon gone')
+    assert.ok((await page.run(storedByPage)).text.includes(`"seq":${message.seq},"expiresAt":${message.expiresAt}}`))
+    // The test does not wait for an hour, so it brings the stored time forward.
     await page.run(async (id, { conversationId, seq }) => {
       const [{ openStore }, { roost }] =
         await Promise.all([import(`${FILES}attachments/pictures.js`), import(`${FILES}roost.js`)])
