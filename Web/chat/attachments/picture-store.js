@@ -60,7 +60,10 @@ export class PictureStore {
     return found?.[1].blob
   }
 
-  /** Notes that a picture was shown just now. @param {string} id */
+  /**
+   * Notes that a picture was shown just now.
+   * @param {string} id
+   */
   touch(id) {
     return this.#change(async () => {
       const [found] = await pictureDatabase.read('entries', id, id)
@@ -94,7 +97,10 @@ export class PictureStore {
     return this.#lastChange
   }
 
-  /** Another tab may have signed out, or signed in somebody else. @param {[string, string, unknown][]} changes */
+  /**
+   * Another tab may have signed out, or signed in somebody else.
+   * @param {[string, string, unknown][]} changes
+   */
   async #write(changes) {
     if (!this.#isClosed && onDevice.getItem(PICTURES_OWNER) === this.owner) await pictureDatabase.write(changes)
   }
@@ -126,7 +132,10 @@ export class PictureStore {
     return this.#remove(entry => isLapsed(entry, this.#client.conversations(), now))
   }
 
-  /** Sets the timer for the next expiry, and notes the conversations to watch. @param {Entry[]} entries */
+  /**
+   * Sets the timer for the next expiry, and notes the conversations to watch.
+   * @param {Entry[]} entries
+   */
   #watch(entries) {
     if (this.#isClosed) return
     const sources = entries.flatMap(({ source }) => source ?? [])
@@ -136,7 +145,10 @@ export class PictureStore {
     this.#access = new Map(sources.map(({ conversationId: id }) => [id, this.#access.get(id) ?? this.#accessTo(id)]))
   }
 
-  /** What decides which messages of a conversation the user may read. @param {string} conversationId */
+  /**
+   * What decides which messages of a conversation the user may read.
+   * @param {string} conversationId
+   */
   #accessTo(conversationId) {
     const conversation = this.#client.conversations().get(conversationId)
     return JSON.stringify([conversation?.role, conversation?.clearedTo, conversation?.history])

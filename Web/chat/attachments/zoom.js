@@ -75,7 +75,10 @@ export class Zoom {
 
   zoomOut() { this.#change({ factor: 1 / STEP }) }
 
-  /** Returns whether the key was one of the zoom's. The arrows are only while it is zoomed in. @param {string} key */
+  /**
+   * Returns whether the key was one of the zoom's. The arrows are only while it is zoomed in.
+   * @param {string} key
+   */
   useKey(key) {
     const x = Number(key === 'ArrowLeft') - Number(key === 'ArrowRight')
     const y = Number(key === 'ArrowUp') - Number(key === 'ArrowDown')
@@ -96,7 +99,10 @@ export class Zoom {
     this.#change({ factor, from: this.#pointOf(event) })
   }
 
-  /** One pointer drags. With two, the picture follows their middle and their distance. @param {PointerEvent} event */
+  /**
+   * One pointer drags. With two, the picture follows their middle and their distance.
+   * @param {PointerEvent} event
+   */
   #movePointer(event) {
     const from = this.#pointers.get(event.pointerId)
     if (!from) return

@@ -193,8 +193,8 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
     assert.deepEqual(keys.filter(key => !OF_THE_DEVICE.includes(key)), [])
     assert.deepEqual(records, [])
     const paths = cached.map(url => new URL(url).pathname.replace(/^\/(v\/\w+\/)?/, ''))
-    const isOfThePage = path => ['nodes', 'language', 'folder', 'client.js', 'marked.min.js'].includes(path) ||
-      existsSync(new URL(path, folder))
+    const isOfThePage = path => ['nodes', 'language', 'folder'].includes(path) || path.endsWith('.min.js') ||
+      [path, `../../Clients/JavaScript/${path}`].some(file => existsSync(new URL(file, folder)))
     assert.deepEqual(paths.filter(path => !isOfThePage(path)), [])
     assert.deepEqual([ann.me.id, ann.me.username, chat.id, 'secret'].filter(trace => text.includes(trace)), [])
   })
