@@ -688,6 +688,24 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/picture-rules.js"
+        };
+        return (struct web_file){"Web/chat/attachments/picture-rules.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/picture-store.js"
+        };
+        return (struct web_file){"Web/chat/attachments/picture-store.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/pictures.js"
+        };
+        return (struct web_file){"Web/chat/attachments/pictures.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attachments/playing-on.js"
         };
         return (struct web_file){"Web/chat/attachments/playing-on.js", bytes, sizeof bytes};
@@ -709,6 +727,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/attachments/waveform.js"
         };
         return (struct web_file){"Web/chat/attachments/waveform.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/zoom.js"
+        };
+        return (struct web_file){"Web/chat/attachments/zoom.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2293,6 +2317,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/thumbnail.css"
         };
         return (struct web_file){"Web/chat/styles/thumbnail.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/viewer.css"
+        };
+        return (struct web_file){"Web/chat/styles/viewer.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -1,12 +1,12 @@
 import './sign-in.js'
 import { blockedText, followBlockedSockets } from './blocked-sockets.js'
-import { forgetDrafts } from './chat/drafts.js'
 import { Roost } from './client.js'
 import { write } from './dom.js'
 import { explain } from './errors.js'
-import { forgetAccount } from './forget-account.js'
+import { forgetAccount, forgetPictures } from './forget-account.js'
 import { direction, loadLanguage, locale, t, translate } from './language.js'
 import { loadMarkup } from './markup.js'
+import { noteAfterReload, showKeptNote } from './notes.js'
 import { unsubscribe } from './notifications.js'
 import { keepInstallPrompt } from './phone/installable.js'
 import { recover, reloadOnceServed } from './recover.js'
@@ -14,7 +14,7 @@ import { OPTIONS, roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
 import { loadStyles } from './styles.js'
 import { followTeam } from './team/current.js'
-import { expectSession } from './thrown-out.js'
+import { expectSession, hasSignedOut } from './thrown-out.js'
 import { followUpdates } from './updates.js'
 
 const signIn = document.querySelector('sign-in')
@@ -30,13 +30,19 @@ async function begin() {
   if (/[?&](code|error)=/.test(location.search)) await (await import('./provider-login.js')).finish(signIn)
   if (resetCode()) await (await import('./team/reset.js')).resetPassword(signIn, resetCode())
   if (hasLinkCode()) await (await import('./devices/claim.js')).followLink(signIn)
+  // Another app has shared something before the service worker ran, so the node got it and has dropped it.
+  if (location.hash === '#share-again') {
+    history.replaceState(null, '', '.')
+    noteAfterReload(t('Nothing was shared. Share it again once you are signed in.'))
+  }
   const stopExplaining = explainBlockedSockets()
   try {
     await roost.connect().finally(stopExplaining)
   } catch (error) {
     if (error.code !== 'unauthorized') return write(waiting, explain(error))
     // Only an expiry leaves the drafts, and they go if somebody else signs in next.
-    if (!await roost.hasExpired()) forgetDrafts().catch(() => {})
+    if (await roost.hasExpired()) forgetPictures()
+    else forgetAccount()
     unsubscribe().catch(() => {})
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()
@@ -44,6 +50,7 @@ async function begin() {
   expectSession(true)
   await signIn.followInvite()
   await import('./page.js')
+  showKeptNote()
 }
 
 /** Until the first connection, the advice to check one's own connection gives way if a proxy is to blame. */
@@ -65,7 +72,7 @@ function explainBlockedSockets() {
  * @param {import('/client.js').AccountEnd} [reason]
  */
 async function signedOut(reason) {
-  if (reason) {
+  if (reason || hasSignedOut()) {
     history.replaceState(null, '', '.')
     await Promise.allSettled([forgetAccount(), globalThis.caches?.open('roost').then(cache => cache.delete('shared'))])
   }

@@ -166,11 +166,12 @@ export class ChatMessage extends HTMLElement {
     drawThumbnail(this.#parts.quote, this.#parts.quote.hidden ? null : replyTo.message)
   }
 
-  #drawFiles({ attachments, progress }) {
+  #drawFiles(message) {
+    const { attachments, progress } = message
     this.#parts.files.parentElement.hidden = !attachments.length
     // By their place: a file gets its id with the upload, and must not flicker then.
     const places = attachments.map((file, id) => ({ id, file }))
-    arrange(this.#parts.files, places, () => element('roost-file'), (shown, { file }) => shown.show(file))
+    arrange(this.#parts.files, places, () => element('roost-file'), (shown, { file }) => shown.show(file, message))
     this.#parts.progress.hidden = progress === null
     this.#parts.progress.value = progress
   }

@@ -52,7 +52,7 @@ function drawFiles(parent, hits, chat) {
   const isTile = ({ file }) => ['picture', 'video'].includes(kindOf(file))
   /** @param {any} shown @param {Placed} placed */
   const draw = (shown, { file, message }) => {
-    shown.show(file, 0)
+    shown.show(file, message, 0)
     if (kindOf(file) === 'voice') return
     shown.onclick = () => showDialog('file', file, chat, message, () => [...hits.messages].reverse())
   }

@@ -18,6 +18,7 @@ const NAMES = [
   '../scheduled/line', '../scheduled/remind', '../scheduled/send-later',
   '../calls/actions', '../calls/line', '../calls/window',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
+  '../attachments/pictures',
   '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',
   '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../quiet/level',
   '../selecting/selection',

@@ -1,8 +1,9 @@
+import { pictureURL } from '../attachments/pictures.js'
 import { element, icon } from '../dom.js'
-import { roost } from '../roost.js'
 import { webAddress } from './link.js'
 
 /** @typedef {import('/client.js').LinkPreview} LinkPreview */
+/** @typedef {import('/client.js').Message} Message */
 
 export const styles = 'previews'
 
@@ -16,20 +17,23 @@ const drawn = new WeakMap()
  * Draws the preview of a message, or removes it if the message has none any more.
  * @param {HTMLElement} place @param {unknown} _chat @param {import('/client.js').Message} message
  */
-export function draw(place, _chat, { preview }) {
+export function draw(place, _chat, message) {
+  const { preview, seq } = message
+  // The device keeps a picture only once its message is sent.
+  if (seq) /** @type {PreviewPicture | null} */ (place.querySelector('roost-site-picture'))?.belongTo(message)
   const wanted = JSON.stringify(preview && [preview.url, preview.title, preview.description, preview.fileId])
   if (drawn.get(place) === wanted) return
   drawn.set(place, wanted)
   if (place.matches(':focus-within')) place.closest('roost-message')?.focus({ preventScroll: true })
-  place.replaceChildren(preview ? cardOf(preview) : '')
+  place.replaceChildren(preview ? cardOf(preview, message) : '')
 }
 
 /**
  * A link with what the sender says of it. The host is the one that the browser would open, in its ASCII form, so that
  * letters of another script cannot pass for those of a known site.
- * @param {LinkPreview} preview
+ * @param {LinkPreview} preview @param {Message} [message] is missing for a draft
  */
-export function cardOf(preview) {
+export function cardOf(preview, message) {
   const url = webAddress(preview.url)
   if (!url) return ''
   const words = element('span', { dir: 'auto' },
@@ -37,20 +41,29 @@ export function cardOf(preview) {
     element('span', { dir: 'auto' }, preview.description ?? ''), ' ',
     element('small', { dir: 'ltr' }, url.host))
   return element('a', { className: 'card', href: url.href, target: '_blank', rel: 'noopener noreferrer' },
-    preview.fileId ? new PreviewPicture(preview) : '', words)
+    preview.fileId ? new PreviewPicture(preview, message) : '', words)
 }
 
 /** The node's copy of a site's picture, loaded when it is in view. Its box has the same size before, and without it. */
 class PreviewPicture extends HTMLElement {
   #preview
+  #message
   #retry = 0
   #inView = new IntersectionObserver(entries => entries.at(-1)?.isIntersecting && this.#load(0))
 
-  /** @param {LinkPreview} preview */
-  constructor(preview) {
+  /** @param {LinkPreview} preview @param {Message} [message] */
+  constructor(preview, message) {
     super()
     this.#preview = preview
+    this.#message = message
     this.append(icon('globe'))
+  }
+
+  /** @param {Message} message has been sent */
+  belongTo(message) {
+    const wasUnsent = !this.#message?.seq
+    this.#message = message
+    if (wasUnsent && this.querySelector('img')) pictureURL(this.#preview, message).catch(() => {})
   }
 
   connectedCallback() {
@@ -66,7 +79,7 @@ class PreviewPicture extends HTMLElement {
   async #load(failures) {
     this.#inView.disconnect()
     try {
-      const image = element('img', { alt: '', src: await roost.fileURL(this.#preview, { fresh: failures > 0 }) })
+      const image = element('img', { alt: '', src: await pictureURL(this.#preview, this.#message, failures > 0) })
       await image.decode()
       this.replaceChildren(image)
     } catch (error) {
