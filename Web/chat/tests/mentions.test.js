@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
-  EVERYBODY, longerNamesIn, mentionsAfterEdit, mentionsIn, personBehind, spelling, unreachedIn,
+  EVERYBODY, longerNamesIn, mentionsAfterEdit, mentionsIn, personBehind, spelling, unreachedIn, withQuoted,
 } from '../text/mentions.js'
 import { beginsNameOf, searchable } from '../text/names.js'
 
@@ -125,4 +125,13 @@ test('a quotation mentions nobody, and needs no hint', () => {
   assert.deepEqual(mentioned('> @all\n> `see` *@bob*'), [])
   assert.deepEqual(mentioned('> @all lunch?\n- *@ann* says 2 > @bob'), ['ann', 'bob'])
   assert.deepEqual(unreachedIn('> @gone\n@nobody', people).map(({ word }) => word), ['nobody'])
+})
+
+test('a reply mentions the quoted person once, unless that is its sender or the list is full', () => {
+  assert.deepEqual(withQuoted(['all'], 'bob', 'ann'), ['all', 'bob'])
+  assert.deepEqual(withQuoted(['bob', 'cem'], 'bob', 'ann'), ['bob', 'cem'])
+  assert.deepEqual(withQuoted([], 'ann', 'ann'), [])
+  assert.deepEqual(withQuoted([], undefined, 'ann'), [])
+  const full = Array.from({ length: 50 }, (_, number) => `user${number}`)
+  assert.deepEqual(withQuoted(full, 'bob', 'ann'), full)
 })

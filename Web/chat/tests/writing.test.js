@@ -150,6 +150,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.seeNote('too long')
     assert.equal(await scene.field(), long)
     await page.type('textarea', Key.Escape)
+    await page.click('.ask button', 'Discard')
   })
 
   test('clicking a person creates nothing until something is sent', async () => {
