@@ -97,7 +97,8 @@ export class MessageComposer extends Follower {
   /** Whether one may write here, and what one writes about, can change while the chat is open. */
   draw() {
     if (!this.#about.draw(this.#chat)) {
-      if (this.#about.editing && moveEditToDraft(this.#chat.id)) note(t('The message is gone. Your text is now a draft.'))
+      const isRescued = this.#about.editing && moveEditToDraft(this.#chat.id)
+      if (isRescued) note(t('The message is gone. Your text is now a draft.'))
       return this.#endAbout()
     }
     if (!this.#chat) return

@@ -68,8 +68,8 @@ export function show(route, code) {
 }
 
 /** @param {string} id */
-const isOpenGroup = id =>
-  roost.previewGroup(id).then(() => true, error => error.code === 'unknown_conversation' ? false : Promise.reject(error))
+const isOpenGroup = id => roost.previewGroup(id)
+  .then(() => true, error => error.code === 'unknown_conversation' ? false : Promise.reject(error))
 
 const onlyForNewcomers = () => [
   element('p', {}, t('This link is for creating an account, and you have one already.')),

@@ -18,7 +18,8 @@ export async function show() {
     : isClosed ? whoInvitesNewcomers() : ''
   // People who have an account find the user by the search, so this link is only for those who can sign up.
   const toChat = isClosed ? [] : [
-    element('h3', {}, t('To a chat with you')), linkBox(placeholderOf(/** @type {import('/client.js').Me} */ (roost.me))),
+    element('h3', {}, t('To a chat with you')),
+    linkBox(placeholderOf(/** @type {import('/client.js').Me} */ (roost.me))),
   ]
   const rows = roost.conversations().items.filter(mayAddTo).map(({ id, title, avatar, memberCount }) =>
     personRow({ id, name: title, avatar }, howMany(memberCount),

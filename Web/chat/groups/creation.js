@@ -4,24 +4,30 @@ import { roost } from '../roost.js'
 
 /** @typedef {import('/client.js').NewGroup} NewGroup */
 
+const MAX_ATTEMPTS = 20
+
 /**
  * Returns the function with which one form creates its group. A request whose response was lost may have created it,
  * so all attempts have the same id, and what the user has changed since is applied afterwards.
  */
 export function groupCreator() {
   const id = newId()
-  let isRetry = false
+  /** @type {NewGroup[]} The last few attempts, the newest last. */
+  let attempts = []
   return async (/** @type {NewGroup} */ wanted) => {
-    const mayExist = isRetry
-    isRetry = true
+    const earlier = attempts
+    attempts = [...earlier, wanted].slice(-MAX_ATTEMPTS)
+    if (!earlier.length) return roost.createGroup({ ...wanted, id })
+    // A node refuses the id if the group exists and differs from this request.
     const chat = await roost.createGroup({ ...wanted, id })
-    if (mayExist) await applyChanges(chat, wanted)
+      .catch(error => error.status === 409 ? roost.open(id) : Promise.reject(error))
+    await applyChanges(chat, wanted, earlier.flatMap(({ people }) => people))
     return chat
   }
 }
 
-/** @param {import('/client.js').Chat} chat @param {NewGroup} wanted */
-async function applyChanges(chat, wanted) {
+/** @param {import('/client.js').Chat} chat @param {NewGroup} wanted @param {string[]} chosenEarlier */
+async function applyChanges(chat, wanted, chosenEarlier) {
   const { name, people, type = 'group', description = '', visibility = 'private', history = 'joined' } = wanted
   const made = chat.conversation
   if (made.type !== type) {
@@ -34,8 +40,9 @@ async function applyChanges(chat, wanted) {
     await chat.setRules({ visibility, history, membersAdd: Boolean(wanted.membersAdd) })
   }
   await chat.loadMembers()
-  const members = chat.members.map(({ id }) => id).filter(id => id !== roost.me?.id)
+  const members = chat.members.map(({ id }) => id)
   const missing = people.filter(id => !members.includes(id))
   if (missing.length) await chat.addPeople(missing)
-  for (const id of members.filter(id => !people.includes(id))) await chat.removePerson(id)
+  const unwanted = members.filter(id => chosenEarlier.includes(id) && !people.includes(id))
+  for (const id of unwanted) await chat.removePerson(id)
 }

@@ -21,4 +21,5 @@ export async function isClosedToNewcomers() {
 /** Tells somebody who cannot bring a new person in who can. */
 export const whoInvitesNewcomers = () => element('p', { className: 'newcomers' },
   t('You can invite people who have an account here.'), ' ',
-  currentTeam() ? t('For somebody new, ask an admin of your team.') : t('For somebody new, ask whoever runs this server.'))
+  currentTeam() ? t('For somebody new, ask an admin of your team.')
+    : t('For somebody new, ask whoever runs this server.'))

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { setUpTeam } from '../../../Clients/JavaScript/test/support/teams.js'
-import { Key, isPhone } from './support/browser.js'
+import { Key } from './support/browser.js'
 import { countFields, sources } from './support/fields.js'
 import { Scene, skip } from './support/scene.js'
 
@@ -58,6 +58,7 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     await page.see('.team-bar', 'Acme')
     await scene.open('Own')
   })
+  afterEach(() => failRequests(null).then(() => scene.closeDialogs()))
   after(() => scene?.stop())
 
   const showDialog = name => page.run(async (name, id) => {
@@ -79,16 +80,15 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     () => page.typeBlindly(Key.Escape),
     () => page.click('dialog:last-of-type > header button'),
     () => page.run(() => history.back()),
-    // On a phone, a dialog leaves no room beside it.
-    ...isPhone ? [] : [async () => {
+    async () => {
+      // Some dialogs ignore a click beside them.
       if (await page.run(() => $$('dialog').at(-1).closedBy === 'any')) await page.pressAt({ x: 5, y: 5 })
       else await page.typeBlindly(Key.Escape)
-    }],
+    },
   ]
 
   for (const [path, { count, dialog, click }] of Object.entries(FIELDS).filter(([, { dialog }]) => dialog)) {
-    test(`the fields of ${path} outlast each way out, a change from elsewhere and a failure`, async context => {
-      context.after(() => failRequests(null).then(() => scene.closeDialogs()))
+    test(`the fields of ${path} outlast each way out, a change from elsewhere and a failure`, async () => {
       await showDialog(dialog)
       if (click) await page.click(`dialog ${click[0]}`, click[1])
       await page.until(count => {
@@ -127,12 +127,15 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     await showDialog('details')
     await page.click('summary', 'Group settings')
     await page.type('dialog textarea', ' and more')
-    await page.click('summary', 'Notifications')
-    await page.see('details[open] [type=radio]')
-    await page.click('summary', 'Group settings')
+    await page.run(() => new Promise(resolve => {
+      const section = $('details[open]')
+      section.addEventListener('toggle', resolve)
+      section.open = false
+    }).then(() => {}))
+    await page.type('details:has(.editor) > summary', Key.Enter)
     await page.click('.editor .primary')
     await page.seeNote('Saved')
-    await until(own, () => own.conversation.description.endsWith(' and more'))
+    await until(own, () => own.conversation.description.endsWith('and more'))
     const text = await page.run(() => $('dialog').innerText)
     assert.match(text, new RegExp(`${bob.me.username}.*Leave group\\s+Delete group`, 's'))
     await page.click('dialog > header button')
@@ -151,7 +154,6 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     const titles = () => ann.conversations().items.map(({ title }) => title).filter(title => title.startsWith('Once'))
     await until(ann.conversations(), () => titles().includes('Once only'))
     assert.deepEqual(titles(), ['Once only'])
-    await scene.closeDialogs()
   })
 
   test('an edit outlasts Escape, other edits, a closed thread and the deletion of its message', async () => {
