@@ -71,6 +71,17 @@ export function isFound(original, comment, words, { from, has, before = Infinity
   const parts = { file: attachments.length > 0, link: /https?:\/\//i.test(text), poll: Boolean(poll) }
   if ((from && from !== sender.id) || (has && !parts[has]) || sentAt >= before || sentAt < after) return false
   const all = searchable([text, comment, ...attachments.map(({ name }) => name), ...poll?.options ?? []].join('\n'))
-  const wanted = words.replace(/["“”„]/g, ' ').split(/\s+/).filter(Boolean)
-  return wanted.every(word => all.includes(searchable(word)))
+  return splitWords(words).every(word => all.includes(searchable(word)))
 }
+
+/**
+ * Splits a text so that every second part is one of the words, as in a node's excerpt.
+ * @param {string} text @param {string} words
+ */
+export function excerptOf(text, words) {
+  const patterns = splitWords(words).map(word => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  return patterns.length ? text.split(new RegExp(`(${patterns.join('|')})`, 'i')) : [text]
+}
+
+/** @param {string} words */
+const splitWords = words => words.split(/[\s"“”„]+/).filter(Boolean)

@@ -14,11 +14,11 @@ export const styles = 'saved'
 
 /**
  * Shows the saved message in place of a note's link.
- * @param {HTMLElement} root @param {Message} note
+ * @param {HTMLElement} root @param {Message} note @param {number} [tabIndex]
  */
-export function draw(root, note) {
+export function draw(root, note, tabIndex) {
   const place = savedIn(note)
-  if (place) root.replaceChildren(new SavedCard(place), richText(commentIn(note.text)))
+  if (place) root.replaceChildren(new SavedCard(place, tabIndex), richText(commentIn(note.text)))
 }
 
 /** Quotes a saved message as it is now, and leads to it. */

@@ -66,7 +66,7 @@ export class ScheduledRow extends HTMLElement {
   async #drawText(item) {
     await wordsReady(item)
     this.#text.replaceChildren(item.type === 'text' ? richText(item.text) : summary(item))
-    if (savedIn(item)) withModule('../saved/card', (/** @type {any} */ card) => card.draw(this.#text, item))
+    if (savedIn(item)) withModule('../saved/card', (/** @type {any} */ card) => card.draw(this.#text, item, 0))
   }
 
   async #delete() {

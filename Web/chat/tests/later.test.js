@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
-import { MAX_SCANNED, fitting, isFound, onePerMessage, seqsAfter } from '../later/entries.js'
+import { MAX_SCANNED, excerptOf, fitting, isFound, onePerMessage, seqsAfter } from '../later/entries.js'
 import { Scene, skip } from './support/scene.js'
 
 const HOUR_MS = 3_600_000
@@ -23,6 +23,7 @@ test('a search needs every word and every filter to fit a saved message', () => 
   const finds = (words, filters = {}) => isFound(original, 'Monday', words, filters)
   for (const words of ['cafe', '東京', '"monday" MAP']) assert.ok(finds(words, { has: 'file', from: 'bob' }), words)
   assert.ok(!finds('cafe tuesday'))
+  assert.deepEqual(excerptOf('Use C++ (now)', 'c++ (NOW'), ['Use ', 'C++', ' ', '(now', ')'])
   for (const filter of [{ from: 'cem' }, { has: 'poll' }, { before: 5 }, { after: 6 }]) assert.ok(!finds('cafe', filter))
 })
 
@@ -45,7 +46,7 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     const { indexedDBStore } = await import('/client.js')
     const records = await indexedDBStore('roost-drafts').read('later', '', '~')
     return JSON.stringify(records).includes(text) === isThere
-  }, text, isThere)
+  }, text, isThere).catch(error => assert.fail(`"${text}" is ${isThere ? 'not' : 'still'} stored: ${error.message}`))
 
   /** A node refuses to schedule for a silenced user, so the silence has to win a race against the message's time. */
   async function scheduleToFail(chat, delayMs = 1000) {
