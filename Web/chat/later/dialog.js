@@ -86,7 +86,10 @@ class LaterList extends Follower {
     this.#draw()
   }
 
-  /** Failed messages come first, and then those of the open chat. @returns {Record<Tab, Entry[]>} */
+  /**
+   * Failed messages come first, and then those of the open chat.
+   * @returns {Record<Tab, Entry[]>}
+   */
   #entries() {
     const { isFixed, open } = routeOf(this)
     const { notes, scheduled: all } = later()

@@ -94,13 +94,19 @@ class Later {
   /** @param {{ conversationId: string, seq: number | null }} place */
   reminderOf(place) { return this.reminders.find(reminder => keyOf(reminder.place) === keyOf(place))?.item }
 
-  /** Calls the listener after each change, until the returned function is called. @param {() => void} listener */
+  /**
+   * Calls the listener after each change, until the returned function is called.
+   * @param {() => void} listener
+   */
   follow(listener) {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Adds a note that waits to be sent. @param {Note} note @param {Message} original */
+  /**
+   * Adds a note that waits to be sent.
+   * @param {Note} note @param {Message} original
+   */
   add(note, original) {
     this.notes = [note, ...this.notes]
     this.#originals.set(keyOf(note.place), original)
@@ -153,7 +159,7 @@ class Later {
     if (!this.isCurrent || roost.status !== 'online') return
     const results = await Promise.allSettled([this.#fetchNotes(), this.#fetchScheduled()])
     results.push(...await Promise.allSettled(this.#places.map(place => this.#fetchOriginal(place))))
-    const problem = results.find(result => result.status === 'rejected')?.reason ?? null
+    const [problem = null] = results.flatMap(result => result.status === 'rejected' ? [result.reason] : [])
     const isNews = !this.hasAsked || problem !== this.problem ||
       results.some(result => result.status === 'fulfilled' && result.value)
     this.problem = problem

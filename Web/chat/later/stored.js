@@ -43,6 +43,6 @@ export function writeStored(userId, { checkedTo, notes, originals, scheduled }) 
 
 /**
  * Nothing would remove the words of a quoted message when that is deleted.
- * @param {Message} message
+ * @param {Pick<Message, 'error'>} message
  */
 const withoutQuote = message => ({ ...message, replyTo: null, error: message.error && { code: message.error.code } })

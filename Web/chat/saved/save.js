@@ -54,7 +54,7 @@ export async function removeNotes(place, isReminder) {
   // Hiding a note leaves no "Message deleted" behind, but it needs a connection and erases nothing.
   const whom = roost.status === 'online' && !hasComment ? 'me' : 'all'
   const deletions = [...listed.filter(({ seq }) => seq), ...unsent]
-    .map(each => notes.delete(/** @type {import('/client.js').Message} */ (each), { for: whom }))
+    .map(each => notes.delete(/** @type {any} */ (each), { for: whom }))
   release(notes)
   if (whom === 'me' && !await attempt(Promise.all(deletions))) return
   state.remove(listed)

@@ -108,7 +108,12 @@ describe('Later', { skip, timeout: 600_000 }, () => {
       edited: (chat, message) => chat.edit(message, 'other words'),
       hidden: async (chat, message) => (await ann.open(chat.id)).delete(message, { for: 'me' }),
       cleared: chat => ann.conversations().clear(chat.id),
-      left: async chat => (await ann.open(chat.id)).leave(),
+      // A former member keeps the history, but no event tells them of a deletion.
+      async left(chat, message) {
+        await (await ann.open(chat.id)).leave()
+        await chat.delete(message)
+        await page.reload()
+      },
       erased: chat => chat.deleteGroup(),
     }
     for (const [name, end] of Object.entries(endings)) {
