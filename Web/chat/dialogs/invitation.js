@@ -49,7 +49,7 @@ export function show(route, code) {
    */
   async function offerToColleague(groups) {
     const open = await Promise.all(groups.map(({ id }) => isOpenGroup(id)))
-    const name = handleOf(roost.me)
+    const name = handleOf(/** @type {import('/client.js').Me} */ (roost.me))
     content.replaceChildren(...groups.map((group, index) => open[index]
       ? form({}, [invitationTo(group)], t('Join'), () => roost.join(group.id).then(enter, fail))
       : element('div', {}, invitationTo(group, ''), element('p', {},

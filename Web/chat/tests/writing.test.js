@@ -62,7 +62,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.see('roost-tray', 'list.txt')
     await page.see('roost-composer .about', 'who has the list?')
     const { text, mentions, replyTo, attachments } = await scene.say(chat, '')
-    assert.deepEqual([text, mentions, replyTo.seq], ['@Cem Işık has', [cem.me.id], question.seq])
+    assert.deepEqual([text, mentions, replyTo.seq], ['@Cem Işık has', [cem.me.id, bob.me.id], question.seq])
     assert.equal(String(await bytesOf(attachments[0])), 'milk')
   })
 

@@ -15,8 +15,9 @@ export const sources = () => readdirSync(ROOT, { recursive: true })
 
 /** How many fields for writing each file makes. Files that make none are left out. */
 export const countFields = () => Object.fromEntries(sources()
-  .map(([path, text]) => [path, [...text.matchAll(FIELD)].filter(found => !NOT_WRITING.test(whole(text, found))).length])
-  .filter(([, count]) => count))
+  .map(([path, text]) => [path, fieldsIn(text).length]).filter(([, count]) => count))
+
+const fieldsIn = text => [...text.matchAll(FIELD)].filter(found => !NOT_WRITING.test(whole(text, found)))
 
 /** The tag or the call that begins at a match. */
 function whole(text, { 0: start, index }) {
