@@ -75,6 +75,11 @@ class Selection {
         this.#picks.refresh(({ seq }) => from <= Number(seq) && Number(seq) <= to ? null : undefined)
         this.#update()
       }),
+      // A selected message may no longer be among those that the chat has loaded.
+      roost.on('edited', ({ conversationId, seq, type, content, text }) => {
+        if (conversationId !== this.#chat.conversation.id) return
+        this.#picks.refresh(message => message.seq === seq ? { ...message, type, content, text } : undefined)
+      }),
       listen(items, 'click', (/** @type {MouseEvent} */ event) => this.#clicked(event), true),
       listen(items, 'contextmenu', take, true),
       listen(items, 'keydown', (/** @type {KeyboardEvent} */ event) => this.#pressed(event), true),
