@@ -171,7 +171,7 @@ export class ChatView extends Follower {
     this.#parts.more.hidden = isUnstarted
     this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
-    this.#list.show(isUnstarted ? null : chat, this.#isJumping, !this.#isJumping && this.#places.get(chat?.id))
+    this.#list.show(isUnstarted ? null : chat, this.#isJumping, this.#isJumping ? undefined : this.#places.get(chat?.id))
     this.#composer.show(chat, mayFocus && !this.#route.thread)
     this.#leaveRootless = chat && !isUnstarted ? followRootless(this.querySelector('.rootless'), chat) : null
     this.#leavePins = chat && !isUnstarted ? followPins(chat, this.#list) : null

@@ -130,7 +130,10 @@ export class MessageList extends Follower {
 
   get #focusedItem() { return this.#items.querySelector(':scope > :focus-within') }
 
-  /** Null: none. With `isJumping`, nothing is read before `jumpTo` has arrived. */
+  /**
+   * Null: none. With `isJumping`, nothing is read before `jumpTo` has arrived.
+   * @param {any} chat @param {boolean} [isJumping] @param {import('./places.js').Place} [place]
+   */
   show(chat, isJumping = false, place = undefined) {
     this.#leave?.()
     if (chat !== this.chat) {

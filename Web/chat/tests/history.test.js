@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { firstFrom, isLoadedAt, seqBefore } from '../history/find-day.js'
-import { Key } from './support/browser.js'
+import { Browser, Key } from './support/browser.js'
 import { paint } from './support/pictures.js'
 import { Scene, skip } from './support/scene.js'
 
@@ -43,8 +43,9 @@ suite('reading back', { skip }, () => {
     return { seq, offset: Math.round(offset) }
   }, host)
   const reachPlace = (host, place) => page.until((host, { seq, offset }) => {
-    const now = $(`${host} roost-messages`)?.place
-    return now?.seq === seq && Math.abs(now.offset - offset) < 2
+    const item = $$(`${host} roost-message`).find(({ message }) => message.seq === seq)
+    if (!item) return false
+    return Math.abs(item.getBoundingClientRect().top - $(`${host} .view`).getBoundingClientRect().bottom - offset) < 2
   }, host, place)
   const unreadIn = host => page.run(host => $(`${host} roost-messages`).chat.conversation.unread, host)
 
@@ -173,12 +174,13 @@ suite('reading back', { skip }, () => {
   })
 
   test('offline, a chat that was never opened shows its last message, and the rest later', async context => {
-    const dora = await scene.join('dora')
-    const chat = await scene.bob.createGroup({ name: 'Unopened', people: [dora.me.id] })
-    await chat.setRules({ history: 'all' })
+    const chat = await scene.group('Unopened')
     await fill(chat, 'earlier', 60)
-    await chat.addPeople([ann.me.id])
-    await page.see('roost-view header', 'Photo')
+    await until(ann.conversations(), list => list.get(chat.id)?.unread === 60)
+    // A new device knows only the list of chats.
+    await page.close()
+    page = scene.page = await Browser.open(scene.cluster.urls[0])
+    await scene.signIn()
     await page.seeInList('earlier 59.')
     const unblock = await page.block('*/api/*')
     context.after(unblock)
@@ -186,9 +188,12 @@ suite('reading back', { skip }, () => {
     await scene.open('Unopened')
     await page.see('roost-message', 'earlier 59.')
     await page.see('.earlier', 'Earlier messages appear when there is a connection.')
+    await scene.settle()
+    assert.deepEqual([await unreadIn('roost-view'), await page.run(() => $$('roost-message').length)], [60, 1])
     await unblock()
     await scene.client('connect')
-    await page.see('roost-message', 'earlier 58.')
+    await seeInView('roost-view', 'earlier 0.')
     await page.see('.view:has(.earlier[hidden])')
+    assert.ok(await unreadIn('roost-view') > 30)
   })
 })
