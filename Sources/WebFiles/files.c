@@ -868,6 +868,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/held-height.js"
+        };
+        return (struct web_file){"Web/chat/chat/held-height.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/hover.js"
         };
         return (struct web_file){"Web/chat/chat/hover.js", bytes, sizeof bytes};

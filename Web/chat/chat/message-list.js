@@ -8,6 +8,7 @@ import { t } from '../language.js'
 import { onNewDay, today } from '../new-day.js'
 import { roost } from '../roost.js'
 import { ALSO_EVERYBODY } from '../text/mentions.js'
+import { HeldHeight } from './held-height.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
 import { keepPlaces } from './places.js'
@@ -20,8 +21,6 @@ const PAUSE_AFTER_FAILURE_MS = 3000
 const MAX_ORIGINS = 20
 /** This many messages fill a view. */
 const MESSAGES_IN_VIEW = 25
-/** The longest time that the view keeps its height for a message that is being sent. */
-const SENDING_PATIENCE_MS = 5000
 
 /**
  * The messages of a chat or a thread, as far as they are near the view. Tells by `reply` and `edit` what is to be
@@ -38,6 +37,7 @@ export class MessageList extends Follower {
     icon('down', t('Go to the latest message')), this.#below)
   #anchor = new ScrollAnchor(this.#view, this.#items)
   #readMark = new ReadMark(this.#view, this.#items)
+  #height = new HeldHeight(this.#view)
   #window
   /** Where the line "New messages" stands. */
   #unread
@@ -68,8 +68,6 @@ export class MessageList extends Follower {
   #hasAskedForDate = false
   /** The conversation's last message, which stands in for a history that could not be loaded. */
   #standIn
-  /** While the view keeps its height: the user's last message until then, and the timer that ends the wait. */
-  #sending
   #leave
   #frame
   #loading
@@ -108,7 +106,7 @@ export class MessageList extends Follower {
         this.#schedule()
       }),
       listen(window, 'roost-reload', () => this.chat && keepPlaces([[this.chat.id, this.place]])),
-      listen(this.parentNode, 'sending', () => this.#holdHeight()),
+      listen(this.parentNode, 'sending', () => this.chat && this.#height.hold(this.chat)),
       ...['focus', 'visibilitychange', 'close'].map(event => listen(window, event, () => this.#schedule(), true)),
       listen(this.getRootNode(), 'close', () => this.#schedule(), true),
       () => this.show(null))
@@ -140,7 +138,7 @@ export class MessageList extends Follower {
       this.#mentions?.remove()
       this.#mentions = this.#mentionedAfter = this.#withLines = this.#standIn = undefined
     }
-    this.#releaseHeight()
+    this.#height.release()
     this.#date?.update()
     this.#isOpening = isJumping
     this.chat = chat
@@ -251,9 +249,9 @@ export class MessageList extends Follower {
     await (origin ? attempt(this.#goBack(origin)) : this.toLatest())
     if (chat !== this.chat) return
     const focused = origin?.focused && this.#elementOf({ id: origin.focused })
-    if (focused && this.#isInView(focused)) pointOut(focused)
+    if (focused && this.#anchor.isInView(focused)) pointOut(focused)
     // The arrow may be hidden now, and the message that had the focus is out of view.
-    else if (isByKeyboard) this.#lastInView?.focus({ preventScroll: true })
+    else if (isByKeyboard) this.#anchor.lastInView?.focus({ preventScroll: true })
   }
 
   async #goBack(origin) {
@@ -272,42 +270,10 @@ export class MessageList extends Follower {
     this.#moved()
   }
 
-  #isInView(item) {
-    const view = this.#view.getBoundingClientRect()
-    const { top, bottom } = item.getBoundingClientRect()
-    return bottom > view.top && top < view.bottom
-  }
-
-  /** The last message that can take the focus without scrolling on. */
-  get #lastInView() {
-    if (this.#anchor.atEnd) return this.#items.lastElementChild
-    const { bottom } = this.#view.getBoundingClientRect()
-    let item = this.#anchor.firstInView()
-    while (item?.nextElementSibling?.getBoundingClientRect().bottom <= bottom) item = item.nextElementSibling
-    return item
-  }
-
   /** The Tab key enters and leaves the list without scrolling, which would mark unread messages as read. */
   #chooseTabStop() {
-    const stop = this.#focusedItem ?? this.#lastInView
+    const stop = this.#focusedItem ?? this.#anchor.lastInView
     if (stop?.tabIndex !== 0) enterAt(stop, this.#items.children)
-  }
-
-  /**
-   * The composer shrinks as soon as the user sends, but a message with a photo is drawn some frames later. The view
-   * keeps its height until then, so that the messages move only once.
-   */
-  #holdHeight() {
-    if (!this.chat) return
-    clearTimeout(this.#sending?.timer)
-    this.#view.style.maxBlockSize = `${this.#view.getBoundingClientRect().height}px`
-    this.#sending = { after: lastOwnId(this.chat), timer: setTimeout(() => this.#releaseHeight(), SENDING_PATIENCE_MS) }
-  }
-
-  #releaseHeight() {
-    clearTimeout(this.#sending?.timer)
-    this.#sending = undefined
-    this.#view.style.maxBlockSize = ''
   }
 
   /** With `maySkip`, the unread messages that this passes over count as read. */
@@ -397,7 +363,7 @@ export class MessageList extends Follower {
     const make = ({ kind }) => document.createElement(kind ? 'roost-event' : 'roost-message')
     arrange(this.#items, timeline.slice(start, end), make, draw)
     this.#earlier.hidden = !hasOlder || start > 0 || roost.status === 'online'
-    if (this.#sending && this.#sending.after !== lastOwnId(this.chat)) this.#releaseHeight()
+    this.#height.releaseIfSent(this.chat)
     write(this.#below, String(conversation.unread || ''))
     this.#anchor.isGrowing = timeline.slice(start, end).some(({ streaming }) => streaming)
     this.#anchor.follows = end === timeline.length && !hasNewer && !this.#isLoneRoot
@@ -485,8 +451,6 @@ function pointOut(item) {
   item.focus({ preventScroll: true })
   item.animate([{ backgroundColor: 'var(--chosen)' }, {}], { duration: 1500, easing: 'ease-in' })
 }
-
-const lastOwnId = ({ messages }) => messages.findLast(({ mine }) => mine)?.id
 
 const newestSeq = ({ messages }) => messages.findLast(({ seq }) => seq)?.seq ?? 0
 

@@ -103,6 +103,21 @@ export class ScrollAnchor {
     return [...this.#content.children].find(child => child.getBoundingClientRect().bottom > top) ?? null
   }
 
+  isInView(item) {
+    const view = this.#view.getBoundingClientRect()
+    const { top, bottom } = item.getBoundingClientRect()
+    return bottom > view.top && top < view.bottom
+  }
+
+  /** The last message that can take the focus without scrolling on. */
+  get lastInView() {
+    if (this.atEnd) return this.#content.lastElementChild
+    const { bottom } = this.#view.getBoundingClientRect()
+    let item = this.firstInView()
+    while (item?.nextElementSibling?.getBoundingClientRect().bottom <= bottom) item = item.nextElementSibling
+    return item
+  }
+
   /** From the bottom of the view, which is where a growing text field or keyboard takes its room. */
   #distance(element) {
     return element.getBoundingClientRect().top - this.#view.getBoundingClientRect().bottom

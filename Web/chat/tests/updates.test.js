@@ -54,4 +54,17 @@ suite('versions of the page', { skip }, () => {
     await page.see('roost-message', 'At noon?')
     assert.deepEqual(proxy.asked.filter(path => /\/(app|client|messenger)\./.test(path)), [])
   })
+
+  test('an update keeps the reading position', async () => {
+    const chat = await scene.openGroup('Long')
+    await Promise.all(Array.from({ length: 60 }, (_, index) => chat.send(`line ${index}.`)))
+    await page.until(() => $('roost-messages').chat.messages.length === 60)
+    await page.run(() => $('roost-messages').toLatest())
+    await page.until(() => !$('roost-messages').chat.conversation.unread)
+    await page.run(() => $('roost-messages').jumpTo(20))
+    proxy.versions = [real, 'cccccccccccc']
+    await page.run(async () => void (await import('/updates.js')).updateNow())
+    await reaches('cccccccccccc')
+    await page.until(() => $('roost-messages')?.place?.seq < 20 && $('roost-messages').place.seq > 5)
+  })
 })
