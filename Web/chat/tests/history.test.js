@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { firstFrom, isLoadedAt, seqBefore } from '../history/find-day.js'
-import { Browser, Key } from './support/browser.js'
+import { Key } from './support/browser.js'
 import { paint } from './support/pictures.js'
 import { Scene, skip } from './support/scene.js'
 
@@ -174,15 +174,11 @@ suite('reading back', { skip }, () => {
   })
 
   test('offline, a chat that was never opened shows its last message, and the rest later', async context => {
-    const chat = await scene.group('Unopened')
+    // What was written before the user joined is not delivered to their device.
+    const chat = await scene.bob.createGroup({ name: 'Unopened', people: [scene.cem.me.id] })
+    await chat.setRules({ history: 'all' })
     await fill(chat, 'earlier', 60)
-    await until(ann.conversations(), list => list.get(chat.id)?.unread === 60)
-    ann.conversations().markRead(chat.id)
-    await page.seeInList('earlier 59.', ':not([unread])')
-    // Of a chat that has been read, a new device knows only the row.
-    await page.close()
-    page = scene.page = await Browser.open(scene.cluster.urls[0])
-    await scene.signIn()
+    await chat.addPeople([ann.me.id])
     await page.seeInList('earlier 59.')
     const unblock = await page.block('*/api/*')
     context.after(unblock)
