@@ -4,6 +4,7 @@ import { inTab, onDevice, own } from './storage.js'
 
 /** These keys tell of the user. The others are the device's preferences, or public. */
 const KEYS = ['roost.drafts.owner', 'roost.reset-link.dismissed', 'roost.reactions', 'roost.emoji.recent']
+const TAB_KEYS = ['roost.setting-up', 'roost.places']
 
 /** `attachments/picture-store.js` fills this database, and is loaded only where there are pictures. */
 export const pictureDatabase = indexedDBStore(own('roost-pictures'))
@@ -18,6 +19,6 @@ export function forgetPictures() {
 /** Removes what the chat keeps of an account that has signed out or ended. The client has emptied its own store. */
 export function forgetAccount() {
   for (const key of KEYS) onDevice.removeItem(own(key))
-  inTab.removeItem(own('roost.setting-up'))
+  for (const key of TAB_KEYS) inTab.removeItem(own(key))
   return Promise.allSettled([forgetDrafts(), forgetPictures()])
 }

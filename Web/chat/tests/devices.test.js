@@ -138,7 +138,12 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     assert.equal((await scene.say(chat, 'my dog')).text, 'my dog')
     await page.until(here => navigator.serviceWorker.controller.scriptURL === `${here}worker.js`, here)
     await page.reload()
-    await page.see(`roost-file.loaded img[src^="${here}files/"]`)
+    await page.see('roost-file.loaded [alt="dog.gif"]')
+    // The user's own photo is on the device already. Somebody else's has to be downloaded.
+    const askedBefore = proxy.asked.length
+    await chat.send({ files: [new File([gif(false)], 'fox.gif', { type: 'image/gif' })] })
+    await page.see('roost-file.loaded [alt="fox.gif"]')
+    assert.ok(proxy.asked.slice(askedBefore).some(path => path.startsWith('/files/chat/files/')))
     // The browser looks for new versions of the root's worker by itself.
     assert.deepEqual(proxy.asked.filter(path => !path.startsWith('/files/chat/') && path !== '/worker.js'), [])
     const kept = await page.run(async () => (await (await caches.open('roost')).keys()).map(({ url }) => url))

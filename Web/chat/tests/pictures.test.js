@@ -182,7 +182,8 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
     // A name that the chat's code begins to use must either go at sign-out, or be listed as the device's.
     const unused = [...storageNames].filter(name => name.startsWith('roost.') && !OF_THE_DEVICE.includes(name))
     await page.run(async names => {
-      for (const name of names) (name === 'roost.setting-up' ? sessionStorage : localStorage)[name] ??= '1'
+      const ofTheTab = ['roost.setting-up', 'roost.places']
+      for (const name of names) (ofTheTab.includes(name) ? sessionStorage : localStorage)[name] ??= '1'
       await fetch('share', { method: 'POST', body: new FormData() })
     }, unused)
     await page.showList()
