@@ -2,6 +2,7 @@ import { element, icon } from '../dom.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
+import { savedIn } from '../saved/note.js'
 import { dueTime } from '../scheduled/words.js'
 import { later } from './state.js'
 
@@ -25,6 +26,16 @@ export function follow(frame, signal) {
 
 /** @param {import('/client.js').Message} message */
 export const isSaved = message => later().isSaved(message)
+
+/**
+ * Returns the message whose words are copied. For a note, that is the saved message, if this device has its text.
+ * @param {import('/client.js').Message} message
+ */
+export function contentToCopy(message) {
+  const place = savedIn(message)
+  const original = place && later().originalOf(place)
+  return original?.text ? original : message
+}
 
 /**
  * Shows beside a message's time whether it is saved, and whether a reminder is set for it.

@@ -41,7 +41,7 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     await page.click('#sidebar [aria-label=Later]')
   }
   const saveElsewhere = ({ conversationId, seq }) =>
-    notes.send({ text: '', meta: { saved: { conversation_id: conversationId, seq } } })
+    notes.send({ text: '🔖', meta: { saved: { conversation_id: conversationId, seq } } })
   const seeStored = (text, isThere) => page.until(async (text, isThere) => {
     const { indexedDBStore } = await import('/client.js')
     const records = await indexedDBStore('roost-drafts').read('later', '', '~')
@@ -87,10 +87,14 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     await scene.closeDialogs()
   })
 
-  test('a note is forwarded and found with the words of its original', async () => {
+  test('a note is copied, forwarded and found with the words of its original', async () => {
     const target = await scene.group('Neighbours')
     await saveElsewhere(await (await scene.group('Garden')).send('tulips in März'))
     await scene.open('(you)')
+    await seeStored('tulips in', true)
+    await page.run(() => { navigator.clipboard.writeText = async text => { globalThis.copied = text } })
+    await page.press('tulips in', 'Copy text')
+    assert.equal(await page.until(() => globalThis.copied), 'tulips in März')
     await page.press('tulips in', 'Forward')
     await page.type('dialog input', 'Neighbours')
     await page.click('dialog li:only-child > button', 'Send')
