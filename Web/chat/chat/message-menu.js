@@ -27,7 +27,8 @@ export function messageMenu(chat, message, place, actions) {
 const labelOf = message => `\u2068${nameOf(message.sender)}\u2069: ${summary(message)}`
 
 function entries(chat, message, place, { reply, openThread, edit, select }) {
-  const copy = message.text && !message.call && ['copy', t('Copy text'), () => copyText(message.text)]
+  const { text } = loaded.get('../later/marks')?.contentToCopy(message) ?? message
+  const copy = text && !message.call && ['copy', t('Copy text'), () => copyText(text)]
   const voice = message.attachments.find(file => kindOf(file) === 'voice')
   const download = voice && ['download', t('Download'), () => show('file', voice, chat, message)]
   if (message.seq === null) {

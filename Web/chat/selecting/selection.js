@@ -5,6 +5,7 @@ import { copyText } from '../clipboard.js'
 import { show as showDialog } from '../dialogs/show.js'
 import { element, icon, listen, write } from '../dom.js'
 import { t } from '../language.js'
+import { contentToCopy } from '../later/marks.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
@@ -186,7 +187,7 @@ class Selection {
   #copy() {
     const messages = this.#messages
     this.close()
-    if (messages.length) copyText(transcript(messages))
+    if (messages.length) copyText(transcript(messages.map(contentToCopy)))
   }
 
   #forward() {
