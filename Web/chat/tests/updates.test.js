@@ -62,8 +62,9 @@ suite('versions of the page', { skip }, () => {
     await page.run(() => $('roost-messages').toLatest())
     await page.until(() => !$('roost-messages').chat.conversation.unread)
     await page.run(() => $('roost-messages').jumpTo(20))
+    await page.run(async () => { globalThis.updates = await import('/updates.js') })
     proxy.versions = [real, 'cccccccccccc']
-    await page.run(async () => void (await import('/updates.js')).updateNow())
+    await page.run(() => void updates.updateNow())
     await reaches('cccccccccccc')
     await page.until(() => $('roost-messages')?.place?.seq < 20 && $('roost-messages').place.seq > 5)
   })
