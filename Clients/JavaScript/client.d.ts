@@ -504,7 +504,7 @@ export interface Rules {
 
 export interface NewGroup extends Partial<Rules> {
   /** A new UUID. Pass the same one when you try again after a lost response, and you get the group that was created. */
-  id?: string
+  conversationId?: string
   name: string
   people: string[]
   type?: 'group' | 'channel'

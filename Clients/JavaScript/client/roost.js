@@ -227,9 +227,11 @@ export class Roost extends Live {
   }
 
   /** @param {import('../client').NewGroup} options */
-  createGroup({ id, name, people, type = 'group', description, visibility, history, slowSeconds, membersAdd }) {
+  createGroup({
+    conversationId, name, people, type = 'group', description, visibility, history, slowSeconds, membersAdd,
+  }) {
     const setup = { description, visibility, history, slow_seconds: slowSeconds, members_add: membersAdd }
-    return this.#create({ id: id ?? newId(), type, name, user_ids: people, ...setup })
+    return this.#create({ id: conversationId ?? newId(), type, name, user_ids: people, ...setup })
   }
 
   /** @param {Record<string, any>} wanted @param {{ history?: number }} [options] */

@@ -17,9 +17,9 @@ export function groupCreator() {
   return async (/** @type {NewGroup} */ wanted) => {
     const earlier = attempts
     attempts = [...earlier, wanted].slice(-MAX_ATTEMPTS)
-    if (!earlier.length) return roost.createGroup({ ...wanted, id })
+    if (!earlier.length) return roost.createGroup({ ...wanted, conversationId: id })
     // A node refuses the id if the group exists and differs from this request.
-    const chat = await roost.createGroup({ ...wanted, id })
+    const chat = await roost.createGroup({ ...wanted, conversationId: id })
       .catch(error => error.status === 409 ? roost.open(id) : Promise.reject(error))
     await applyChanges(chat, wanted, earlier.flatMap(({ people }) => people))
     return chat
