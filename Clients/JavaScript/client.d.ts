@@ -1597,6 +1597,8 @@ export class RoostError extends Error {
   readonly retryAfter: number
   /** With `unauthorized`: the account has ended, and not merely its token. */
   readonly reason?: AccountEnd
+  /** Of a refused `send` or `forward`: the id of the message, which stays in its chat as `failed`. */
+  readonly messageId?: string
 }
 
 // ----------------------------------------------------------------------------------------------------------- stores

@@ -120,7 +120,8 @@ export class Operations {
   answered({ operation, answer, error }) {
     const waiting = this.#waiting.get(operation.id)
     this.#waiting.delete(operation.id)
-    if (error) waiting?.reject(new RoostError(error.code, error.detail))
+    const failed = operation.op === 'send' && { messageId: operation.id }
+    if (error) waiting?.reject(Object.assign(new RoostError(error.code, error.detail), failed))
     else if (operation.op !== 'send') waiting?.resolve(null)
     else if (!answer) waiting?.reject(new RoostError('discarded', 'the message was deleted before it was sent'))
     else {

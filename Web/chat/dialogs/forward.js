@@ -111,6 +111,20 @@ export function show(chat, chosen, finish) {
     const contents = new Map(wanted.map(message => [message, contentToForward(message)]))
     // The messages keep their order although some originals have to be fetched.
     await Promise.allSettled(contents.values())
-    return allAtOnce(wanted, async message => roost.forward(await contents.get(message) ?? message, started?.id ?? id))
+    const chatId = started?.id ?? id
+    const sendCopy = async (/** @type {Message} */ message) =>
+      roost.forward(await contents.get(message) ?? message, chatId)
+    const failures = await allAtOnce(wanted, sendCopy)
+    // Only one place may offer another try: this dialog while it is open, and otherwise the failed copy in its chat.
+    if (dialog.open) await discardCopies(chatId, failures.flatMap(({ error }) => error.messageId ?? []))
+    return failures
   }
+}
+
+/** @param {string} chatId @param {string[]} ids of the copies that were refused */
+async function discardCopies(chatId, ids) {
+  if (!ids.length) return
+  const chat = await roost.open(chatId, { history: 0 }).catch(() => null)
+  for (const id of ids) chat?.discard(/** @type {Message} */ ({ id, seq: null }))
+  release(chat)
 }

@@ -54,6 +54,31 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     await seeEnd()
   })
 
+  test('a refused copy leaves its chat while the dialog offers another try', async () => {
+    const strict = await scene.group('Strict')
+    await page.press('first', 'Forward')
+    await page.type('dialog input', 'Strict')
+    await page.until(() => $$('dialog li').length === 1)
+    await page.run(async () => {
+      const { roost } = await import('/roost.js')
+      const forward = roost.forward.bind(roost)
+      roost.forward = (message, id) => {
+        delete roost.forward
+        return forward({ ...message, content: 'long '.repeat(100_000) }, id)
+      }
+    })
+    await page.click('dialog li > button', 'Send')
+    await page.seeNote('That is too long')
+    await page.click('dialog li > button', 'Send')
+    await until(strict, () => strict.messages.at(-1)?.text === 'first')
+    const texts = await page.run(async id => {
+      const { messages } = await (await import('/roost.js')).roost.open(id)
+      return messages.map(({ text }) => text.slice(0, 10))
+    }, strict.id)
+    assert.deepEqual(texts, ['first'])
+    await scene.closeDialogs()
+  })
+
   test('the keyboard selects a range and copies it, and Back ends a selection but not the chat', async () => {
     await page.run(() => { navigator.clipboard.writeText = async text => { globalThis.copied = text } })
     await page.type('roost-message:last-child', Key.ArrowUp)
