@@ -4,6 +4,8 @@ import { keep, onDevice, own } from '../storage.js'
 import { forgetUnreadMarks } from './unread-marks.js'
 
 const KEY = own('roost-draft-')
+/** The keys of unfinished edits begin with this. They are forgotten together with the drafts. */
+export const EDIT_KEY = own('roost-edit-')
 const OWNER = own('roost.drafts.owner')
 /** Of so many drafts the reply and the files are kept. The one that was left alone the longest goes first. */
 const MAX_EXTRAS = 50
@@ -97,7 +99,9 @@ export function addToDraft(conversationId, { text, replyTo, files, asFiles, link
 }
 
 export function forgetDrafts() {
-  for (const key of Object.keys(onDevice)) if (key.startsWith(KEY)) onDevice.removeItem(key)
+  for (const key of Object.keys(onDevice)) {
+    if (key.startsWith(KEY) || key.startsWith(EDIT_KEY)) onDevice.removeItem(key)
+  }
   extras.clear()
   forgetUnreadMarks()
   return store.clear()

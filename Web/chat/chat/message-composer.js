@@ -67,6 +67,7 @@ export class MessageComposer extends Follower {
     })
     also.addEventListener('change', () => keepDraft(this.#chat.id, { alsoInMain: also.checked }))
     this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
+    this.untilRemoved(listen(window, 'roost-edit', ({ detail }) => detail === this.#chat?.id && this.#followEdit()))
     this.untilRemoved(listen(window, 'roost-update', event => this.#about.editing && event.preventDefault()))
   }
 
@@ -160,6 +161,14 @@ export class MessageComposer extends Follower {
     this.focus()
   }
 
+  /** Another tab has changed the edit that is shown here, or ended it. */
+  #followEdit() {
+    if (!this.#about.editing) return
+    const left = unfinishedEdit(this.#chat.id)
+    if (left) this.#fill(left.text)
+    else this.#endAbout()
+  }
+
   /** Back to a new message, and to what was begun of it. */
   #endAbout() {
     if (!this.#about.editing) keepDraft(this.#chat.id, { replyTo: null })
@@ -209,7 +218,8 @@ export class MessageComposer extends Follower {
 
   /** An edit changes only the text. */
   get #files() {
-    return this.#about.editing?.attachments ?? this.#parts.tray.files
+    const { editing } = this.#about
+    return editing ? current(this.#chat, editing).attachments : this.#parts.tray.files
   }
 
   #typed() {

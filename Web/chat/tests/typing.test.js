@@ -156,7 +156,7 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     assert.deepEqual(titles(), ['Once only'])
   })
 
-  test('an edit outlasts Escape, other edits, a closed thread and the deletion of its message', async () => {
+  test('an edit outlasts Escape, other edits, a closed thread, a reload and the deletion of its message', async () => {
     const chat = await scene.openGroup('Edits')
     const first = await scene.say(chat, 'first')
     await scene.say(chat, 'second')
@@ -173,7 +173,9 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     await page.type('roost-thread textarea', ' too')
     await go(own.id)
     await page.see('roost-view header', 'Own')
-    assert.equal(await allowsReload(), false)
+    assert.ok(await allowsReload())
+    await page.reload()
+    await page.see('roost-view header', 'Own')
     await go(`${chat.id}/${root.seq}`)
     await page.until(() => $('roost-thread textarea')?.value === 'in the thread too')
     await page.type('roost-thread textarea', Key.Escape)
@@ -185,6 +187,28 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
     assert.ok(await allowsReload())
     await page.reload()
     await page.until(() => $('textarea')?.value === 'first changed')
+  })
+
+  test('a stored edit is sent after a reload, and one that could not be stored holds a reload back', async () => {
+    const chat = await scene.openGroup('Stored')
+    const storedEdits = () => page.run(() => Object.keys(localStorage).filter(key => key.includes('roost-edit-')))
+    await scene.say(chat, 'before')
+    await scene.press('before', 'Edit')
+    await page.type('textarea', ' and after')
+    await page.reload()
+    await page.until(() => $('textarea')?.value === 'before and after')
+    await page.run(() => {
+      const { setItem } = Storage.prototype
+      Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') }
+      globalThis.makeRoom = () => { Storage.prototype.setItem = setItem }
+    })
+    await page.type('textarea', '!')
+    assert.equal(await page.run(() => dispatchEvent(new Event('beforeunload', { cancelable: true }))), false)
+    await page.run(() => globalThis.makeRoom())
+    await page.click('[data-part=send]')
+    await until(chat, () => chat.messages.at(-1).editedAt)
+    assert.deepEqual(chat.messages.map(({ text }) => text), ['before and after!'])
+    assert.deepEqual(await storedEdits(), [])
   })
 
   test('a reply mentions the person it quotes: edited, with a file, in a thread and scheduled', async () => {
