@@ -180,6 +180,15 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     assert.equal(await page.run(() => $('.markdown pre').textContent), '- old\n+ new')
   })
 
+  test('in a wide window, a long line of code reaches beyond the column of messages', async context => {
+    context.after(() => page.resize())
+    await page.resize({ width: 1920, height: 900 })
+    await page.until(() => {
+      const bubble = $$('.bubble').find(({ textContent }) => textContent.includes('wide wide'))
+      return bubble.getBoundingClientRect().right > $('[data-part=record]').getBoundingClientRect().right + 100
+    })
+  })
+
   test('a block that Prism does not finish holds up no other', async () => {
     await page.run(() => {
       const post = Worker.prototype.postMessage
