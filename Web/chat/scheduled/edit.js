@@ -36,7 +36,7 @@ export function edit(current) {
     element('label', {}, t('Message'), input))
   const hold = new Hold(roost, () => later().scheduled.find(({ id }) => id === item.id))
   const dialog = askForTime(link ? t('Reminder') : t('Edit message'), save,
-    { editor, initial: item.error ? undefined : item.at })
+    { editor, isReminder: Boolean(link), initial: item.error ? undefined : item.at })
   const stops = [asTimePasses(() => hold.renew()), later().follow(() => hold.renew())]
   dialog.addEventListener('close', () => {
     for (const stop of stops) stop()

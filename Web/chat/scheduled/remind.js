@@ -34,5 +34,5 @@ export function show(message) {
     })
     unconfirmed = null
     return true
-  })
+  }, { isReminder: true })
 }

@@ -58,6 +58,7 @@ export class ScheduledRow extends HTMLElement {
     write(this.#time, [thread && t('In a thread'), dueTime(at, roost.now())].filter(Boolean).join(' · '))
     write(this.#files, attachments.map(({ name }) => `📎 \u2068${name}\u2069`).join(' '))
     write(this.#problem, [error && t('Not sent'), problem && whyFailed(problem)].filter(Boolean).join(': '))
+    write(this.#send, savedIn(item) ? t('Remind me now') : t('Send now'))
     this.#edit.hidden = this.#send.hidden = !isMember
     this.#copy.hidden = !problem || !item.text
   }
@@ -70,7 +71,8 @@ export class ScheduledRow extends HTMLElement {
   }
 
   async #delete() {
-    if (await ask(t('Delete this message?'), [t('Delete')])) await this.#request(() => roost.unschedule(this.#item))
+    const question = savedIn(this.#item) ? t('Delete this reminder?') : t('Delete this message?')
+    if (await ask(question, [t('Delete')])) await this.#request(() => roost.unschedule(this.#item))
   }
 
   /** @param {() => Promise<unknown>} send */

@@ -16,9 +16,9 @@ needStyles('scheduled')
 /**
  * Asks for a time, and stays open until `save` has resolved to true. An `editor` takes the place of the presets.
  * @param {string} title @param {(at: number) => Promise<boolean>} save
- * @param {{ editor?: HTMLElement, initial?: number }} options @returns {HTMLDialogElement}
+ * @param {{ editor?: HTMLElement, initial?: number, isReminder?: boolean }} options @returns {HTMLDialogElement}
  */
-export function askForTime(title, save, { editor, initial = morningAfter(roost.now(), 1) } = {}) {
+export function askForTime(title, save, { editor, isReminder, initial = morningAfter(roost.now(), 1) } = {}) {
   const choices = element('div', { className: 'presets' })
   const time = field(t('Date and time'), { type: 'datetime-local', value: fieldValue(initial), oninput: spellOut })
   const zone = t('Time zone: {zone}', { zone: Intl.DateTimeFormat().resolvedOptions().timeZone })
@@ -73,7 +73,9 @@ export function askForTime(title, save, { editor, initial = morningAfter(roost.n
     button.ariaBusy = choices.ariaBusy = null
     if (!isSaved) return
     dialog.close()
-    if (at > roost.now()) note(t('Scheduled: {time}', { time: dueTime(at, roost.now()) }))
+    if (at <= roost.now()) return
+    const due = { time: dueTime(at, roost.now()) }
+    note(isReminder ? t('Reminder set: {time}', due) : t('Scheduled: {time}', due))
   }
 }
 

@@ -72,7 +72,7 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     for (const preset of ['20 minutes', '1 hour']) {
       await page.press('two cups', 'Remind me')
       await page.click('.presets button', preset)
-      await page.seeNote('Scheduled:')
+      await page.seeNote('Reminder set:')
     }
     await page.see('.later-mark.bell')
     const [reminder, ...others] = await ann.scheduled()
