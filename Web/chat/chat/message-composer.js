@@ -1,6 +1,6 @@
 import '../attachments/file-tray.js'
 import { ask } from '../ask.js'
-import { show, withModule } from '../dialogs/show.js'
+import { loaded, show, withModule } from '../dialogs/show.js'
 import { Follower, listen, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -8,14 +8,14 @@ import { learnOutsiders, withOutsiders } from '../mentions/outsiders.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
+import { onDevice } from '../storage.js'
 import { unreachedIn } from '../text/mentions.js'
 import { isFixedPoll, leads, lifetime, slowMode } from '../text/summary.js'
 import { when } from '../text/time.js'
-import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
+import { EDIT_KEY, addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
 import { formatByKey, isInCodeBlock } from './formatting.js'
 import { current } from './gone.js'
 import { edit, learnPeople, mayHaveLink, peopleIn, send } from './outgoing.js'
-import { dropEdit, keepEdit, moveEditToDraft, unfinishedEdit } from './unfinished-edits.js'
 import { placeholderOf } from './unstarted-chat.js'
 import { WritingAbout } from './writing-about.js'
 
@@ -24,6 +24,8 @@ const typesOnGlass = matchMedia('(pointer: coarse)')
 const MAX_SEARCHED = 1000
 /** A message that is not among this many last ones is probably off the screen. */
 const NEAR_END = 10
+/** This module is loaded when an edit begins, or when a chat has a stored one. */
+const EDITS = '../chat/unfinished-edits'
 
 /** Where one writes: a new message, an answer, or another version of an old one. */
 export class MessageComposer extends Follower {
@@ -74,12 +76,16 @@ export class MessageComposer extends Follower {
   /** A chat, or null for none. */
   show(chat, mayFocus) {
     this.querySelector('roost-recorder')?.remove()
-    const left = chat && unfinishedEdit(chat.id)
     this.#chat = chat
     this.#about.editing = null
     this.#mentions?.close()
     this.restore()
-    if (left) this.#showEdit(left.message, left.text)
+    if (chat && (loaded.has(EDITS) || onDevice.getItem(EDIT_KEY + chat.id))) {
+      withModule(EDITS, ({ unfinishedEdit }) => {
+        const left = chat === this.#chat && !this.#about.editing && unfinishedEdit(chat.id)
+        if (left) this.#showEdit(left.message, left.text)
+      })
+    }
     if (chat && mayFocus && !typesOnGlass.matches) this.focus()
   }
 
@@ -98,7 +104,7 @@ export class MessageComposer extends Follower {
   /** Whether one may write here, and what one writes about, can change while the chat is open. */
   draw() {
     if (!this.#about.draw(this.#chat)) {
-      const isRescued = this.#about.editing && moveEditToDraft(this.#chat.id)
+      const isRescued = this.#about.editing && loaded.get(EDITS)?.moveEditToDraft(this.#chat.id)
       if (isRescued) note(t('The message is gone. Your text is now a draft.'))
       return this.#endAbout()
     }
@@ -148,23 +154,29 @@ export class MessageComposer extends Follower {
   /** Asks first if an edit would be lost. Otherwise `next` runs at once, since iOS opens its keyboard only then. */
   async #leaveEdit(next) {
     const chat = this.#chat
-    if (unfinishedEdit(chat.id) && !await ask(t('Discard what you have typed?'), [t('Discard')])) return
-    dropEdit(chat.id)
+    const isChanged = this.#about.editing && this.#about.editing.text !== this.#parts.input.value
+    if (isChanged && !await ask(t('Discard what you have typed?'), [t('Discard')])) return
+    loaded.get(EDITS)?.dropEdit(chat.id)
     if (chat === this.#chat) next()
   }
 
   #showEdit(message, text) {
-    keepEdit(this.#chat.id, message, text)
     this.#about.editing = message
     this.#fill(text)
+    this.#keepEdit()
     this.draw()
     this.focus()
+  }
+
+  #keepEdit() {
+    withModule(EDITS, ({ keepEdit }) =>
+      this.#about.editing && keepEdit(this.#chat.id, this.#about.editing, this.#parts.input.value))
   }
 
   /** Another tab has changed the edit that is shown here, or ended it. */
   #followEdit() {
     if (!this.#about.editing) return
-    const left = unfinishedEdit(this.#chat.id)
+    const left = loaded.get(EDITS).unfinishedEdit(this.#chat.id)
     if (left) this.#fill(left.text)
     else this.#endAbout()
   }
@@ -232,7 +244,7 @@ export class MessageComposer extends Follower {
       this.#checkedNames = undefined
       this.#learnOutsiders()
     })
-    if (this.#about.editing) return keepEdit(this.#chat.id, this.#about.editing, value)
+    if (this.#about.editing) return this.#keepEdit()
     keepDraft(this.#chat.id, { text: value })
     if (value) this.#chat.keystroke?.()
   }
@@ -345,16 +357,16 @@ export class MessageComposer extends Follower {
 
   /** An edit that is refused, such as one that is too long, comes back into the field. */
   async #sendEdit(chat, message, text) {
-    dropEdit(chat.id)
+    loaded.get(EDITS)?.dropEdit(chat.id)
     if (text === message.text && !message.error) return
     const userId = roost.me.id
     const isDone = await attempt(edit(chat, message, text).then(() => true))
     if (isDone || roost.me?.id !== userId) return
     const isShown = this.isConnected && chat.id === this.#chat?.id
-    if (unfinishedEdit(chat.id) || (isShown && this.#about.editing)) {
+    if (loaded.get(EDITS)?.unfinishedEdit(chat.id) || (isShown && this.#about.editing)) {
       addToDraft(chat.id, { text, replyTo: null, files: [], asFiles: false })
     } else if (isShown) this.#showEdit(message, text)
-    else keepEdit(chat.id, message, text)
+    else withModule(EDITS, ({ keepEdit }) => keepEdit(chat.id, message, text))
   }
 
   /** A poll takes over the message that the draft answers, and leaves the rest of the draft alone. */

@@ -21,7 +21,7 @@ const NAMES = [
   '../attachments/pictures',
   '../attachments/thumbnail', '../chat/emoji-completion', '../text/contacts', '../threads/rootless-bar',
   '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../quiet/level',
-  '../selecting/selection',
+  '../selecting/selection', '../chat/unfinished-edits',
 ]
 const VISITED = own('roost.visited')
 
