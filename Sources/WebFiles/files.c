@@ -952,6 +952,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/send-edit.js"
+        };
+        return (struct web_file){"Web/chat/chat/send-edit.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/unfinished-edits.js"
         };
         return (struct web_file){"Web/chat/chat/unfinished-edits.js", bytes, sizeof bytes};
@@ -1531,6 +1537,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/markup.js"
         };
         return (struct web_file){"Web/chat/markup.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/mentions/after-edit.js"
+        };
+        return (struct web_file){"Web/chat/mentions/after-edit.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

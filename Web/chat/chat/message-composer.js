@@ -1,6 +1,6 @@
 import '../attachments/file-tray.js'
 import { ask } from '../ask.js'
-import { loaded, show, withModule } from '../dialogs/show.js'
+import { load, loaded, show, withModule } from '../dialogs/show.js'
 import { Follower, listen, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -15,7 +15,7 @@ import { when } from '../text/time.js'
 import { EDIT_KEY, addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
 import { formatByKey, isInCodeBlock } from './formatting.js'
 import { current } from './gone.js'
-import { edit, learnPeople, mayHaveLink, peopleIn, send } from './outgoing.js'
+import { learnPeople, mayHaveLink, peopleIn, send } from './outgoing.js'
 import { placeholderOf } from './unstarted-chat.js'
 import { WritingAbout } from './writing-about.js'
 
@@ -360,7 +360,7 @@ export class MessageComposer extends Follower {
     loaded.get(EDITS)?.dropEdit(chat.id)
     if (text === message.text && !message.error) return
     const userId = roost.me.id
-    const isDone = await attempt(edit(chat, message, text).then(() => true))
+    const isDone = await attempt(load(EDITS).then(({ edit }) => edit(chat, message, text)).then(() => true))
     if (isDone || roost.me?.id !== userId) return
     const isShown = this.isConnected && chat.id === this.#chat?.id
     if (loaded.get(EDITS)?.unfinishedEdit(chat.id) || (isShown && this.#about.editing)) {

@@ -8,8 +8,7 @@ import { withOutsiders } from '../mentions/outsiders.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { isOpen } from '../route.js'
-import { EVERYBODY, mentionsAfterEdit, mentionsIn, withQuoted } from '../text/mentions.js'
-import { current } from './gone.js'
+import { EVERYBODY, mentionsIn, withQuoted } from '../text/mentions.js'
 import { UnstartedChat, release } from './unstarted-chat.js'
 
 /**
@@ -80,23 +79,10 @@ export async function mentionsFor(chat, text, replyTo) {
 }
 
 /**
- * The ids of those whom a message mentions with a new text. Whoever it quotes stays, also if their name goes.
- * @param {Omit<Message, 'state'>} message @param {string} text @param {import('../text/mentions.js').Named[]} people
- */
-export async function mentionsOfEdited(message, text, people) {
-  const { conversationId, replyTo, thread, mentions: before } = message
-  const mentions = mentionsAfterEdit(message, text, people)
-  // A reply in a thread points to the root without quoting it.
-  if (!replyTo || replyTo.seq === thread || before.every(id => mentions.includes(id))) return mentions
-  const quoted = replyTo.message ?? (await roost.fetchMessages(conversationId, [replyTo.seq]).catch(() => []))[0]
-  return withQuoted(mentions, before.find(id => id === quoted?.sender.id), roost.me?.id)
-}
-
-/**
  * Until the client library has stored a text, a reload would lose it. So the browser asks first, and an update waits.
  * @template Result @param {Promise<Result>} work
  */
-const withoutReload = work =>
+export const withoutReload = work =>
   work.finally(listen(window, 'beforeunload', (/** @type {Event} */ event) => roost.me && event.preventDefault()))
 
 /**
@@ -167,16 +153,3 @@ export const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve
   load('../chat/emoji-completion').then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])
-
-/**
- * Changes the text of a message, and with it whom it mentions. One that was refused is sent again.
- * @param {Chat} chat @param {Message} message @param {string} text
- */
-export async function edit(chat, message, text) {
-  const [content, mentions] = await withoutReload(Promise.all([
-    withEmoji(text), peopleFor(chat, text).then(people => mentionsOfEdited(message, text, people)),
-  ]))
-  await chat.edit(message, { text: content, mentions })
-  // Another refusal stands at the message itself.
-  if (current(chat, message).state === 'failed') chat.retry(message).catch(() => {})
-}

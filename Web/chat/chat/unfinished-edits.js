@@ -3,6 +3,9 @@ import { roost } from '../roost.js'
 import { keep, onDevice } from '../storage.js'
 import { EDIT_KEY, addToDraft } from './drafts.js'
 
+// The code that sends an edit is loaded as soon as one begins, since the connection may be gone by its end.
+export { edit } from './send-edit.js'
+
 /** @typedef {{ message: import('/client.js').Message, text: string }} Edit */
 
 /** With more chats than this, the edit that was left alone the longest becomes a part of its chat's draft. */

@@ -1,5 +1,6 @@
 import { ask } from '../ask.js'
-import { MEMBERS_PATIENCE_MS, learnPeople, mentionsOfEdited, peopleIn, withEmoji } from '../chat/outgoing.js'
+import { MEMBERS_PATIENCE_MS, learnPeople, peopleIn, withEmoji } from '../chat/outgoing.js'
+import { mentionsOfEdited } from '../chat/send-edit.js'
 import { release } from '../chat/unstarted-chat.js'
 import { needStyles } from '../dialogs/show.js'
 import { element } from '../dom.js'

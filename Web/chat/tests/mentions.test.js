@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { mentionsAfterEdit } from '../mentions/after-edit.js'
 import {
-  EVERYBODY, longerNamesIn, mentionsAfterEdit, mentionsIn, personBehind, spelling, unreachedIn, withQuoted,
+  EVERYBODY, longerNamesIn, mentionsIn, personBehind, spelling, unreachedIn, withQuoted,
 } from '../text/mentions.js'
 import { beginsNameOf, searchable } from '../text/names.js'
 

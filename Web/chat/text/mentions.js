@@ -8,7 +8,7 @@ import { parse } from './parse.js'
  */
 
 /** The server takes no more. */
-const MAX_MENTIONS = 50
+export const MAX_MENTIONS = 50
 
 /** @type {Named} */
 export const EVERYBODY = { id: 'all', name: 'all', username: 'all' }
@@ -66,16 +66,6 @@ function reachedIn(text, people) {
   const ids = idsByName(people)
   return findNames(text, [...ids.keys()])
     .map(({ start, end }) => ({ start, end, id: ids.get(fold(text.slice(start + 1, end))) })).filter(({ id }) => id)
-}
-
-/**
- * Whom a message mentions after an edit. Those whom its text never named stay: a program or a rename did that.
- * @param {{ text: string, mentions: string[] }} message @param {string} text @param {Named[]} people
- */
-export function mentionsAfterEdit(message, text, people) {
-  const named = mentionsIn(message.text, people.filter(({ isOutsider }) => !isOutsider))
-  const unnamed = message.mentions.filter(id => !named.includes(id))
-  return [...new Set([...mentionsIn(text, people), ...unnamed])].slice(0, MAX_MENTIONS)
 }
 
 /**
