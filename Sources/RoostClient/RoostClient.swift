@@ -28,9 +28,7 @@ public final class RoostClient: Sendable {
     public init(servers: [String], tls: ClientTLS? = nil) throws(RoostError) {
         var addresses: [ServerAddress] = []
         for url in servers {
-            guard let address = ServerAddress(url) else {
-                throw RoostError(.invalidField, "\"\(url)\" is not http://host:port")
-            }
+            guard let address = ServerAddress(url) else { throw RoostError.invalidServer(url) }
             if !addresses.contains(address) { addresses.append(address) }
         }
         guard !addresses.isEmpty else { throw RoostError(.invalidField, "no server is given") }

@@ -33,7 +33,8 @@ public final class ClientTLS: Sendable {
         return switch error {
         case .refused(.otherHost(let hosts)):
             "its certificate is not for \(host)" + (hosts.isEmpty ? "" : ", but for \(hosts.joined(separator: ", "))")
-        case .refused(.unknownAuthority): "\(error): name the CA's file with --ca-file or ROOST_CA_FILE"
+        case .refused(.unknownAuthority):
+            "\(error): name the CA's file with --ca-file or ROOST_CA_FILE, or in a program with ClientTLS(caFile:)"
         case .notTLS: "\(error): try http:// instead of https://"
         case .failed(let reason): "TLS: \(reason)"
         default: error.description

@@ -69,6 +69,7 @@ package struct HTTPTransport: Sendable {
     package func call(
         _ method: String, _ target: String, token: String? = nil, body: [UInt8]? = nil, repeatable: Bool
     ) async throws(RoostError) -> APIResponse {
+        if let fault = token.flatMap(RoostError.invalidToken) { throw fault }
         var failure = RoostError(.unreachable, "there is no server to ask", retryable: true)
         var refusal: APIResponse?
         var headers = HTTPHeaders()

@@ -6,6 +6,12 @@ internal import RoostProtocol
 extension RoostSession {
     func dial(_ server: ServerAddress) {
         doubted = Set(machine.inbox.waitingConversations)
+        if let token, let fault = RoostError.invalidToken(token.token) {
+            // No node would get the token, so the session ends as it does after a node's final refusal.
+            let problem = #"{"code":"\#(fault.code)","detail":"\#(fault.detail)"}"#
+            feed(.dialFailed(.refused(status: 400, body: problem, retryAfterSeconds: nil)))
+            return
+        }
         connection = open(server)
         if connection == nil { feed(.dialFailed(.refused(status: 401, body: "", retryAfterSeconds: nil))) }
     }
