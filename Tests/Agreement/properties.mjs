@@ -26,6 +26,7 @@ const NOT_COMPARED = {
     'client.device': OF_THE_DEVICE,
     'client.now': OF_THE_DEVICE,
     'client.lastError': OF_THE_DEVICE,
+    'client.offlineReason': OF_THE_DEVICE,
     'client.isLean': OF_THE_DEVICE,
     'client.backlog': OF_THE_DEVICE,
     'threads.*.chat': 'It is one of `chats`.',

@@ -220,6 +220,7 @@ extension Messenger {
                 return token
             } catch {
                 guard error.retryable, !Task.isCancelled else { throw error }
+                offlineReason = error.detail
                 let delay = Double.random(in: 1...3)
                 status = .offline(retryAt: Date() + delay)
                 try? await Task.sleep(for: .seconds(delay))
@@ -269,8 +270,11 @@ extension Messenger {
     private func take(_ notice: SessionNotice) {
         switch notice {
         case .connecting: if status != .connecting { become(.connecting) }
-        case .disconnected(_, let delay): become(.offline(retryAt: Date() + Double(delay) / 1_000))
+        case .disconnected(let reason, let delay):
+            offlineReason = reason
+            become(.offline(retryAt: Date() + Double(delay) / 1_000))
         case .connected:
+            offlineReason = nil
             become(.online)
             (link.watched, link.lookedUp) = ([], [])
             // After a lost connection, others have lost theirs too.

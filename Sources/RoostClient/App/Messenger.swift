@@ -33,6 +33,8 @@ public final class Messenger {
     public internal(set) var storageError: RoostError?
     /// Why an edit, a reaction or the like was last undone, or the session was ended.
     public var lastError: RoostError?
+    /// Why the last attempt to connect failed, such as an untrusted certificate. It is nil while online.
+    public internal(set) var offlineReason: String?
 
     /// The unread messages of the main lines, without muted and archived conversations.
     public var unread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.unread) } }
