@@ -31,6 +31,7 @@ public final class LiveChat: Identifiable {
     let history: HistoryLoader
     /// The open threads, by root.
     @ObservationIgnored var threads: [UInt64: LiveThread] = [:]
+    @ObservationIgnored var openCount = OpenCount()
     @ObservationIgnored private var typedAt: ContinuousClock.Instant?
 
     init(_ conversation: ChatSummary, messenger: Messenger) {
@@ -48,8 +49,14 @@ public final class LiveChat: Identifiable {
         for thread in threads.values { thread.show(state) }
     }
 
-    /// It is not updated any more.
+    /// Call it once for each `open`. After the last call, the chat and its threads are not updated any more.
     public func close() {
+        openCount.close()
+        if openCount.isUnused { end() }
+    }
+
+    /// Closes the chat for all who have opened it.
+    func end() {
         guard messenger.chats[id] === self else { return }
         messenger.chats[id] = nil
         messenger.state.timelines[id] = nil

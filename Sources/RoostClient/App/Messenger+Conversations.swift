@@ -4,19 +4,26 @@ internal import RoostProtocol
 
 /// Conversations, and all about them that a session does not tell.
 extension Messenger {
-    /// Shows what is stored of a conversation, and loads the rest in the background. It is kept up to date until `close`.
-    /// - Throws: only if the device does not know the conversation, and no node tells it, or if it is deleted.
+    /// Shows what is stored of a conversation, and loads the rest in the background. All who open it get the same
+    /// chat, which is kept up to date until each of them has called `close`.
+    /// - Throws: only if the device does not know the conversation, and no node tells it, if it is deleted, or if the
+    ///   user signs out meanwhile.
     public func open(_ id: ConversationID) async throws(RoostError) -> LiveChat {
         if state.conversations[id] == nil { try await fetch(id) }
-        if let chat = chats[id] { return chat }
+        if let chat = chats[id] {
+            chat.openCount.open()
+            return chat
+        }
         guard let summary = state.summary(of: id), !summary.isDeleted else {
             throw RoostError(.unknownConversation, "the user is not in it")
         }
         let chat = LiveChat(summary, messenger: self)
         chats[id] = chat
+        chat.openCount.beginOpening()
         await chat.history.begin(with: Timeline(state.line))
-        guard chats[id] === chat else { return chat }
-        await link.session?.focus(on: id)
+        if chats[id] === chat { await link.session?.focus(on: id) }
+        chat.openCount.finishOpening()
+        guard chats[id] === chat else { throw RoostError(.closed, "the user has signed out") }
         change { $0.effects.memberNews.insert(id) }
         return chat
     }

@@ -165,7 +165,7 @@ public final class Messenger {
     func reset(for user: UserID?) {
         for chat in chats.values {
             chat.show(ChatState(me: .everybody), summary: nil)
-            chat.close()
+            chat.end()
         }
         for list in exchange(&threadLists, with: []) { list.empty() }
         (chats, summaries, conversations, hasMoreConversations) = ([:], [:], [], true)

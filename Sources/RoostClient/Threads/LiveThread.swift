@@ -16,6 +16,7 @@ public final class LiveThread: Identifiable {
     public private(set) var hasNewer: Bool = false
 
     let history: HistoryLoader
+    @ObservationIgnored fileprivate var openCount = OpenCount()
     /// Counts the calls about the thread, so that a late answer does not replace a newer one.
     @ObservationIgnored private var calls: Int = 0
     /// The id of the root, as it was first shown.
@@ -43,9 +44,11 @@ public final class LiveThread: Identifiable {
         hasNewer = state[chat.id, id.seq]?.hasNewer ?? false
     }
 
-    /// It is not updated any more. Closing the chat closes its threads too.
+    /// Call it once for each `LiveChat.thread`. After the last call, or when its chat has closed, the thread is not
+    /// updated any more.
     public func close() {
-        guard chat.threads[id.seq] === self else { return }
+        openCount.close()
+        guard openCount.isUnused, chat.threads[id.seq] === self else { return }
         chat.threads[id.seq] = nil
         messenger.state[chat.id, id.seq] = nil
     }
@@ -95,6 +98,7 @@ public final class LiveThread: Identifiable {
 
 extension LiveChat {
     /// Opens the thread that a message begins or is in. It shows what is stored, and loads the rest in the background.
+    /// All who open it get the same thread, and each of them closes it.
     /// - Throws: `unknown_message`, `unsupported` at a node before version 1.2, or why no node could be asked about a
     ///   message that is not loaded.
     public func thread(_ seq: UInt64) async throws(RoostError) -> LiveThread {
@@ -102,12 +106,18 @@ extension LiveChat {
         guard let loaded = messenger.state.timelines[id], messenger.chats[id] === self else {
             throw RoostError(.closed, "the chat is closed")
         }
-        if let open = threads[root] { return open }
+        if let open = threads[root] {
+            open.openCount.open()
+            return open
+        }
         let thread: LiveThread = LiveThread(root, in: self)
         threads[root] = thread
         var timeline: Timeline = Timeline(.thread(root))
         if let known = loaded.lookUp(root) { timeline.quoted[root] = known }
+        thread.openCount.beginOpening()
         await thread.history.begin(with: timeline)
+        thread.openCount.finishOpening()
+        guard threads[root] === thread else { throw RoostError(.closed, "the chat is closed") }
         messenger.change { $0.effects.threadNews.insert(id) }
         return thread
     }
