@@ -9,10 +9,6 @@ const routes = new Map()
 /** Of the chat that a node is part of, or of the one that the user has touched last. */
 export const routeOf = (node = layer()) => routes.get(node.closest('#frame'))
 
-/** Whether any element of the page shows this conversation, or this thread of it, or is about to. */
-export const isOpen = (conversationId, root = 0) =>
-  [...routes.values()].some(({ open, thread }) => open === conversationId && (!root || thread === root))
-
 export const addressOf = conversationId => `#${conversationId}`
 
 /** What `go` takes to open the thread of a message. A reply's thread opens at that reply. */

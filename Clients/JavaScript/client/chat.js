@@ -1,6 +1,7 @@
 import { onDemand } from './environment.js'
-import { RoostError, unsupported } from './errors.js'
+import { unsupported } from './errors.js'
 import { Invites } from './invites.js'
+import { bindMembers } from './live.js'
 import { Members } from './members.js'
 import { countsAfter, MessageList } from './message-list.js'
 import { hooksOf } from './programs.js'
@@ -22,7 +23,7 @@ export class Chat extends MessageList {
     this.#closed = closed
     this.#core = core
     this.#members = new Members(core, id)
-    this.invites = new Invites(core, id)
+    this.invites = bindMembers(new Invites(core, id))
     this.hooks = hooksOf(core, id)
   }
 
@@ -47,9 +48,7 @@ export class Chat extends MessageList {
   async thread(seq, { history = 50 } = {}) {
     const { openThread } = await onDemand.thread()
     const parts = { MessageList, markThread, forgetMarks, unsupported }
-    const thread = await openThread(this.#core, this.id, seq, history, this.#threads, parts)
-    if (!thread) throw new RoostError('closed', 'the chat was closed')
-    return thread
+    return openThread(this.#core, this, seq, history, this.#threads, parts)
   }
 
   repliesWithoutRoot() { return repliesWithoutRoot(this.#core, this.id) }
@@ -144,9 +143,9 @@ export class Chat extends MessageList {
   }
 
   /** @override */
-  close() {
-    for (const thread of this.#threads.values()) thread.close()
-    super.close()
+  end() {
+    for (const thread of this.#threads.values()) thread.end()
+    super.end()
     this.#closed()
   }
 }

@@ -15,6 +15,10 @@ export class Live {
   #isStale = true
   #isTelling = false
 
+  constructor() {
+    bindMembers(this)
+  }
+
   /** @returns {Snapshot} */
   snapshot() {
     throw new Error('subclasses say it')
@@ -81,6 +85,25 @@ export class Live {
     this.#toldAt = performance.now()
     this.emit('change')
   }
+}
+
+/**
+ * Ties an object's methods and accessors to the object itself. Behind a `Proxy`, such as Vue's `ref()` makes, `this`
+ * would be the proxy, which has no private fields.
+ * @template {object} T @param {T} object
+ */
+export function bindMembers(object) {
+  const prototype = Object.getPrototypeOf(object)
+  for (let owner = prototype; owner !== Object.prototype; owner = Object.getPrototypeOf(owner)) {
+    for (const [name, { get, set, value }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
+      if (name === 'constructor' || Object.getOwnPropertyDescriptor(object, name)) continue
+      const bound = typeof value === 'function'
+        ? { value: value.bind(object), writable: true }
+        : (get || set) && { get: get?.bind(object), set: set?.bind(object) }
+      if (bound) Object.defineProperty(object, name, { ...bound, configurable: true })
+    }
+  }
+  return object
 }
 
 /**

@@ -24,6 +24,13 @@ export class MessageList extends Live {
   #history
   /** @type {Promise<void> | null} */
   #loaded = null
+  /** The most messages that an opener has asked for. */
+  #wanted = 0
+  /** The calls of `open` that are under way. No `close` can be meant for them. */
+  #opening = 0
+  /** The calls of `open` that have succeeded, less the calls of `close`. */
+  #held = 0
+  #hasEnded = false
   #typing
   #members
   #owner
@@ -76,18 +83,36 @@ export class MessageList extends Live {
   // -------------------------------------------------------------------------------------------- what is loaded
 
   /**
-   * Once, however often it is opened.
+   * Counts one more opener, unless it fails. Messages are loaded only if no earlier opener has asked for as many.
    * @param {number} count
    */
-  load(count) {
-    return (this.#loaded ??= this.#load(count))
+  async open(count) {
+    this.#opening++
+    try {
+      if (!this.#loaded || count > this.#wanted) this.#loaded = this.#load(count, this.#loaded)
+      await this.#loaded
+      this.checkOpen()
+      this.#held++
+    } catch (error) {
+      this.#loaded = null
+      throw error
+    } finally {
+      this.#opening--
+      this.#endIfUnused()
+    }
   }
 
-  /** @param {number} count */
-  async #load(count) {
-    this.#unread = this.unreadSeqs()
+  /** @param {number} count @param {Promise<void> | null} earlier */
+  async #load(count, earlier) {
+    this.#wanted = count
+    if (earlier) await earlier
+    else if (!this.#held) this.#unread = this.unreadSeqs()
     await this.#history.load(count)
     this.changed()
+  }
+
+  checkOpen() {
+    if (this.#hasEnded) throw new RoostError('closed', 'the chat was closed, or its user has signed out')
   }
 
   /** @returns {[number, number]} what is unread now: behind the first, up to the second */
@@ -258,6 +283,17 @@ export class MessageList extends Live {
   }
 
   close() {
+    if (this.#held) this.#held--
+    this.#endIfUnused()
+  }
+
+  #endIfUnused() {
+    if (!this.#held && !this.#opening && !this.#hasEnded) this.end()
+  }
+
+  /** Closes it for all who have opened it. */
+  end() {
+    this.#hasEnded = true
     this.#typing.stop()
   }
 }

@@ -50,7 +50,11 @@ export class Roost extends Live {
     this.#core = new Core({ ...options, nodes, store }, world, {
       changed: conversation => this.#changed(conversation),
       cleared: () => {
-        for (const id of this.#chats.keys()) if (!this.#core.state.timelines.has(id)) this.#chats.delete(id)
+        for (const [id, chat] of this.#chats) {
+          if (this.#core.state.timelines.has(id)) continue
+          this.#chats.delete(id)
+          chat.end()
+        }
       },
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt, reason) => this.#statusChanged(status, retryAt, reason),
@@ -206,13 +210,14 @@ export class Roost extends Live {
     this.#chats.set(id, chat)
     this.#core.tabs.ask('focus', id)
     if (isKnown) this.#core.rosters.opened(id)
-    await chat.load(history)
+    await chat.open(history)
     return chat
   }
 
   /** @param {string} id */
   #closed(id) {
-    this.#chats.delete(id)
+    // After a change of user, the chat has been forgotten with everything else.
+    if (!this.#chats.delete(id)) return
     this.#core.rosters.everybody.delete(id)
     this.#core.state.timelines.delete(id)
     const next = [...this.#chats.keys()].at(-1) ?? null

@@ -18,25 +18,26 @@ import { mayChangeThreads, repeater } from './repeater.js'
 
 /**
  * Opens the thread of a message, or gives the one that is open.
- * @param {Core} core @param {string} id of the conversation @param {number} seq @param {number} history
+ * @param {Core} core @param {import('./chat.js').Chat} chat @param {number} seq @param {number} history
  * @param {Map<number, any>} open the chat's open threads, by root @param {Parts} parts
- * @returns {Promise<import('../client').Thread | null>} null if the chat was closed meanwhile
+ * @returns {Promise<import('../client').Thread>}
  */
-export async function openThread(core, id, seq, history, open, parts) {
+export async function openThread(core, chat, seq, history, open, parts) {
+  chat.checkOpen()
   const { state } = core
-  const main = state.timelines.get(id)
-  const known = main?.lookUp(seq)?.thread ?? seq
+  const { id } = chat
+  const known = state.timelines.get(id)?.lookUp(seq)?.thread ?? seq
   const asked = state.recent.heard
   const told = open.has(known) ? undefined : await ask(core, id, seq).catch(error => {
     // A former member may still read the replies.
     if (error.retryable || error.code === 'not_member') return undefined
     throw error.code === 'not_found' ? parts.unsupported() : error
   })
-  if (!main || state.timelines.get(id) !== main) return null
+  chat.checkOpen()
   const root = told?.root.seq ?? known
   if (!open.has(root)) open.set(root, new (threadClass(parts))(core, id, root, () => open.delete(root), told, asked))
   const thread = open.get(root)
-  await thread.load(history)
+  await thread.open(history)
   return thread
 }
 
@@ -126,10 +127,10 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
     }
 
     /** @override */
-    close() {
+    end() {
       if (!this.#isOpen) return
       this.#isOpen = false
-      super.close()
+      super.end()
       this.#core.listeners.delete(this.#hear)
       this.#core.state.timelines.get(this.id)?.threads.delete(this.seq)
       this.#closed()
@@ -148,7 +149,7 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       const [core, { id, seq }] = [this.#core, this]
       const given = /** @type {import('./wire').MessageRecord} */ (told.root)
       // A root that the user cannot read is no other message either.
-      if (this.hasLostRoot && !told.root.unavailable && given.id !== this.#rootId) return this.close()
+      if (this.hasLostRoot && !told.root.unavailable && given.id !== this.#rootId) return this.end()
       this.#rootId = given.id
       this.hasLostRoot = false
       // The text of the root is kept in the timeline alone, where deletions reach it.
@@ -167,7 +168,7 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       const { op, operation, answer } = frame
       const { stale, timelines } = this.#core.state
       // If the same user signs in again, as they have to after a restore, the thread stays open with its chat.
-      if (op === 'cleared' && !timelines.has(this.id)) return this.close()
+      if (op === 'cleared' && !timelines.has(this.id)) return this.end()
       if (op === 'cleared' || op === 'restored') stale.add(this.id)
       if (op === 'restored') [this.#told, this.#readSeq, this.hasLostRoot] = [undefined, 0, true]
       const { conversation_id: id, thread } = answer ? operation : frame

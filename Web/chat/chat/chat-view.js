@@ -22,7 +22,7 @@ import { dropDraft, loadDrafts } from './drafts.js'
 import { keepPlaces, placesBeforeUpdate } from './places.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
 import { markUnread } from './unread-marks.js'
-import { UnstartedChat, release, userIn } from './unstarted-chat.js'
+import { UnstartedChat, userIn } from './unstarted-chat.js'
 
 const PAGE = 50
 /** A conversation comes with at most this many of its members. */
@@ -134,8 +134,7 @@ export class ChatView extends Follower {
       if (id === this.#wanted) this.#problem = explain(isStranger ? { code: 'unknown_conversation' } : error)
       return null
     })
-    if (chat && chat === this.#chat) return
-    if (id !== this.#wanted) return release(chat)
+    if (id !== this.#wanted || (chat && chat === this.#chat)) return chat?.close()
     this.#replace(chat)
     if (id && !chat && !this.#route.isFixed) {
       if (this.#problem && !openGroup) note(this.#problem)
@@ -149,7 +148,11 @@ export class ChatView extends Follower {
     const started = conversationId => id === this.#wanted && this.#route.go(conversationId)
     const chat = await UnstartedChat.open(id, started)
     // A page may name somebody whom no search finds.
-    if (!chat && this.#route.isFixed) started((await roost.openDirect(userIn(id))).id)
+    if (!chat && this.#route.isFixed) {
+      const direct = await roost.openDirect(userIn(id), { history: 0 })
+      started(direct.id)
+      direct.close()
+    }
     return chat
   }
 
@@ -158,7 +161,7 @@ export class ChatView extends Follower {
     this.#leave?.()
     this.#leaveRootless?.()
     this.#leavePins?.()
-    release(this.#chat)
+    this.#chat?.close()
     this.#chat = chat
     if (!this.isConnected) return
     const isUnstarted = chat instanceof UnstartedChat

@@ -7,9 +7,8 @@ import { t } from '../language.js'
 import { withOutsiders } from '../mentions/outsiders.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { isOpen } from '../route.js'
 import { EVERYBODY, mentionsIn, withQuoted } from '../text/mentions.js'
-import { UnstartedChat, release } from './unstarted-chat.js'
+import { UnstartedChat } from './unstarted-chat.js'
 
 /**
  * @typedef {import('/client.js').Chat} Chat
@@ -118,11 +117,9 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
     text, poll, preview, alsoInMain, files: outgoing, mentions,
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
-  if (!preview && !poll && mayHaveLink(text)) {
-    Promise.all([sent, load('../previews/late')])
-      .then(([message, { addPreview }]) => addPreview(chat, message, !link?.preview && link?.url)).catch(() => {})
-  }
-  if (chat !== shown && !isOpen(shown.id)) release(chat)
+  const previewing = !preview && !poll && mayHaveLink(text) && Promise.all([sent, load('../previews/late')])
+    .then(([message, { addPreview }]) => addPreview(chat, message, !link?.preview && link?.url)).catch(() => {})
+  if (chat !== shown) Promise.resolve(previewing).then(() => chat.close())
   return true
 }
 

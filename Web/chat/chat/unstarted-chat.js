@@ -1,6 +1,5 @@
 import { conversationWith, mayWriteTo } from '../rights.js'
 import { roost } from '../roost.js'
-import { isOpen } from '../route.js'
 
 /** @typedef {import('/client.js').User} User */
 
@@ -18,14 +17,6 @@ export const placeholderOf = person => `@${encodeURIComponent(person.username)}`
  * @param {string} placeholder
  */
 export const userIn = placeholder => decodeURIComponent(placeholder.slice(1))
-
-/**
- * Closes a chat, unless an element shows it: the client gives them all the same one.
- * @param {import('/client.js').Chat | UnstartedChat | null | undefined} chat
- */
-export function release(chat) {
-  if (chat instanceof UnstartedChat || (chat && !isOpen(chat.id))) chat.close()
-}
 
 /** @param {User} person */
 export function addressFor(person) {
@@ -73,7 +64,7 @@ export class UnstartedChat {
     this.#loadOlderChats().then(look, () => {})
   }
 
-  /** Creates the conversation. */
+  /** Creates the conversation, and opens a chat that the caller has to close. */
   start() { return roost.openDirect(this.person.id) }
 
   getSnapshot() { return this }

@@ -1,5 +1,4 @@
 import { closeWith } from '../chat/close-with.js'
-import { release } from '../chat/unstarted-chat.js'
 import { arrange, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { findPeople } from '../find-people.js'
@@ -107,7 +106,7 @@ export function show(chat, chosen, finish) {
    */
   async function handOver({ id, peer }, wanted) {
     const started = id === peer?.id ? await roost.openDirect(id, { history: 0 }) : null
-    release(started)
+    started?.close()
     const contents = new Map(wanted.map(message => [message, contentToForward(message)]))
     // The messages keep their order although some originals have to be fetched.
     await Promise.allSettled(contents.values())
@@ -126,5 +125,5 @@ async function discardCopies(chatId, ids) {
   if (!ids.length) return
   const chat = await roost.open(chatId, { history: 0 }).catch(() => null)
   for (const id of ids) chat?.discard(/** @type {Message} */ ({ id, seq: null }))
-  release(chat)
+  chat?.close()
 }

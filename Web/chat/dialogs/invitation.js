@@ -51,12 +51,18 @@ export function show(route, code) {
     const open = await Promise.all(groups.map(({ id }) => isOpenGroup(id)))
     const name = handleOf(/** @type {import('/client.js').Me} */ (roost.me))
     content.replaceChildren(...groups.map((group, index) => open[index]
-      ? form({}, [invitationTo(group)], t('Join'), () => roost.join(group.id).then(enter, fail))
+      ? form({}, [invitationTo(group)], t('Join'), () => roost.join(group.id).then(enterJoined, fail))
       : element('div', {}, invitationTo(group, ''), element('p', {},
         t('This link is for guests. Ask the person who sent it to add you, {name}, to the group.', { name })))))
   }
 
-  function join() { return roost.acceptInvite(code).then(enter, fail) }
+  function join() { return roost.acceptInvite(code).then(enterJoined, fail) }
+
+  /** @param {import('/client.js').Chat} chat */
+  function enterJoined(chat) {
+    enter(chat)
+    chat.close()
+  }
 
   /** @param {{ id: string }} group */
   function enter({ id }) {

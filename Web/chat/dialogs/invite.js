@@ -1,4 +1,4 @@
-import { placeholderOf, release } from '../chat/unstarted-chat.js'
+import { placeholderOf } from '../chat/unstarted-chat.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { linkBox } from '../groups/link-box.js'
@@ -32,6 +32,5 @@ export async function show() {
 /** @param {string} id */
 async function inviteTo(id) {
   const chat = await roost.open(id, { history: 0 })
-  await showDialog('invite-links', chat)
-  release(chat)
+  await showDialog('invite-links', chat).finally(() => chat.close())
 }

@@ -26,6 +26,7 @@ export function show(wantsLink = false) {
     dialog.close()
     route.go(chat.id)
     if (wantsLink || !people.length) showDialog('invite-links', chat)
+    chat.close()
   }))
   dialog.classList.add('long-form')
   // A stray click beside the dialog must not throw the choice away.

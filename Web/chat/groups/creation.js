@@ -8,7 +8,8 @@ const MAX_ATTEMPTS = 20
 
 /**
  * Returns the function with which one form creates its group. A request whose response was lost may have created it,
- * so all attempts have the same id, and what the user has changed since is applied afterwards.
+ * so all attempts have the same id, and what the user has changed since is applied afterwards. The caller closes
+ * the chat that the function gives.
  */
 export function groupCreator() {
   const id = newId()
@@ -21,7 +22,10 @@ export function groupCreator() {
     // A node refuses the id if the group exists and differs from this request.
     const chat = await roost.createGroup({ ...wanted, conversationId: id })
       .catch(error => error.status === 409 ? roost.open(id) : Promise.reject(error))
-    await applyChanges(chat, wanted, earlier.flatMap(({ people }) => people))
+    await applyChanges(chat, wanted, earlier.flatMap(({ people }) => people)).catch(error => {
+      chat.close()
+      throw error
+    })
     return chat
   }
 }

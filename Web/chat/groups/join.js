@@ -11,6 +11,9 @@ import { invitationTo } from './invitation.js'
  */
 export function show(route, group, place = group.id) {
   openDialog(t('Open group'), form({}, [invitationTo(group, '')], t('Join'), async () => {
-    if (await attempt(roost.join(group.id), 'join')) route.go(place)
+    const chat = await attempt(roost.join(group.id), 'join')
+    if (!chat) return
+    route.go(place)
+    chat.close()
   }))
 }

@@ -27,7 +27,11 @@ export function groupRow(group) {
   const isMember = () => Boolean(roost.conversations().get(group.id)?.role)
   const button = element('button', { type: 'button', async onclick() {
     const route = routeOf(button)
-    if (isMember() || await attempt(roost.join(group.id), 'join')) route.go(group.id)
+    if (isMember()) return route.go(group.id)
+    const chat = await attempt(roost.join(group.id), 'join')
+    if (!chat) return
+    route.go(group.id)
+    chat.close()
   } }, isMember() ? t('Open chat') : t('Join'))
   const row = personRow(faceOf(group), howMany(group.memberCount), button)
   row.children[1].append(element('small', { className: 'description', dir: 'auto' }, group.description ?? ''))

@@ -1,5 +1,4 @@
 import { ask } from '../ask.js'
-import { release } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -26,14 +25,14 @@ export async function show(message, isWanted = true) {
   const notes = await attempt(openNotes())
   if (!notes) return
   if (state.isSaved(place) || unsentNotes(notes, place).length) {
-    release(notes)
+    notes.close()
     return note(t('Saved in your notes. Find it under “Later”.'))
   }
   const waiting = { id: newId(), seq: null, place, comment: '', isReminder: false, sentAt: roost.now(), expiresAt: null }
   state.add(waiting, message)
   // Moving the read mark would hide a reminder that the user has not seen.
   const sent = notes.send({ ...noteFor(message), markRead: false })
-  release(notes)
+  notes.close()
   if (roost.status !== 'online') note(t('Waiting to be sent'))
   if (await attempt(sent)) note(t('Saved in your notes. Find it under “Later”.'))
   else state.remove([waiting])
@@ -55,7 +54,7 @@ export async function removeNotes(place, isReminder) {
   const whom = roost.status === 'online' && !hasComment ? 'me' : 'all'
   const deletions = [...listed.filter(({ seq }) => seq), ...unsent]
     .map(each => notes.delete(/** @type {any} */ (each), { for: whom }))
-  release(notes)
+  notes.close()
   if (whom === 'me' && !await attempt(Promise.all(deletions))) return
   state.remove(listed)
   if (whom === 'all') await attempt(Promise.all(deletions))

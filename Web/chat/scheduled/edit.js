@@ -1,7 +1,6 @@
 import { ask } from '../ask.js'
 import { MEMBERS_PATIENCE_MS, learnPeople, peopleIn, withEmoji } from '../chat/outgoing.js'
 import { mentionsOfEdited } from '../chat/send-edit.js'
-import { release } from '../chat/unstarted-chat.js'
 import { needStyles } from '../dialogs/show.js'
 import { element } from '../dom.js'
 import { t } from '../language.js'
@@ -10,7 +9,6 @@ import { learnOutsiders, withOutsiders } from '../mentions/outsiders.js'
 import { asTimePasses } from '../new-day.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { isOpen } from '../route.js'
 import { SavedCard } from '../saved/card.js'
 import { commentIn, linkIn, savedIn } from '../saved/note.js'
 import { isText } from '../text/summary.js'
@@ -69,14 +67,16 @@ export function edit(current) {
 /** @param {ScheduledMessage} item @param {Awaited<ReturnType<typeof changesFor>>} changes */
 async function editSent({ conversationId, id, thread }, { content, mentions }) {
   const chat = await roost.open(conversationId)
-  const list = thread ? await chat.thread(thread) : chat
+  /** @type {import('/client.js').Chat | import('/client.js').Thread} */
+  let list = chat
   try {
+    if (thread) list = await chat.thread(thread)
     const sent = list.messages.find(message => message.id === id && !message.deleted)
     if (!sent) throw new Error(t('It has already been sent.'))
     await list.edit(sent, content, { mentions })
   } finally {
-    if (thread && !isOpen(conversationId, thread)) list.close()
-    release(chat)
+    if (list !== chat) list.close()
+    chat.close()
   }
 }
 
@@ -87,9 +87,11 @@ async function editSent({ conversationId, id, thread }, { content, mentions }) {
 async function changesFor(item, text) {
   const content = await withEmoji(text)
   const chat = await roost.open(item.conversationId, { history: 0 })
-  await learnPeople(chat, `${item.text} ${text}`, MEMBERS_PATIENCE_MS)
-  await learnOutsiders(text, peopleIn(chat))
-  const mentions = await mentionsOfEdited(item, text, withOutsiders(text, peopleIn(chat)))
-  release(chat)
-  return { content, mentions }
+  try {
+    await learnPeople(chat, `${item.text} ${text}`, MEMBERS_PATIENCE_MS)
+    await learnOutsiders(text, peopleIn(chat))
+    return { content, mentions: await mentionsOfEdited(item, text, withOutsiders(text, peopleIn(chat))) }
+  } finally {
+    chat.close()
+  }
 }

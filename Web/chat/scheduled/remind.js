@@ -1,4 +1,3 @@
-import { release } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
 import { t } from '../language.js'
 import { later } from '../later/state.js'
@@ -25,7 +24,7 @@ export function show(message) {
       return true
     }
     const notes = await openNotes()
-    release(notes)
+    notes.close()
     const { text, meta } = noteFor(message)
     if (unconfirmed?.messageId !== message.id) unconfirmed = { id: newId(), messageId: message.id }
     await roost.schedule(notes.id, text, { at, id: unconfirmed.id, meta }).catch(error => {

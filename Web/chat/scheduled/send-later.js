@@ -1,13 +1,12 @@
 import { ask } from '../ask.js'
 import { draftOf, dropDraft, keepDraft, loadDrafts } from '../chat/drafts.js'
 import { MAX_FILES, mentionsFor, prepareFiles, withEmoji } from '../chat/outgoing.js'
-import { UnstartedChat, release } from '../chat/unstarted-chat.js'
+import { UnstartedChat } from '../chat/unstarted-chat.js'
 import { newId } from '../client/ids.js'
 import { element } from '../dom.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { isOpen } from '../route.js'
 import { summary } from '../text/summary.js'
 import { fingerprintOf, isRevision } from './attempt.js'
 import { askForTime } from './time-dialog.js'
@@ -33,7 +32,7 @@ export function show(shown, draft, composer) {
       if (!id) return false
       await schedule(chat, draft, { id, files, at })
     } finally {
-      if (chat !== shown && !isOpen(shown.id)) release(chat)
+      if (chat !== shown) chat.close()
     }
     // The user may have closed the dialog during an upload, and written something else.
     for (const { id } of [shown, chat]) if (fingerprintOf(draftOf(id)) === fingerprintOf(draft)) dropDraft(id)

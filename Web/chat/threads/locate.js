@@ -2,7 +2,7 @@ import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { isOpen, routeOf } from '../route.js'
+import { routeOf } from '../route.js'
 
 /**
  * Looks for a message that a list lacks. If it is a reply in another thread than the list's own, that opens.
@@ -18,7 +18,7 @@ export async function show(list, seq) {
   if (!thread) return
   // From a thread, a message of the chat itself opens as a root.
   const isElsewhere = chat.rootSeq ? thread.seq !== chat.rootSeq : thread.seq !== seq || thread.replies
-  release(thread)
+  thread.close()
   if (chat !== list.chat) return
   if (isElsewhere) routeOf(list).go(`${thread.id}/${thread.seq}/${thread.seq === seq ? 0 : seq}`)
   else note(t('That message is not there any more.'))
@@ -31,12 +31,4 @@ export async function show(list, seq) {
 function joinedAt({ hasOlder, timeline: [first] }) {
   if (hasOlder || !first || !('added' in first)) return 0
   return first.added.some(({ id }) => id === roost.me?.id) ? first.seq : 0
-}
-
-/**
- * Closes a thread, unless an element shows it: the client gives them all the same one.
- * @param {import('/client.js').Thread} thread
- */
-export function release(thread) {
-  if (!isOpen(thread.id, thread.seq)) thread.close()
 }

@@ -1,7 +1,6 @@
 import { addToDraft, draftOf, dropDraft, loadDrafts } from '../chat/drafts.js'
 import { placesBeforeUpdate } from '../chat/places.js'
 import { hasEarlierUnread } from '../chat/read-mark.js'
-import { release as releaseChat } from '../chat/unstarted-chat.js'
 // The client loads this when it is first needed, by when the node that served the page may have failed.
 import '../client/thread.js'
 import { Follower, element, icon, listen, write } from '../dom.js'
@@ -13,7 +12,6 @@ import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { addressOf, routeOf } from '../route.js'
 import { titleOf } from '../text/summary.js'
-import { release } from './locate.js'
 import { keepRootRevealed } from './reveal-root.js'
 import { asChat } from './thread-chat.js'
 
@@ -110,24 +108,33 @@ export class ThreadPanel extends Follower {
     this.#retry.hidden = true
     write(this.#remark, '')
     const timer = setTimeout(() => write(this.#remark, t('Connecting…')), PATIENCE_MS)
+    /** @type {{ close(): void }[]} What this attempt has opened, until the panel shows it. */
+    const opened = []
     try {
       const chat = await roost.open(this.#conversationId, { history: 1 })
-      if (!this.isConnected) return releaseChat(chat)
-      const [thread] = await Promise.all([chat.thread(this.#rootSeq), loadDrafts()])
+      opened.push(chat)
+      if (!this.isConnected) return
+      const drafts = loadDrafts()
+      const thread = await chat.thread(this.#rootSeq)
+      opened.push(thread)
+      await drafts
       const shown = asChat(chat, thread)
       const place = this.#route.reply ? undefined : placesBeforeUpdate.get(shown.id)
       placesBeforeUpdate.delete(shown.id)
       if (place || (!this.#route.reply && hasEarlierUnread(shown))) {
         await thread.jumpTo(place?.seq ?? shown.conversation.readSeq).catch(() => {})
       }
-      if (this.isConnected && thread.seq === this.#rootSeq) return this.#show(thread, shown, place)
-      release(thread)
+      if (this.isConnected && thread.seq === this.#rootSeq) {
+        this.#show(thread, shown, place)
+        return this.untilRemoved(...opened.splice(0).map(each => () => each.close()))
+      }
       // The address has named a reply instead of its root.
       if (this.isConnected) this.#route.go(`${thread.id}/${thread.seq}/${this.#rootSeq}`)
     } catch (error) {
       if (this.isConnected) this.#fail(/** @type {import('/client.js').RoostError} */ (error))
     } finally {
       clearTimeout(timer)
+      for (const each of opened) each.close()
     }
   }
 
@@ -180,7 +187,6 @@ export class ThreadPanel extends Follower {
   #leave(thread) {
     const { root, replies } = thread
     if (!replies && (root ? root.deleted : this.#hasSeenRoot)) this.#moveDraftToChat()
-    release(thread)
   }
 
   /** Nothing leads to a thread whose root is gone and that has no replies, so its draft would be lost. */
