@@ -220,7 +220,11 @@ export class Roost implements Live<RoostState> {
    * live until it is closed. It needs a connection, and rejects with `unsupported` if the nodes are older than 1.2.
    */
   threads(options?: { unread?: boolean }): Promise<Threads>
-  /** Opens a conversation; `history` is how many messages to have at once (default 50). */
+  /**
+   * Opens a conversation; `history` is how many messages to have at once (default 50). All who open it get the same
+   * chat, which stays live until each of them has closed it. That holds for every function that gives a `Chat`. A call
+   * that rejects needs no `close`. It rejects with `closed` if the user changes meanwhile.
+   */
   open(conversationId: string, options?: { history?: number }): Promise<Chat>
   /** The direct conversation with somebody (an id or a username), which is made if need be; with oneself: notes. */
   openDirect(user: string, options?: { history?: number }): Promise<Chat>
@@ -791,7 +795,7 @@ declare class MessageList<State extends MessageListState = MessageListState> imp
   mentions(options?: MentionOptions): Promise<MessagePage>
 
   loadMembers(): Promise<Member[]>
-  /** Call it when it is not on screen any more. Closing a chat closes its threads. */
+  /** Call it once for each time that you have opened it. The last `close` of a chat closes its threads too. */
   close(): void
 }
 

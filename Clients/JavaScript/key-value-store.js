@@ -37,6 +37,10 @@ class KeyValueStore {
   constructor(storage, prefix) {
     this.#storage = storage
     this.#prefix = prefix
+    // Behind a `Proxy`, `this` would be the proxy, which has no private fields.
+    this.read = this.read.bind(this)
+    this.write = this.write.bind(this)
+    this.clear = this.clear.bind(this)
   }
 
   /** @param {string} table @param {string} from @param {string} to @returns {Promise<[string, any][]>} */
