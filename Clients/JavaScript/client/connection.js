@@ -1,3 +1,4 @@
+import { causeOf, checkToken } from './causes.js'
 import { accountEndIn, RoostError } from './errors.js'
 import { queryOf } from './http.js'
 import { openSocket } from './socket.js'
@@ -15,6 +16,8 @@ export class Connection {
   /** @type {string | null} sent in its place, and not accepted yet */
   #offered = null
   #path = ''
+  /** How many sockets have failed since a node last sent a frame. */
+  #failures = 0
   /** @type {typeof WebSocket | null} */
   #Socket = null
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -83,7 +86,10 @@ export class Connection {
       if (this.#token) this.#path = await this.#sessionPath(this.#token)
       this.#Socket ??= await this.environment.webSocket()
     } catch (error) {
-      if (!(error instanceof RoostError)) console.warn('Roost: can not find out who is signed in:', error)
+      const isBadToken = error instanceof RoostError && error.code === 'invalid_field'
+      // The application may have a better token at the next attempt.
+      if (isBadToken) this.core.account.dropToken()
+      if (isBadToken || !(error instanceof RoostError)) console.warn('Roost: can not find out who is signed in:', error)
       return this.feed({ type: 'failed', retryAfter: /** @type {any} */ (error).retryAfter })
     }
     this.feed({ type: this.#token ? 'authorized' : 'signedOut' })
@@ -95,6 +101,7 @@ export class Connection {
    */
   async #sessionPath(token) {
     const { core } = this
+    checkToken(token)
     const user = await core.identity.adopt(token)
     core.tell([{ op: 'me', user }])
     const device_id = await core.account.deviceId()
@@ -120,15 +127,22 @@ export class Connection {
   #dial(node) {
     const Socket = /** @type {typeof WebSocket} */ (this.#Socket)
     const token = this.#token ?? ''
-    const socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, ['roost.v1', token], {
+    const socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, ['roost.v1', token.trim()], {
       onFrame: frame => {
+        this.#failures = 0
         const reason = accountEndIn(frame)
         if (reason && frame.op === 'signed_out') this.core.identity.erase(reason)
         else if (reason && frame.code === 'unauthorized') this.core.identity.accountEnded(token, reason)
         else if (socket === this.#socket) this.feed({ type: 'received', frame })
         else if (frame.op === 'welcome') this.feed({ type: 'spareWelcomed', frame })
       },
-      onClosed: code => this.feed(socket === this.#socket ? { type: 'closed', code } : { type: 'spareFailed' }),
+      onClosed: (code, error) => {
+        // There is one warning for each outage, when as many attempts have failed as there are nodes.
+        if (error && ++this.#failures === this.core.nodes.all.length) {
+          console.warn(`Roost: ${node} can not be reached: ${causeOf(error)}`)
+        }
+        this.feed(socket === this.#socket ? { type: 'closed', code } : { type: 'spareFailed' })
+      },
     })
     return socket
   }

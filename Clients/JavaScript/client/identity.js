@@ -1,4 +1,5 @@
 import { isTokenOf } from './account.js'
+import { checkToken } from './causes.js'
 import { RoostError } from './errors.js'
 
 /**
@@ -29,6 +30,8 @@ export class Identity {
     const { account, state } = this.#core
     const shown = state.me
     const token = await account.token(options)
+    // A request works with a line break behind its token, because `fetch` removes that.
+    if (token) checkToken(token.trimEnd?.() ?? token)
     if (token && !isTokenOf(state.user, token)) await this.adopt(token)
     if (shown && shown !== state.me) throw new RoostError('closed', 'the user has signed out')
     return token

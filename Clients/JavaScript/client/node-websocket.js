@@ -14,6 +14,8 @@ export class NodeWebSocket {
   onmessage = () => {}
   /** @type {(event: { code: number }) => void} */
   onclose = () => {}
+  /** @type {(event: { error: Error }) => void} */
+  onerror = () => {}
   /** @type {import('node:stream').Duplex | null} */
   #socket = null
   #received = Buffer.alloc(0)
@@ -37,9 +39,10 @@ export class NodeWebSocket {
       .on('response', response => {
         // A server that refuses before the upgrade says by the status what others say by a close code.
         this.#code = [401, 403, 429].includes(response.statusCode ?? 0) ? 4_000 + Number(response.statusCode) : 1013
+        this.onerror({ error: new Error(`HTTP status ${response.statusCode} in place of a WebSocket`) })
         this.request.destroy()
       })
-      .on('error', () => {})
+      .on('error', error => this.onerror({ error }))
       .on('close', () => { if (!this.#socket) this.#closed() })
     this.request.end()
   }

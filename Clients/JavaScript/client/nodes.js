@@ -21,6 +21,26 @@ export function addressOf(url) {
 }
 
 /**
+ * Returns the application's URLs without those that cannot be a node's, and throws if none is left.
+ * @param {string[]} urls
+ */
+export function usableNodes(urls) {
+  const given = [urls].flat().map(String)
+  const usable = given.filter(url => {
+    try {
+      return /^https?:/.test(addressOf(url))
+    } catch {
+      return false
+    }
+  })
+  const others = JSON.stringify(given.filter(url => !usable.includes(url)))
+  const problem = `nodes must be URLs that begin with http:// or https://, not ${others}`
+  if (!usable.length) throw new TypeError(problem)
+  if (usable.length < given.length) console.warn(`Roost: ${problem}`)
+  return usable
+}
+
+/**
  * Clusters under different paths of one origin must not share a store.
  * @param {string[]} nodes
  */
