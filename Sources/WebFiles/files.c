@@ -106,6 +106,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/causes.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/causes.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/chat.js"
         };
         return (struct web_file){"Clients/JavaScript/client/chat.js", bytes, sizeof bytes};

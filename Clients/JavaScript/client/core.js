@@ -1,6 +1,7 @@
 import { Account } from './account.js'
 import { Blocks, isOwnProfile } from './blocks.js'
 import { Catalog } from './catalog.js'
+import { checkToken } from './causes.js'
 import { Clock } from './clock.js'
 import { inBackground } from './environment.js'
 import { isTemporary, RoostError } from './errors.js'
@@ -141,6 +142,7 @@ export class Core {
     }
     checkOpen()
     try {
+      if (token) checkToken(token)
       if (token) await this.identity.adopt(token)
     } catch (error) {
       // No node has said whose token it is, so it may be another user's than what is shown.

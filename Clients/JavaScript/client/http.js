@@ -1,3 +1,4 @@
+import { causeOf } from './causes.js'
 import { isReactNative } from './environment.js'
 import { accountEndIn, RoostError } from './errors.js'
 import { filePath } from './nodes.js'
@@ -142,7 +143,7 @@ export class Http {
     } catch (error) {
       // A proxy's refusal need not be JSON.
       if (!reply || reply.response.ok) {
-        throw new RoostError('unreachable', `${node} can not be reached: ${error}`, { retryable: true })
+        throw new RoostError('unreachable', `${node} can not be reached: ${causeOf(error)}`, { retryable: true })
       }
     }
     const { response, response: { status } } = reply

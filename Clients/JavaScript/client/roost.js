@@ -14,7 +14,7 @@ import { claimLinkCode, createLinkCode } from './linking.js'
 import { Live } from './live.js'
 import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
-import { storeName } from './nodes.js'
+import { storeName, usableNodes } from './nodes.js'
 import { keptPreview, previewLink } from './previews.js'
 import { agentTokensOf } from './programs.js'
 import { disablePush, enablePush } from './push.js'
@@ -45,7 +45,7 @@ export class Roost extends Live {
   /** @param {import('../client').RoostOptions} [options] */
   constructor(options = {}, world = environment()) {
     super()
-    const nodes = options.nodes ?? [globalThis.location?.origin]
+    const nodes = usableNodes(options.nodes ?? [globalThis.location?.origin])
     const store = options.store ?? (globalThis.indexedDB ? indexedDBStore(storeName(nodes)) : memoryStore())
     this.#core = new Core({ ...options, nodes, store }, world, {
       changed: conversation => this.#changed(conversation),

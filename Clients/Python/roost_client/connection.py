@@ -62,6 +62,8 @@ class Connection:
         self._socket: Socket | None = None
         self._spare: Socket | None = None
         """It is being dialled beside a socket that has fallen silent."""
+        self._failures = 0
+        """How many sockets have failed since a node last sent a frame."""
         self._token = ""
         self._offered = ""
         """The token that is to replace it, until the node has said whether it does."""
@@ -126,6 +128,7 @@ class Connection:
 
     def _dial(self, node: str) -> Socket:
         def received(frame: Frame) -> None:
+            self._failures = 0
             if frame.get("op") in ("signed_out", "error") and (reason := account_end_in(frame)):
                 self._sign_in.end(reason)
             elif socket is self._socket:
@@ -135,6 +138,11 @@ class Connection:
                 self.act()
 
         def closed(code: int | None) -> None:
+            if socket.failure:
+                self._failures += 1
+                # There is one warning for each outage, when as many attempts have failed as there are nodes.
+                if self._failures == len(self.session.nodes.all):
+                    log.warning("%s cannot be reached: %s", node, socket.failure)
             if socket is self._socket:
                 self.session.closed(code, self._loop.time())
             else:

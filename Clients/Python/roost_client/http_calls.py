@@ -8,6 +8,7 @@ from typing import Any
 
 import aiohttp
 
+from .causes import cause_of
 from .errors import RoostError, Unreachable, account_end_in
 from .frames import Frame, well_formed
 from .nodes import Nodes
@@ -107,7 +108,7 @@ class Http:
                     return await (answer.json() if path.startswith("/api/") else answer.read())
                 raise await _refusal(answer)
         except (aiohttp.ClientError, TimeoutError, ValueError) as error:
-            raise Unreachable(f"{node}: {error or type(error).__name__}") from error
+            raise Unreachable(f"{node}: {cause_of(error)}") from error
 
 
 def _well_formed(value: Frame | None) -> Any:

@@ -16,8 +16,9 @@ class Nodes:
         self._urls: list[str] = []
         self._current = self._preferred = 0
         named = list(urls)
-        if not named or not all(map(_address, named)):
-            raise ValueError(f"addresses of nodes look like http://localhost:8001, and not so: {named}")
+        unusable = [url for url in named if not isinstance(url, str) or not _address(url)]
+        if not named or unusable:
+            raise ValueError(f"each node must be a URL that begins with http:// or https://, not {unusable}")
         self.home = str(_address(named[0]))
         """For links that people pass on."""
         self.learn(named)

@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
+from .causes import check_token
 from .errors import AccountEnd, RoostError, SignedOut, Unreachable
 from .frames import Frame
 from .http_calls import Http
@@ -150,6 +151,7 @@ class Function:
             raise Unreachable("get_token has not returned in time") from error
         if token is None or token == refused:
             raise SignedOut
+        check_token(token)
         try:
             user_id = (await http.call("GET", "/me", token=token))["user_id"]
         except RoostError as error:

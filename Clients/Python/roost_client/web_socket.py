@@ -8,6 +8,7 @@ from contextlib import suppress
 
 import aiohttp
 
+from .causes import cause_of
 from .frames import Frame, encode
 
 log = logging.getLogger("roost_client")
@@ -33,6 +34,8 @@ class Socket:
         self._on_frame = on_frame
         self._on_closed = on_closed
         self._is_open = self._is_closed = False
+        self.failure: str | None = None
+        """Why the connection has failed, if it has."""
         self._queue: asyncio.Queue[Frame | None] = asyncio.Queue(MAX_QUEUED)
         self._running = asyncio.create_task(self._run())
 
@@ -60,7 +63,8 @@ class Socket:
         try:
             code = await self._talk()
         except (aiohttp.ClientError, OSError) as error:
-            log.info("no connection: %s", error)
+            self.failure = cause_of(error)
+            log.info("no connection: %s", self.failure)
         except Exception:
             log.exception("a frame could not be handled")
         finally:
