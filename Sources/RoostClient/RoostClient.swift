@@ -213,12 +213,14 @@ public final class RoostClient: Sendable {
     }
 
     /// Sends the fields that are not nil, and throws unless the call succeeds.
+    /// - Parameter repeatable: false sends the request once, even if `RepeatPolicy` allows more.
     @discardableResult
     func submit(
         _ method: String, _ target: String, _ fields: [String: JSONValue?], _ token: String?, repeatable: Bool = true
     ) async throws(RoostError) -> APIResponse {
         let body = try APICoding.encode(fields.compactMapValues { $0 })
-        let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
+        let isHarmless = repeatable && RepeatPolicy.allows(method, target)
+        let answer = try await transport.call(method, target, token: token, body: body, repeatable: isHarmless)
         guard answer.isSuccess else { throw APICoding.error(of: answer) }
         return answer
     }

@@ -29,6 +29,35 @@ import Testing
         #expect(try await store.messages(in: id).map(\.seq) == Array(31...130))
     }
 
+    @Test func oldCopiesMakeRoomInAFullStore() async throws {
+        let text = String(repeating: "茶", count: 300)
+        let chats = (0..<4).map { _ in ConversationID(ClientIDs.uuid()) }
+        func page(of chat: ConversationID) -> StoreWrite {
+            let messages = (UInt64(1)...40).map { seq in
+                MessageRecord(
+                    id: MachineHarness.id(seq), conversation: chat, seq: seq, sender: .everybody, sentAt: 1,
+                    type: "text", content: .string(text), expiresAt: nil)
+            }
+            return .page(messages, before: nil)
+        }
+        let unsent = (0..<2).map { _ in
+            OperationRecord(
+                op: "send", conversation: id, content: .string(String(repeating: text, count: 20)), readSeq: 0)
+        }
+        try await ChatStore(path: path).write(
+            [.pending(PendingRecord(operation: unsent[0], place: 0, madeAt: 0))] + chats.map(page), now: 0)
+
+        let store = try ChatStore(path: path)
+        try await store.limitGrowth(toPages: 0)
+        try await store.write([.pending(PendingRecord(operation: unsent[1], place: 1, madeAt: 0))], now: 0)
+        #expect(try await store.messages(in: chats[0]).isEmpty)
+        #expect(try await store.messages(in: chats[3]).map(\.seq) == Array(1...40))
+
+        let tooMany = (0..<8).map { _ in page(of: ConversationID(ClientIDs.uuid())) }
+        try await store.write(tooMany, now: 0)
+        #expect(try await Set(store.contents().pending.map(\.operation.id)) == Set(unsent.map(\.id)))
+    }
+
     @Test func whatIsGoneIsNotInTheFile() async throws {
         let store = try ChatStore(path: path)
         let messages = [message(1, "expired", expiresAt: 5), message(2, "regretted"), message(3, "kept", expiresAt: 9)]

@@ -49,6 +49,14 @@ enum StoreWrite: Sendable {
     case replaceNames(by: MessagePlace)
     case forgetConversations
     case forgetAll
+
+    /// Whether this adds messages that a node's history has too.
+    var addsCopies: Bool {
+        switch self {
+        case .add, .page: true
+        default: false
+        }
+    }
 }
 
 /// A device's SQLite file. Of each conversation it has the last messages, without holes. Their oldest part may be the
@@ -140,8 +148,52 @@ struct ChatStore: Sendable {
     }
 
     /// Writes all or nothing, and erases what has expired. Returns when the next stored message expires.
+    ///
+    /// If the disk is full, old copies of messages make room. If that is not enough, the new copies are left out too.
     @discardableResult
     func write(_ writes: [StoreWrite], now: Double) async throws -> Double? {
+        repeat {
+            do {
+                return try await commit(writes, now: now)
+            } catch let error as DatabaseError where error.resultCode == .SQLITE_FULL {
+                continue
+            }
+        } while try await removeOldCopies()
+        return try await commit(writes.filter { !$0.addsCopies }, now: now)
+    }
+
+    /// Lets the file grow by at most so many pages, as a disk that is nearly full does.
+    func limitGrowth(toPages pages: Int) async throws {
+        try await queue.writeWithoutTransaction { db in
+            let used = try Int.fetchOne(db, sql: "PRAGMA page_count") ?? 0
+            try db.execute(sql: "PRAGMA max_page_count = \(used + pages)")
+        }
+    }
+
+    /// Removes up to a quarter of the messages, and returns whether there were any. It begins with the conversation
+    /// that was written longest ago, and there with the oldest message, so that no hole appears.
+    private func removeOldCopies() async throws -> Bool {
+        let stored = try await queue.read { try Int.fetchOne($0, sql: "SELECT count(*) FROM messages") ?? 0 }
+        guard stored > 0 else { return false }
+        let sql = """
+            DELETE FROM messages WHERE rowid IN (
+                SELECT messages.rowid FROM messages
+                JOIN (SELECT conversation, max(rowid) AS written FROM messages GROUP BY conversation)
+                USING (conversation) ORDER BY written, seq LIMIT ?)
+            """
+        var count = (stored + 3) / 4
+        while true {
+            do {
+                try await queue.write { [count] in try $0.execute(sql: sql, arguments: [count]) }
+                return true
+            } catch let error as DatabaseError where error.resultCode == .SQLITE_FULL && count > 1 {
+                // SQLite's journal needs room for the pages that a deletion changes.
+                count /= 2
+            }
+        }
+    }
+
+    private func commit(_ writes: [StoreWrite], now: Double) async throws -> Double? {
         try await queue.write { db in
             // Only the last state of a conversation counts, and it is the largest record.
             var last: [ConversationID: Int] = [:]
