@@ -32,7 +32,8 @@ export async function share(nodes, signal) {
   await closing
   signal.throwIfAborted()
   const options = { nodes: nodes ?? [HERE], getToken: () => access?.getToken?.(), ...OPTIONS }
-  if (!users++) roost = access?.client ?? new Roost(options)
+  if (!users) roost = access?.client ?? new Roost(options)
+  users++
   signal.addEventListener('abort', () => {
     if (--users) return
     // At once, because the next element may be for somebody else.
