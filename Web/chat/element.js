@@ -120,8 +120,8 @@ export class RoostChat extends HTMLElement {
       this.#isReady = true
       this.dispatchEvent(new Event('ready'))
     } catch (error) {
-      // The element shows a sentence for users, but a developer needs to know what is wrong with a token.
-      if (error.code === 'invalid_field') console.warn('Roost:', error.message)
+      // The element shows a sentence for users, but a developer needs to know what is wrong with a token or a URL.
+      if (error.code === 'invalid_field' || error instanceof TypeError) console.warn('Roost:', error.message)
       if (!signal.aborted) this.#fail(error)
     }
   }
