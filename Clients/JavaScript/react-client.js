@@ -54,7 +54,7 @@ export class ProvidedClient extends Roost {
 
   /** @param {RoostOptions} options @param {ProviderUser} user */
   constructor(options, user) {
-    const nodes = usableNodes(options.nodes)
+    const nodes = nodesOrDefault(options.nodes)
     const store = options.store ?? (globalThis.indexedDB ? indexedDBStore(storeName(nodes ?? [])) : memoryStore())
     /** @type {{ current: RoostOptions['getToken'], prefetched?: string | null }} */
     const tokens = { current: options.getToken }
@@ -214,10 +214,10 @@ export class ProvidedClient extends Roost {
  * A server that renders has no page against which a path could be resolved. It never connects, so any origin will do.
  * @param {string[] | undefined} nodes
  */
-function usableNodes(nodes) {
+function nodesOrDefault(nodes) {
   if (isReactNative) return nodes
   if (globalThis.location) return nodes ?? [location.origin]
-  return (nodes ?? ['/']).map(node => node.startsWith('/') ? `http://roost.invalid${node}` : node)
+  return [nodes ?? '/'].flat().map(node => node.startsWith('/') ? `http://roost.invalid${node}` : node)
 }
 
 /**
