@@ -98,7 +98,10 @@ export function useThreads({ unread = false } = {}) {
   return useOpened('list', unread ? 'unread' : 'all', NO_THREADS, (roost, hold) => hold(roost.threads({ unread })))
 }
 
-/** Returns the id of the user once their conversations can be opened, and null until then. @param {Roost} roost */
+/**
+ * Returns the id of the user once their conversations can be opened, and null until then.
+ * @param {Roost} roost
+ */
 function useReadyUser(roost) {
   const list = roost.conversations()
   const subscribe = useCallback((/** @type {() => void} */ listener) => {
