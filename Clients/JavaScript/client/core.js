@@ -149,6 +149,8 @@ export class Core {
       if (this.state.me && !this.tabs.isJoined) this.forgetShown()
       throw error
     }
+    const lastUser = !token && await this.buffer.get('account', 'user')
+    if (lastUser && !this.state.me) this.apply([{ op: 'me', user: lastUser }])
     await restore(this)
     checkOpen()
     await this.join()

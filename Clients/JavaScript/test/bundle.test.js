@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { NodeWebSocket } from '../client/node-websocket.js'
 import { signUp, until } from './support/clients.js'
 import { Cluster, skip as noCluster } from './support/cluster.js'
+import { codeOf } from './support/installed-app.js'
 import { FakeStorage } from './support/key-value-storage.js'
 import { runOnPhone } from './support/react-native.js'
 import { skipUnless } from './support/skip.js'
@@ -73,8 +74,10 @@ suite('the installed package, bundled', { skip }, () => {
   })
 
   test("has what the guide's screen imports", () => {
-    const [, screen] = /```jsx\n(.*?)```/s.exec(readFileSync(new URL('docs/guide/react-native.md', repository), 'utf8'))
-    run('esbuild', ['--bundle', '--loader=jsx', '--external:react*', '--external:@react*'], screen)
+    const blocks = codeOf('react-native.md')
+    assert.equal(blocks.length, 2)
+    const external = ['react', 'react-native', '@react*'].map(name => `--external:${name}`)
+    for (const code of blocks) run('esbuild', ['--bundle', '--loader=jsx', ...external], code)
   })
 
   test('streams, reacts, searches and enrols with the globals of React Native', async context => {
@@ -109,6 +112,29 @@ suite('the installed package, bundled', { skip }, () => {
     await roost.resume()
     await sent
     for (const each of [chat, bobs]) await until(each, () => texts(each).join() === 'مرحبا,missed,waited')
+  })
+
+  test("connects a provider's client after each login, and not while it is suspended", async context => {
+    const entry = "export * from './node_modules/roost-client/react-client.js'; export * from 'roost-client/key-value-store'"
+    const { sdk } = runOnPhone(run('esbuild', ['--bundle', '--global-name=sdk'], entry))
+    const options = { nodes: cluster.urls, store: sdk.keyValueStore(new FakeStorage()) }
+    const first = new sdk.ProvidedClient(options)
+    const stop = first.start()
+    context.after(stop)
+    await until(first, ({ status }) => status === 'signedOut')
+    for (const [method, name] of [['register', 'fay'], ['login', 'fay'], ['register', 'gus']]) {
+      await first[method](name, PASSWORD)
+      await until(first, ({ status, me }) => status === 'online' && me.username === name && first.conversations().loaded)
+      await (await first.openDirect(bob.me.id)).send(method)
+    }
+    stop()
+
+    const second = new sdk.ProvidedClient(options)
+    context.after(second.start())
+    await second.suspend()
+    await until(second, ({ status, me }) => status === 'idle' && me?.username === 'gus')
+    await second.resume()
+    await until(second, ({ status }) => status === 'online')
   })
 
   test('sends texts and URIs that waited when the app was killed', async context => {
