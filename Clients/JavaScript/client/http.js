@@ -7,7 +7,7 @@ import { toJSON } from './sendable.js'
 
 /**
  * @typedef {object} Options
- * @property {boolean} [isRepeatable] that it happens twice does no harm
+ * @property {boolean} [isRepeatable] False sends a request once, although its route may be repeated.
  * @property {string | null} [token] instead of that of who is signed in
  * @property {AbortSignal} [signal] ends the call, which then rejects with its reason
  *
@@ -18,6 +18,26 @@ import { toJSON } from './sendable.js'
  */
 
 const DISK_FULL = 507
+/** A POST is sent once unless it goes to one of these paths. `Clients/vectors/requests.json` has the reasons. */
+const HARMLESS_POSTS = [
+  /^\/(login(\/begin)?|logout|token|server\/tokens|settings|qr-code|reports|threads\/read|conversations)$/,
+  /\/(members|join|removal)$/,
+]
+/** Other methods are repeated, except where they use up a code or a password. */
+const SINGLE_USE = /^((PUT|DELETE) \/me\/(password|totp)|PUT \/me\/link-codes)/
+
+/**
+ * Whether a request may be sent again although a node may have carried it out.
+ * @param {string} method @param {string} path
+ */
+const isHarmless = (method, path) =>
+  (method === 'POST' ? HARMLESS_POSTS.some(pattern => pattern.test(path)) : !SINGLE_USE.test(`${method} ${path}`))
+
+/**
+ * Finds the system call among an error's causes. A host with several addresses has an error for each.
+ * @param {any} error @returns {string}
+ */
+const failedSystemCall = error => error && (error.syscall ?? failedSystemCall(error.cause ?? error.errors?.[0]))
 
 /**
  * The end of an address.
@@ -71,6 +91,7 @@ export class Http {
    */
   async call(method, path, body, { isRepeatable = true, token: given, signal } = {}) {
     if (this.isOffline) throw new RoostError('unreachable', 'there is no connection', { retryable: true })
+    isRepeatable &&= isHarmless(method, path)
     let token = given === undefined ? await this.account.token() : given
     const user = this.account.era
     /** @type {any} */
@@ -93,7 +114,11 @@ export class Http {
         if (signal?.aborted) throw signal.reason ?? new RoostError('aborted', 'the request was aborted')
         if (given === undefined && user !== this.account.era) throw new RoostError('closed', 'the user has signed out')
         if (error?.isReply) return error.value
-        if (!error?.retryable || !isRepeatable) throw error
+        if (!error?.retryable) throw error
+        // Node tells if it could not connect, so that nothing was sent. Browsers do not.
+        if (isRepeatable || /^(connect|getaddrinfo)$/.test(failedSystemCall(error))) continue
+        this.nodes.prefer(nodes[place + 1] ?? nodes[0])
+        throw error
       }
       // No node could do it: perhaps a leader is being elected.
       if (round === 1) await this.environment.pause(Math.min(2_000, error.retryAfter || 500))
@@ -143,7 +168,8 @@ export class Http {
     } catch (error) {
       // A proxy's refusal need not be JSON.
       if (!reply || reply.response.ok) {
-        throw new RoostError('unreachable', `${node} can not be reached: ${causeOf(error)}`, { retryable: true })
+        const detail = `${node} can not be reached: ${causeOf(error)}`
+        throw Object.assign(new RoostError('unreachable', detail, { retryable: true }), { cause: error })
       }
     }
     const { response, response: { status } } = reply

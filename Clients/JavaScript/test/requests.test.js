@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { setImmediate as settled } from 'node:timers/promises'
 import { Http } from '../client/http.js'
 import { Liveness } from '../client/liveness.js'
 import { Nodes } from '../client/nodes.js'
 import { timing } from '../client/timing.js'
+import { vectors } from './support/vectors.js'
 
 /** Two nodes that answer only when the test says so, and a clock that moves only when it says so. */
 function scene() {
@@ -20,7 +22,7 @@ function scene() {
     clearTimer: timer => timers.delete(timer),
     fetch: (url, { signal }) => new Promise((resolve, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason))
-      asked.push({ host: new URL(url).host, signal, answer: body => resolve(new Response(body)) })
+      asked.push({ host: new URL(url).host, signal, reject, answer: (...reply) => resolve(new Response(...reply)) })
     }),
   }
   const http = new Http(new Nodes(['http://a', 'http://b'], () => 0), { token: async () => 'token' }, environment)
@@ -49,6 +51,49 @@ test('a request that must not happen twice goes to one node', async () => {
   const refused = assert.rejects(http.post('/register', {}, { isRepeatable: false }), { code: 'unreachable' })
   assert.equal(await wait(10), 'a')
   await refused
+})
+
+test('every request is repeated only if that is harmless', async () => {
+  const { paths } = JSON.parse(readFileSync(new URL('../../../Web/reference/openapi.json', import.meta.url)))
+  const decided = new Map(vectors('requests').flatMap(({ routes, repeatable }) => routes.map(route => [route, repeatable])))
+  const troubles = {
+    silence: ({ wait }) => wait(4),
+    'a lost connection': ({ asked }) => asked[0].reject(new TypeError('fetch failed')),
+    'status 503': ({ asked }) => asked[0].answer('{}', { status: 503 }),
+  }
+  for (const [path, operations] of Object.entries(paths).filter(([path]) => path.startsWith('/api/'))) {
+    for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'].filter(each => operations[each.toLowerCase()])) {
+      const route = `${method} ${path}`
+      const isRepeatable = method === 'GET' || decided.get(route)
+      assert.notEqual(isRepeatable, undefined, `decide in requests.json whether ${route} may be repeated`)
+      for (const [name, cause] of Object.entries(troubles)) {
+        const nodes = scene()
+        nodes.http.call(method, path.slice('/api'.length)).catch(() => {})
+        await nodes.wait(0)
+        await cause(nodes)
+        assert.equal(await nodes.wait(0), isRepeatable ? 'ab' : 'a', `${route} after ${name}`)
+      }
+    }
+  }
+})
+
+test('a request that is sent once passes a node that refuses the connection', async () => {
+  const { http, asked, wait } = scene()
+  const invite = http.post('/conversations/tea/invites', {})
+  await wait(0)
+  asked[0].reject(new TypeError('fetch failed', { cause: new AggregateError([{ syscall: 'connect' }]) }))
+  assert.equal(await wait(0), 'ab')
+  asked[1].answer('"code"')
+  assert.equal(await invite, 'code')
+})
+
+test('after a request that is sent once has failed, the next one goes to another node', async () => {
+  const { http, wait } = scene()
+  const refused = assert.rejects(http.post('/files', {}), { code: 'unreachable' })
+  await wait(10)
+  await refused
+  http.post('/files', {})
+  assert.equal(await wait(0), 'ab')
 })
 
 test('a response may take any time while bytes arrive, and so may the requests behind it', async () => {

@@ -40,9 +40,12 @@ class Api:
         body: Frame | None = None,
         *,
         query: dict[str, str] | None = None,
-        repeatable: bool = True,
+        repeatable: bool | None = None,
     ) -> Any:
-        """A request that is not `repeatable` goes to one node only, even if that node does not respond."""
+        """A request that is not `repeatable` reaches one node only, even if that node does not respond.
+
+        By default, a request is repeated only if that is known to be harmless.
+        """
         answer = await self._call(method, path, body, query, repeatable)
         if path.startswith("/conversations"):
             self._note_seqs(answer)
@@ -58,7 +61,7 @@ class Api:
                     self._note_seqs(item)
 
     async def _call(
-        self, method: str, path: str, body: Frame | None, query: dict[str, str] | None, repeatable: bool
+        self, method: str, path: str, body: Frame | None, query: dict[str, str] | None, repeatable: bool | None
     ) -> Any:
         async def ask(token: str) -> Any:
             try:

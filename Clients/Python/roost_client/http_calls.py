@@ -12,6 +12,7 @@ from .causes import cause_of
 from .errors import RoostError, Unreachable, account_end_in
 from .frames import Frame, well_formed
 from .nodes import Nodes
+from .repeating import is_harmless
 
 TIMEOUT = aiohttp.ClientTimeout(sock_connect=10, sock_read=10)
 """Only silence counts, so that a slow line is not taken for a dead node."""
@@ -36,13 +37,15 @@ class Http:
         *,
         query: dict[str, str] | None = None,
         token: str | None = None,
-        repeatable: bool = True,
+        repeatable: bool | None = None,
     ) -> Any:
-        """Returns the JSON of the answer. `path` is what follows `/api`."""
+        """Returns the JSON of the answer. `path` is what follows `/api`. By default, the route decides `repeatable`."""
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         options = {"params": _well_formed(query), "json": _well_formed(body), "headers": headers, "timeout": TIMEOUT}
+        if repeatable is None:
+            repeatable = is_harmless(method, path, body)
         if not repeatable:
-            return await self._ask(self._nodes.for_requests[0], method, f"/api{path}", options)
+            return await self._ask_once(method, f"/api{path}", options)
         return await self._ask_twice(method, f"/api{path}", options)
 
     async def transfer(
@@ -55,6 +58,19 @@ class Http:
     def complete(self, url: str) -> str:
         """A signed address as it works from here."""
         return self._nodes.complete(url)
+
+    async def _ask_once(self, method: str, path: str, options: dict[str, Any]) -> Any:
+        """Passes over nodes that take no connection, because the request cannot have reached those."""
+        nodes = self._nodes.for_requests
+        for node, following in pairwise(nodes):
+            try:
+                return await self._ask(node, method, path, options)
+            except RoostError as error:
+                if _may_pass_elsewhere(error):
+                    self._nodes.prefer(following)
+                if not isinstance(error.__cause__, aiohttp.ClientConnectorError):
+                    raise
+        return await self._ask(nodes[-1], method, path, options)
 
     async def _ask_twice(self, method: str, path: str, options: dict[str, Any]) -> Any:
         try:
