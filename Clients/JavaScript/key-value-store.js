@@ -1,5 +1,6 @@
 // A store must write several records all or nothing, and a key-value storage promises that only for one key. So the
 // changes first go into a journal, and one key commits it. After a crash, a committed journal is applied again.
+// Removing a single record needs no room, so that the client can make room in a storage that is full.
 
 /**
  * @typedef {import('./key-value-store').KeyValueStorage} KeyValueStorage
@@ -60,6 +61,8 @@ class KeyValueStore {
     const changes = new Map(records.map(([table, key, value]) =>
       [recordKey(table, key), value == null ? null : JSON.stringify(value)]))
     await this.#inTurn(async () => {
+      const [[key, text] = []] = changes
+      if (changes.size === 1 && key && text === null) return this.#removeRecord(key)
       await this.#applyJournal()
       if (changes.size <= 1) return this.#setAll([...changes])
       const parts = journalParts([...changes])
@@ -99,6 +102,23 @@ class KeyValueStore {
     this.#committed = new Map(parts.flatMap(part => JSON.parse(part ?? '[]')))
     if (!commit) await this.#removeWhere(key => key.startsWith(JOURNAL))
     this.#isLoaded = true
+  }
+
+  /**
+   * Removes a record even if a committed journal does not fit into the storage.
+   * @param {string} key
+   */
+  async #removeRecord(key) {
+    for (let index = 0; this.#committed.get(key) && this.#keys.has(JOURNAL + index); index++) {
+      const part = new Map(JSON.parse(await this.#get(JOURNAL + index) ?? '[]'))
+      if (!part.has(key)) continue
+      await this.#set(JOURNAL + index, JSON.stringify([...part.set(key, null)]))
+      this.#committed.set(key, null)
+    }
+    this.#keys.delete(key)
+    await this.#storage.removeItem(this.#prefix + key)
+    // The next write tries the journal again, and reports the failure.
+    await this.#applyJournal().catch(() => { this.#isLoaded = false })
   }
 
   async #applyJournal() {

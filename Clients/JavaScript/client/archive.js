@@ -75,6 +75,9 @@ export class Archive {
    */
   async addPage(conversation, before, page, isMainLine = false) {
     if (page.length === 0) return
+    // The conversation's messages may have made room in a full store, also in another tab.
+    this.buffer.evictedTo.delete(conversation)
+    this.#from.delete(conversation)
     const start = await this.#start(conversation)
     // The store may begin with replies, which a main line does not show.
     const meets = isMainLine ? start <= (before ?? 0) && page[0].seq < start : before === start

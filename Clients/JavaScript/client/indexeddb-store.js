@@ -6,6 +6,10 @@ import { memoryStore } from './memory-store.js'
 const ATTEMPTS = 3
 /** Safari sometimes never answers a request to open a database. */
 const OPEN_WITHIN = 5_000
+/** Chromium counts removed records against the quota for about 15 s. A write waits at most this long for their room. */
+const FREED_WITHIN = 30_000
+/** Chromium closes an unused database after 2 s, which helps it to free that room. */
+const ASK_AGAIN_AFTER = 3_000
 
 /**
  * In the browser. All tables share one object store, their names begin the keys: a new table is no new version of the
@@ -17,6 +21,8 @@ export function indexedDBStore(name = 'roost') {
   /** @type {Promise<IDBDatabase> | null} */
   let opening = null
   let wasOpen = false
+  /** When the last write ended that only removed records. */
+  let removedAt = -Infinity
   /** @type {import('../client').Store | null} */
   let memory = null
   /** @type {RoostError | null} */
@@ -50,7 +56,12 @@ export function indexedDBStore(name = 'roost') {
       } catch (error) {
         if (opening === connection) opening = null
         connection.then(database => database.close(), () => {})
-        if (attempt === ATTEMPTS) throw error
+        const isFull = /** @type {Error | null} */ (error)?.name === 'QuotaExceededError'
+        if (isFull && performance.now() < removedAt + FREED_WITHIN) {
+          await new Promise(resolve => setTimeout(resolve, ASK_AGAIN_AFTER))
+        } else if (attempt >= ATTEMPTS) {
+          throw error
+        }
       }
     }
   }
@@ -86,6 +97,7 @@ export function indexedDBStore(name = 'roost') {
     for (const key of keys) latest.set(key, changes)
     try {
       await put(values)
+      if (changes.every(([, key, value]) => key && value === null)) removedAt = performance.now()
     } catch (error) {
       if (!/Blob/.test(String(error))) throw error
       await put(await Promise.all(values.map(withoutBlobs)))

@@ -1,8 +1,9 @@
 import { RoostError } from './errors.js'
+import { conversationOf, oldCopies } from './old-copies.js'
 
 /**
  * @typedef {[table: string, key: string, value: any]} Write
- * @typedef {Pick<WriteBuffer, 'put' | 'flush' | 'get' | 'range'> & { isCurrent: () => boolean }} UsersBuffer
+ * @typedef {Pick<WriteBuffer, 'put' | 'flush' | 'get' | 'range' | 'evictedTo'> & { isCurrent: () => boolean }} UsersBuffer
  */
 
 const RETRY_AFTER = 1_000
@@ -12,6 +13,7 @@ const CLEAR_ATTEMPTS = 3
 /**
  * Gathers what is to be written to the store, and writes all that came meanwhile at once. What fails is tried again
  * until it works. Nothing is acknowledged or sent meanwhile, so nothing is lost by a store that fails for a while.
+ * In a store that is full, old copies make room.
  */
 export class WriteBuffer {
   /** @type {Map<string, Write>} */
@@ -28,6 +30,12 @@ export class WriteBuffer {
   #era = 0
   /** @type {import('../client').RoostError | null} */
   error = null
+  /**
+   * The last key of each conversation whose messages have made room. Messages up to it are not stored again, because
+   * work that began earlier could leave a gap with them. The next page of history removes the entry.
+   * @type {Map<string, string>}
+   */
+  evictedTo = new Map()
 
   /**
    * @param {import('../client').Store} store @param {import('./environment.js').Environment} environment
@@ -41,6 +49,7 @@ export class WriteBuffer {
 
   /** @param {string} table @param {string} key @param {any} value null removes it */
   put(table, key, value) {
+    if (value && table === 'messages' && key <= (this.evictedTo.get(conversationOf(key)) ?? '')) return
     this.#waiting.set(`${table}/${key}`, [table, key, value])
   }
 
@@ -53,6 +62,7 @@ export class WriteBuffer {
     return {
       isCurrent: () => era === this.#era,
       put: (table, key, value) => { if (era === this.#era) this.put(table, key, value) },
+      evictedTo: this.evictedTo,
       flush: () => this.flush(),
       get: (table, key) => this.get(table, key),
       range: (table, from, to) => this.range(table, from, to),
@@ -62,6 +72,7 @@ export class WriteBuffer {
   /** Drops what is not written yet: the store is somebody else's now. */
   abandon() {
     this.#era++
+    this.evictedTo.clear()
     this.#waiting.clear()
     this.#writing = []
   }
@@ -72,7 +83,8 @@ export class WriteBuffer {
     this.#clearing++
     return new Promise((resolve, reject) => {
       this.#written = this.#written.then(async () => {
-        await this.#insist(() => this.store.clear(), failures => failures >= CLEAR_ATTEMPTS && reject(this.error))
+        const clear = () => this.#withRoom(() => this.store.clear())
+        await this.#insist(clear, failures => failures >= CLEAR_ATTEMPTS && reject(this.error))
         this.#clearing--
         resolve()
       })
@@ -86,7 +98,7 @@ export class WriteBuffer {
       if (this.#waiting.size === 0 || era !== this.#era) return
       this.#writing = [...this.#waiting.values()]
       this.#waiting.clear()
-      await this.#insist(async () => this.#writing.length > 0 && this.store.write(this.#writing))
+      await this.#insist(() => this.#withRoom(async () => this.#writing.length > 0 && this.store.write(this.#writing)))
       this.#writing = []
     }))
   }
@@ -110,6 +122,51 @@ export class WriteBuffer {
     const records = new Map(stored)
     for (const [, key, value] of [...before, ...unwritten()]) records.set(key, value)
     return [...records].filter(([, value]) => value !== null).sort(([a], [b]) => (a < b ? -1 : 1))
+  }
+
+  /**
+   * Each kind of store has its own error for being full. So a store counts as full if it can remove a record, and
+   * `change` fails both before and after that. An error that does not sound like it is reported and retried first.
+   * @param {() => Promise<unknown>} change
+   */
+  async #withRoom(change) {
+    for (let isFull = false; ; isFull = true) {
+      try {
+        return await change()
+      } catch (error) {
+        if (!isFull && !this.error && !/quota|full|space/i.test(String(error))) throw error
+        if (!isFull) await this.store.write([['messages', '', null]])
+        else if (!(await this.#evict())) throw error
+      }
+    }
+  }
+
+  /** Removes some old copies, both stored and unwritten ones, and returns whether it has found any. */
+  async #evict() {
+    const era = this.#era
+    const tables = ['messages', 'conversations', 'outbox']
+    const stored = await Promise.all(tables.map(table => this.store.read(table, '', '~')))
+    if (era !== this.#era) return true
+    const records = stored.map(entries => new Map(entries))
+    for (const [table, key, value] of [...this.#writing, ...this.#waiting.values()]) {
+      if (value) records[tables.indexOf(table)]?.set(key, value)
+    }
+    const { table, keys } = oldCopies(records)
+    const evicted = new Set(keys)
+    const isKept = (/** @type {Write} */ [where, key]) => where !== table || !evicted.has(key)
+    for (const key of keys) {
+      this.#waiting.delete(`${table}/${key}`)
+      if (table === 'messages') this.evictedTo.set(conversationOf(key), key)
+    }
+    // Until the records are removed, these entries hide them from readers.
+    const removals = keys.map(key => /** @type {Write} */ ([table, key, null]))
+    this.#writing = [...this.#writing.filter(isKept), ...removals]
+    await this.store.write(removals).catch(async () => {
+      // A store may need room to change several records at once. The oldest goes first, so a crash leaves no gap.
+      for (const removal of removals) if (era === this.#era) await this.store.write([removal])
+    })
+    this.#writing = this.#writing.filter(isKept)
+    return keys.length > 0
   }
 
   /**

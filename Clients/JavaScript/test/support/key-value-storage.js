@@ -14,3 +14,27 @@ export class FakeStorage {
     return this.items
   }
 }
+
+/** A storage that holds so many bytes. The default is that of AsyncStorage on Android. */
+export class LimitedStorage extends FakeStorage {
+  used = 0
+
+  constructor(limit = 6 * 1_024 * 1_024) {
+    super()
+    this.limit = limit
+  }
+
+  async setItem(key, value) {
+    const used = this.used - this.#size(key) + Buffer.byteLength(key + value)
+    if (used > this.limit) throw new Error('database or disk is full (code 13 SQLITE_FULL)')
+    this.used = used
+    await super.setItem(key, value)
+  }
+
+  async removeItem(key) {
+    this.used -= this.#size(key)
+    await super.removeItem(key)
+  }
+
+  #size(key) { return this.items.has(key) ? Buffer.byteLength(key + this.items.get(key)) : 0 }
+}
