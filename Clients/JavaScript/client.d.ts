@@ -1618,7 +1618,10 @@ export interface Store {
   readonly error?: RoostError | null
   /** All records of a table whose keys lie between the two, both included, in the order of the keys. */
   read(table: string, from: string, to: string): Promise<[key: string, value: any][]>
-  /** All or nothing. A value of null removes the record. Resolves when it is safe. */
+  /**
+   * All or nothing. A value of null removes the record. Resolves when it is safe. A store that is full must reject, and
+   * must still be able to remove a single record: the client then removes old copies, and writes again.
+   */
   write(changes: [table: string, key: string, value: any][]): Promise<void>
   /** Removes everything. */
   clear(): Promise<void>

@@ -364,6 +364,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/old-copies.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/old-copies.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/operations.js"
         };
         return (struct web_file){"Clients/JavaScript/client/operations.js", bytes, sizeof bytes};

@@ -14,7 +14,7 @@ const MAX_OUTAGE = 120_000
  */
 export async function createLinkCode(core) {
   const { account, http, nodes } = core
-  const { id, code, expires_at } = await sendOnce(core, 'POST', '/me/link-codes', {})
+  const { id, code, expires_at } = await core.http.call('POST', '/me/link-codes', {})
   const path = `/me/link-codes/${encodeURIComponent(id)}`
   return {
     code,
@@ -25,7 +25,7 @@ export async function createLinkCode(core) {
       return state === 'waiting' ? null : { deviceName, digits }
     }),
     async approve({ code } = {}) {
-      await sendOnce(core, 'PUT', path, { code, device_id: await account.deviceId() })
+      await core.http.call('PUT', path, { code, device_id: await account.deviceId() })
     },
     async cancel() {
       await http.delete(path).catch(error => error.code === 'unknown_link' || Promise.reject(error))
@@ -40,7 +40,7 @@ export async function createLinkCode(core) {
 export async function claimLinkCode(core, code, deviceName) {
   const { account, http } = core
   const claim = { code, device_id: await account.deviceId(), device_name: deviceName }
-  const { ticket, digits, username } = await sendOnce(core, 'POST', '/link', claim, { token: null })
+  const { ticket, digits, username } = await core.http.call('POST', '/link', claim, { token: null })
   const otherLogin = async () => {
     const login = await account.storedLogin()
     return login?.username === username ? null : login
@@ -54,7 +54,7 @@ export async function claimLinkCode(core, code, deviceName) {
         // Somebody may sign in at another tab while this one waits.
         const replaced = await otherLogin()
         if (replaced && !replace) throw new RoostError('signed_in', 'another account is signed in: pass `replace`')
-        const answer = await sendOnce(core, 'POST', '/link/token', { ticket }, { token: null, signal })
+        const answer = await core.http.call('POST', '/link/token', { ticket }, { token: null, signal })
         return answer?.access_token ? { answer, replaced } : null
       })
       await core.login(account.keepLogin(account.unlessEnrolling({ username, ...answer })))
@@ -63,19 +63,6 @@ export async function claimLinkCode(core, code, deviceName) {
       return /** @type {import('../client').Me} */ (core.views.me())
     },
   }
-}
-
-/**
- * Sends a request to one node only, because codes and tickets work once. If that node fails, the next request goes to
- * another.
- * @param {Core} core @param {string} method @param {string} path @param {object} body
- * @param {import('./http.js').Options} [options]
- */
-function sendOnce({ http, nodes }, method, path, body, options) {
-  return http.call(method, path, body, { ...options, isRepeatable: false }).catch(error => {
-    if (error.retryable) nodes.prefer(nodes.forRequests[1] ?? nodes.current)
-    throw error
-  })
 }
 
 /**

@@ -9,7 +9,7 @@ export function hooksOf({ http }, conversation) {
   const hookOf = ({ id, name, url, creator_id: creatorId, creator_name: creatorName = null, created_at }) =>
     ({ id, name, url, creatorId, creatorName, createdAt: Math.round(created_at * 1_000) })
   return {
-    create: name => http.post(path, { name }, { isRepeatable: false }).then(hookOf),
+    create: name => http.post(path, { name }).then(hookOf),
     list: async () => (await http.get(path)).hooks.map(hookOf),
     revoke: async id => void await http.delete(`${path}/${id}`),
   }
@@ -22,7 +22,7 @@ export function agentTokensOf({ http }) {
     ({ ...rest, conversationIds, createdAt: created_at * 1_000, expiresAt: expires_at * 1_000 })
   return {
     create: ({ conversationIds: conversation_ids, expiresIn: expires_in, ...rest }) =>
-      http.post('/me/tokens', { conversation_ids, expires_in, ...rest }, { isRepeatable: false }).then(tokenOf),
+      http.post('/me/tokens', { conversation_ids, expires_in, ...rest }).then(tokenOf),
     list: async () => (await http.get('/me/tokens')).tokens.map(tokenOf),
     revoke: async id => void await http.delete(`/me/tokens/${id}`),
   }

@@ -8,7 +8,7 @@ export function secondFactorOf(core) {
   const { account, http } = core
   /** @param {string} method @param {object} body */
   const request = (method, body) =>
-    http.call(method, '/me/totp', body, { isRepeatable: false, token: account.enrolling?.token })
+    http.call(method, '/me/totp', body, { token: account.enrolling?.token })
   // The change is made even if this fails, and the next connection shows it.
   const showChange = () => loadProfile(core).catch(() => {})
   return {

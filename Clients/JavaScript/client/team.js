@@ -4,7 +4,6 @@ import { milliseconds } from './message-view.js'
 /** @typedef {import('./core.js').Core} Core */
 
 /** A repeated request would make a second link. */
-const ONCE = { isRepeatable: false }
 
 /** @param {Core} core @returns {import('../client').Team} */
 export function teamOf(core) {
@@ -39,7 +38,7 @@ export function teamOf(core) {
     },
     nameOwner: async (group, owner) => void await http.put(pathOfOwnerless(group), { owner }),
     async createResetLink(user) {
-      const { code, expires_at } = await http.post(`${pathOf(user)}/reset-link`, {}, ONCE)
+      const { code, expires_at } = await http.post(`${pathOf(user)}/reset-link`, {})
       return { code, link: `${nodes.home}/#reset=${code}`, expiresAt: milliseconds(expires_at) ?? 0 }
     },
   }
@@ -48,7 +47,7 @@ export function teamOf(core) {
 /** @param {Core} core @returns {import('../client').TeamInvites} */
 const invitesOf = ({ http, nodes }) => ({
   async create({ conversationIds: conversation_ids, guest, expiresIn: expires_in, maxUses: max_uses } = {}) {
-    const told = await http.post('/team/invites', { conversation_ids, guest, expires_in, max_uses }, ONCE)
+    const told = await http.post('/team/invites', { conversation_ids, guest, expires_in, max_uses })
     return { ...teamInviteOf(told), code: told.code, link: `${nodes.home}/#invite=${told.code}` }
   },
   list: async () => (await http.get('/team/invites')).invites.map(teamInviteOf),
