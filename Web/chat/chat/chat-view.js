@@ -127,7 +127,7 @@ export class ChatView extends Follower {
     }
     const place = `${id}/${this.#route.thread}/${this.#route.reply}`
     let openGroup
-    const chat = id && await this.#get(id).catch(async error => {
+    const chat = !id ? null : await this.#get(id).catch(async error => {
       if (!error.retryable) openGroup = await roost.previewGroup(id).catch(() => null)
       // Somebody who follows a link may never have been a member.
       const isStranger = this.#isJumping && error.code === 'not_member'

@@ -290,6 +290,8 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
       }
     })
   })
+
+  test('the page has closed every chat that it has opened', () => scene.seeAllChatsClosed())
 })
 
 /** In the page: the next dialog for files answers with a wide picture, or with what only claims to be one. */

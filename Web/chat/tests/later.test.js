@@ -168,6 +168,8 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     await scene.closeDialogs()
   })
 
+  test('the page has closed every chat that it has opened', () => scene.seeAllChatsClosed())
+
   test('signing out removes the copies', async () => {
     await seeStored('seat 41', true)
     await page.showList()

@@ -243,6 +243,8 @@ describe('later', { skip, timeout: 600_000 }, () => {
     await scene.closeDialogs()
     assert.deepEqual([await scene.field(), await scheduledIn(chat)], ['after landing', []])
   })
+
+  test('the page has closed every chat that it has opened', () => scene.seeAllChatsClosed())
 })
 
 /** In the page: a node gets each scheduled message, but the page is told that it has not. */

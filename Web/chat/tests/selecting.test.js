@@ -72,7 +72,9 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     await page.click('dialog li > button', 'Send')
     await until(strict, () => strict.messages.at(-1)?.text === 'first')
     const texts = await page.run(async id => {
-      const { messages } = await (await import('/roost.js')).roost.open(id)
+      const opened = await (await import('/roost.js')).roost.open(id)
+      const { messages } = opened
+      opened.close()
       return messages.map(({ text }) => text.slice(0, 10))
     }, strict.id)
     assert.deepEqual(texts, ['first'])
@@ -203,4 +205,6 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     await seeCount(1)
     assert.deepEqual(await barriers(page), [])
   })
+
+  test('the page has closed every chat that it has opened', () => scene.seeAllChatsClosed())
 })

@@ -247,6 +247,8 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await page.click('roost-thread header .back')
   })
 
+  test('the page has closed every chat that it has opened', () => scene.seeAllChatsClosed())
+
   test('only followed threads notify, each for itself, until they are read', async () => {
     const chat = await scene.group('Notified')
     const [followed, other] = [await rootOfAnn(chat, 'Mine'), await chat.send('Not mine')]

@@ -101,6 +101,23 @@ export class Scene {
     return this.page.run(async method => (await import('/roost.js')).roost[method](), method)
   }
 
+  /** Leaves the open chat, and waits until the page has closed every chat as often as it has opened it. */
+  async seeAllChatsClosed() {
+    await this.page.run(async () => (await import('/route.js')).routeOf($('#app')).go(null))
+    await this.page.until(async () => {
+      const { roost } = await import('/roost.js')
+      for (const { id } of roost.conversations().items) {
+        // Only a chat that somebody else holds is the same object after a close.
+        const first = await roost.open(id, { history: 0 })
+        first.close()
+        const second = await roost.open(id, { history: 0 })
+        second.close()
+        if (first === second) return false
+      }
+      return true
+    })
+  }
+
   field() { return this.page.run(() => $('textarea').value) }
 
   /** Lets the page draw twice, so that whatever it would do by itself is done. */
