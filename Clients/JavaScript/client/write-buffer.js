@@ -3,7 +3,8 @@ import { conversationOf, oldCopies } from './old-copies.js'
 
 /**
  * @typedef {[table: string, key: string, value: any]} Write
- * @typedef {Pick<WriteBuffer, 'put' | 'flush' | 'get' | 'range' | 'evictedTo'> & { isCurrent: () => boolean }} UsersBuffer
+ * @typedef {Pick<WriteBuffer, 'put' | 'flush' | 'get' | 'range' | 'evictedTo'>
+ *   & { isCurrent: () => boolean }} UsersBuffer
  */
 
 const RETRY_AFTER = 1_000
