@@ -76,7 +76,8 @@ class Device {
 
   async open({ chat }) { await this.roost.open(chat) }
 
-  async close({ chat }) { (await this.roost.open(chat)).close() }
+  /** Each step opens its chat again, so one `close` would leave it open. */
+  async close({ chat }) { (await this.roost.open(chat)).end() }
 
   async send({ chat, text, mentions, ttl, poll, hurries }) {
     await this.#answer((await this.roost.open(chat)).send({ text, mentions, ttl: ttl ?? undefined, poll }), hurries)

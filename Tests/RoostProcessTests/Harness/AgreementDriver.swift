@@ -1,6 +1,7 @@
 import Foundation
-import RoostClient
 import RoostModel
+
+@testable import RoostClient
 
 /// Does what `Tests/Agreement/compare.mjs` asks for on devices that run the Swift SDK.
 @MainActor final class AgreementDriver {
@@ -98,7 +99,8 @@ import RoostModel
             step.fields["mentions"]?.arrayValue?.map { UserID($0.stringValue ?? "") ?? .everybody } ?? []
         let isOn: Bool = step.flag("on")
         switch (step["op"], step["setting"]) {
-        case ("close", _): chat.close()
+        // Each step opens its chat again, so one `close` would leave it open.
+        case ("close", _): chat.end()
         case ("send", _), ("reply", _), ("poll", _):
             let ttl: UInt32? = step.fields["ttl"]?.intValue.map(UInt32.init)
             let poll: Poll? = step.fields["poll"].map {

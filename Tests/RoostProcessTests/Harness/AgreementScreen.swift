@@ -1,6 +1,7 @@
 import Foundation
-import RoostClient
 import RoostModel
+
+@testable import RoostClient
 
 /// The objects that an app keeps on its screen. Reading them asks no node, so it repairs nothing.
 @MainActor struct AgreementScreen {
@@ -17,7 +18,7 @@ import RoostModel
         }
         for id in ids {
             // Only a chat that is not open yet takes the focus.
-            if id == ids.last { try? await messenger.open(id).close() }
+            if id == ids.last { try? await messenger.open(id).end() }
             guard let chat = try? await messenger.open(id) else { continue }
             if chat.hasOlder { try? await chat.loadOlder() }
             chats["\(id)"] = chat
