@@ -4,7 +4,7 @@ import type {
   Threads, ThreadsState, ThreadState,
 } from './client.js'
 
-/** Your own id of the user who is signed in, or null if nobody is. Undefined where users call `login`. */
+/** Your own id of the user who is signed in, or null or undefined if nobody is. Omit it where users call `login`. */
 export type ProviderUser = string | number | null | undefined
 
 /**
@@ -37,7 +37,7 @@ export function useConversations(): ConversationsState & { list: Conversations }
 export interface OpenState {
   /** It is wanted, but neither open nor failed. That includes the time in which nobody is signed in. */
   loading: boolean
-  /** Why it could not be opened. If the error is `retryable`, the hook keeps trying. */
+  /** Why it could not be opened. If the error is `retryable` or `rate_limited`, the hook keeps trying. */
   error: RoostError | null
 }
 

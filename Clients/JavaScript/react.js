@@ -25,7 +25,9 @@ const NO_THREADS = { items: [], hasMore: false, incomplete: false }
 const Context = createContext(/** @type {Provided | null} */ (null))
 
 /** @param {import('./react').RoostProviderProps} props */
-export function RoostProvider({ children, user, ...options }) {
+export function RoostProvider(props) {
+  const { children, user: _user, ...options } = props
+  const user = userOf(props)
   const { getToken, store: _store, ...settings } = options
   // Values are compared, so that an array or a function that each render makes anew causes no new connection.
   const key = JSON.stringify({ user, settings, hasGetToken: Boolean(getToken) })
@@ -39,6 +41,16 @@ export function RoostProvider({ children, user, ...options }) {
   useEffect(() => client.setGetToken(getToken), [client, getToken])
   useEffect(() => client.start(), [client])
   return createElement(Context.Provider, { value: provided }, children)
+}
+
+/**
+ * `user={session?.id}` is undefined after a sign-out, which must not show the stored chats of the last user.
+ * @param {import('./react').RoostProviderProps} props
+ */
+function userOf(props) {
+  const { user, getToken } = props
+  if (user && typeof user === 'object') throw new TypeError("RoostProvider's user must be an id, not an object")
+  return user === undefined && getToken && 'user' in props ? null : user
 }
 
 /**
@@ -76,12 +88,30 @@ export function useConversations() {
 
 /** @param {import('./react').ChatTarget} target @param {{ history?: number }} [options] */
 export function useChat(target, options) {
+  if (target && typeof target !== 'string' && !('with' in Object(target))) {
+    throw new TypeError("useChat takes a conversation's id, { with: username } or null")
+  }
   const id = typeof target === 'string' ? target : null
   const peer = typeof target === 'string' ? null : target?.with
   const key = id ? `id ${id}` : peer ? `with ${peer}` : null
   return useOpened('chat', key, NO_MESSAGES, (roost, hold) =>
-    hold(id ? roost.open(id, options) : roost.openDirect(String(peer), options)))
+    hold(id ? roost.open(id, options) : openDirect(roost, String(peer), options)))
 }
+
+/**
+ * Finding a direct chat takes a request. If no node answers it, the stored chat with that person is opened.
+ * @param {Roost} roost @param {string} person an id or a username @param {{ history?: number }} [options]
+ */
+function openDirect(roost, person, options) {
+  return roost.openDirect(person, options).catch(error => {
+    const stored = roost.conversations().items.find(({ peer }) => peer?.id === person || peer?.username === person)
+    if (!stored || !mayPass(error)) throw error
+    return roost.open(stored.id, options)
+  })
+}
+
+/** Whether a later attempt may succeed. */
+const mayPass = (/** @type {RoostError} */ error) => error.retryable || error.code === 'rate_limited'
 
 /**
  * @param {string | null | undefined} id of the conversation @param {number | null | undefined} seq of the root
@@ -175,7 +205,8 @@ function keepOpen(open, report) {
       if (!isWanted) return
       const error = /** @type {RoostError} */ (thrown)
       report({ error })
-      if (error.retryable) timer = setTimeout(() => attempt(failures + 1), retryDelay(failures))
+      const delay = Math.max(retryDelay(failures), error.retryAfter ?? 0)
+      if (mayPass(error)) timer = setTimeout(() => attempt(failures + 1), delay)
     }
   }
 
