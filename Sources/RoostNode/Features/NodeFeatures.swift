@@ -54,6 +54,7 @@ struct NodeFeatures {
             Assignment(ReconciliationDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(ScheduleDuty(seed: seeds.next())),
             Assignment(RemovalDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
+            Assignment(NewDirectDuty()),
         ]
     }
 }

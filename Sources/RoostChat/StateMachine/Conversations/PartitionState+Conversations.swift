@@ -30,6 +30,10 @@ extension PartitionState {
         join(owner, role: .owner, at: position, into: &output)
         for user in others { join(user, role: .member, at: position, into: &output) }
         output.news.append((row.id, conversations[position].members.receivers))
+        if row.type == .direct, let other = others.first {
+            output.openedDirect.append(DirectSide(user: other, other: owner, isBlocking: false, isGone: false))
+            output.openedDirect.append(DirectSide(user: owner, other: other, isBlocking: false, isGone: false))
+        }
         return position
     }
 

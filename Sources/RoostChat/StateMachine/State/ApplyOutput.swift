@@ -30,6 +30,8 @@ package struct ApplyOutput: Sendable {
     package var revoked: [UserID] = []
     /// Users with newly revoked tokens.
     package var tokensRevoked: [UserRevocations] = []
+    /// Both sides of each new direct conversation, which `NewDirectDuty` compares with the accounts.
+    var openedDirect: [DirectSide] = []
     /// A deleted account is ready for `ErasureDuty`.
     var hasAccountsToErase = false
     package var signingKeysChanged = false
@@ -59,6 +61,7 @@ package struct ApplyOutput: Sendable {
         ownSettings = []
         revoked = []
         tokensRevoked = []
+        openedDirect = []
         hasAccountsToErase = false
         signingKeysChanged = false
         ring = nil

@@ -1,0 +1,43 @@
+"""A block that is made while a stranger's first message is under way."""
+
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+from company import exchange, frame
+from team import Team, until
+
+
+class Hook(BaseHTTPRequestHandler):
+    """Holds each message back until `server.meanwhile` has returned."""
+
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.server.meanwhile()
+        body = b'{"action":"accept"}'
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+def test_a_block_reaches_the_conversation_that_is_created_after_it(tmp_path):
+    with ThreadingHTTPServer(("127.0.0.1", 0), Hook) as server:
+        threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
+        hook = {"url": f"http://127.0.0.1:{server.server_port}", "secret": "whsec_" + "test" * 8}
+        settings = {"before_send": hook | {"allow_private": True, "timeout_ms": 10_000}}
+        with Team(tmp_path, 19_490, 1, limits={"messages_per_second_user": 0}, **settings) as team:
+            stranger = team.user("Stranger")
+            ann = team.user("Анна")
+            server.meanwhile = lambda: ann.call("PUT", f"/blocks/{stranger.id}")
+            assert exchange(stranger, [frame("send", to_user=ann.id, content="first")]) == ["accepted"]
+            server.meanwhile = lambda: None
+            [chat] = stranger.call("GET", "/conversations")["conversations"]
+
+            # Somebody who has blocked the other member cannot write in their conversation.
+            until(lambda: exchange(ann, [frame("send", conversation_id=chat["id"], content="?")]) == ["not_allowed"])
+            assert exchange(stranger, [frame("send", to_user=ann.id, content="second")]) == ["accepted"]
+            assert "second" not in [message["content"] for message in ann.messages(chat["id"])]
+        server.shutdown()
