@@ -1,1 +1,1 @@
-../../../Sources/RoostNode/Ring/JoinGrant.swift
+../../../Sources/RoostNode/Membership/Ring/JoinGrant.swift
