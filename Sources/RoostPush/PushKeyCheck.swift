@@ -41,7 +41,7 @@ package struct PushKeyCheck: Sendable {
             let finding = "APNs does not refuse the key \(config.keyID)" + (request.isSandbox ? " in the sandbox" : "")
             return PushKeyCheck(finding: finding, remedy: remedy)
         } catch {
-            return PushKeyCheck(.failure(of: "APNs", "APNs: \(error)", advice: APNsAnswer.checkAddress))
+            return PushKeyCheck(.failure(of: "APNs", "APNs: \(error)", advice: APNsResponse.checkAddress))
         }
     }
 

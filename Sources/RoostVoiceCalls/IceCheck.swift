@@ -38,7 +38,7 @@ package struct IceCheck: Sendable, Equatable {
         switch error {
         case let error as IOError: String(cString: strerror(error.errnoCode)).lowercased()
         case is SocketAddressError: "its name cannot be resolved"
-        case is STUNConnection.NoAnswer: "\(error)"
+        case is STUNConnection.NoResponse: "\(error)"
         case is NIOConnectionError, is ChannelError: "it cannot be reached"
         default: "\(error)"
         }

@@ -6,7 +6,7 @@ internal import RoostTLS
 
 /// Sends requests to one STUN or TURN server, over UDP, TCP or TLS.
 struct STUNConnection: Sendable {
-    struct NoAnswer: Error, CustomStringConvertible {
+    struct NoResponse: Error, CustomStringConvertible {
         let description: String = "it does not answer"
     }
 
@@ -47,7 +47,7 @@ struct STUNConnection: Sendable {
     func ask(_ request: STUNMessage) async throws -> STUNMessage {
         let (channel, loop): (any Channel, any EventLoop) = (channel, channel.eventLoop)
         let response: EventLoopPromise<STUNMessage> = loop.makePromise()
-        let deadline: Scheduled<Void> = loop.scheduleTask(in: Self.patience) { response.fail(NoAnswer()) }
+        let deadline: Scheduled<Void> = loop.scheduleTask(in: Self.patience) { response.fail(NoResponse()) }
         defer { deadline.cancel() }
         try await loop.submit {
             try channel.pipeline.syncOperations.handler(type: ResponseReader.self).expect(request, response)

@@ -16,13 +16,13 @@ import Testing
 
     @Test func fiveSecondsOfMessagesComeAtOnce() {
         var rates = UserRates()
-        let waits = (0..<6).map { _ in rates.takeMessage(of: 1, limits, now: second) }
+        let waits = (0..<6).map { _ in rates.chargeRateLimit(of: 1, limits, now: second) }
         #expect(waits == [nil, nil, nil, nil, nil, second])
     }
 
     @Test func aLargeMessagePassesAndIsPaidAfterwards() {
         var rates = UserRates()
-        let waits = [second, second, 10 * second].map { rates.takeMessage(of: 1_000, limits, now: $0) }
+        let waits = [second, second, 10 * second].map { rates.chargeRateLimit(of: 1_000, limits, now: $0) }
         #expect(waits.map { $0 == nil } == [true, false, true])
     }
 

@@ -29,7 +29,7 @@ import Testing
 
     private func apns(_ status: Int, _ reason: String, registered: Int64 = 0) -> Push.Report {
         let body = ByteBuffer(string: reason == "none" ? "<html>" : #"{"reason":"\#(reason)","timestamp":1000}"#)
-        return APNsAnswer(OutboundResponse(status: status, body: body))
+        return APNsResponse(OutboundResponse(status: status, body: body))
             .report(of: "APNs", registered: registered, now: 0)
     }
 

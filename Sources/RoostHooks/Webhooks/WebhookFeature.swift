@@ -6,11 +6,11 @@ package import RoostServer
 
 extension ServerFeature {
     package static let webhooks = ServerFeature(
-        parts: [HookCalls.self, HookRoutes.self, EventRoutes.self], readKeys: HookKeys.read)
+        parts: [HookRequests.self, HookRoutes.self, EventRoutes.self], readKeys: HookKeys.read)
 }
 
 /// Gives the node its way to the applications' endpoints.
-private struct HookCalls: FeaturePart {
+private struct HookRequests: FeaturePart {
     let services: Services
 
     func start(at node: Node) async {

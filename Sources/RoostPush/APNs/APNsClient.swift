@@ -20,7 +20,7 @@ final class APNsClient: Sendable {
     private let topic: String
     private let key: APNsKey
     private let production, sandbox: HTTP2Client
-    private let badTokens = Mutex<[String: (answer: APNsAnswer, isSandbox: Bool, at: Int)]>([:])
+    private let badTokens = Mutex<[String: (answer: APNsResponse, isSandbox: Bool, at: Int)]>([:])
 
     init(_ config: PushConfig.APNs) throws {
         (topic, key) = (config.topic, try APNsKey(config))
@@ -31,7 +31,7 @@ final class APNsClient: Sendable {
 
     /// Tries once more if a new provider token or connection may help.
     /// - Parameter now: seconds since 1970.
-    func send(_ request: Request, now: Int) async throws -> APNsAnswer {
+    func send(_ request: Request, now: Int) async throws -> APNsResponse {
         if let known = badTokens.withLock({ $0[request.token] }), known.isSandbox == request.isSandbox,
             abs(now - known.at) < Self.badTokenSeconds
         {
@@ -52,15 +52,15 @@ final class APNsClient: Sendable {
         return answer
     }
 
-    private func post(_ request: Request, _ authorization: String) async throws -> APNsAnswer {
+    private func post(_ request: Request, _ authorization: String) async throws -> APNsResponse {
         var headers = request.headers
         headers.add(name: "apns-topic", value: topic)
         headers.add(name: "authorization", value: authorization, indexing: .nonIndexable)
         let client = request.isSandbox ? sandbox : production
         let response = try await client.post("/3/device/" + request.token, headers: headers, body: request.body) {
-            let answer = APNsAnswer($0)
+            let answer = APNsResponse($0)
             return !answer.isAboutConnection && answer.reason != "Shutdown"
         }
-        return APNsAnswer(response)
+        return APNsResponse(response)
     }
 }

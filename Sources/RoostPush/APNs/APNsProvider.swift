@@ -51,7 +51,7 @@ struct APNsProvider: PushProvider {
             return try await client.send(request, now: seconds)
                 .report(of: service, registered: registration.at, now: seconds)
         } catch {
-            return .failure(of: service, "\(service): \(error)", advice: APNsAnswer.checkAddress)
+            return .failure(of: service, "\(service): \(error)", advice: APNsResponse.checkAddress)
         }
     }
 

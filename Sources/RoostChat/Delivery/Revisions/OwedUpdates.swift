@@ -45,7 +45,7 @@ package struct OwedUpdates: Sendable {
     package init() {}
 
     package func isWaiting(for conversation: ConversationID) -> Bool { waiting[conversation] != nil }
-    package func expectsAnswer(for conversation: ConversationID) -> Bool { asked[conversation] != nil }
+    package func expectsResult(for conversation: ConversationID) -> Bool { asked[conversation] != nil }
 
     // MARK: What is owed
 

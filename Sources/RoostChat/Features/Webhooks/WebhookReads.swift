@@ -20,7 +20,7 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard after <= applied else { return .refuse(.invalid) }
         guard after < replica.state.lastEventIndex else { return .answer(EventsAnswer(through: after)) }
         return .lookUp(for: nil, .everything) {
-            try $0.events(partition: partition, after: after, through: applied, limit: Self.entriesAnAnswer, at: time)
+            try $0.events(partition: partition, after: after, through: applied, limit: Self.entriesPerResult, at: time)
         } then: { page, replica in
             // The tables of a retired replica may have been cleared under the read.
             guard !replica.isGone, page.through > after else { return .refuse(.unavailable) }
@@ -41,7 +41,7 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return .leader
     }
 
-    private static let entriesAnAnswer = 100
+    private static let entriesPerResult = 100
 }
 
 package struct EventsAnswer: Sendable, Equatable, WireRecord {

@@ -37,7 +37,7 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
             // Tables that are being removed look empty.
             guard !replica.isGone else { return .refuse(.unavailable) }
             let own = page.messages.map(\.message).filter { $0.sender == user && $0.state?.isDeleted != true }
-            let seqs = own.prefix(Self.messagesAnAnswer).map(\.seq)
+            let seqs = own.prefix(Self.messagesPerResult).map(\.seq)
             let reached = own.count > seqs.count ? own[seqs.count].seq - 1 : page.isWhole ? end : page.reached
             let place = SyncRequest.Place(conversation: conversation, seq: reached)
             return .answer(Leftovers(place: place, mustLeave: false, messages: seqs))
@@ -46,7 +46,7 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     private static let messagesPerScan = 1_024
     /// They are deleted together.
-    private static let messagesAnAnswer = 128
+    private static let messagesPerResult = 128
 }
 
 package struct Leftovers: Sendable, Equatable, WireRecord {

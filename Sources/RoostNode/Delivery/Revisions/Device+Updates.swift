@@ -85,7 +85,7 @@ extension Device {
 
     func write(_ copies: [EncodedUpdate], _ frame: ConversationFrame?, of conversation: ConversationID) {
         guard socket != nil else { return }
-        guard updates.expectsAnswer(for: conversation) else { return askForUpdates(of: conversation) }
+        guard updates.expectsResult(for: conversation) else { return askForUpdates(of: conversation) }
         for (seq, tail) in copies {
             let n: UInt64? = window.takeNumber(for: conversation)
             updates.wrote(seq, of: conversation, as: n)

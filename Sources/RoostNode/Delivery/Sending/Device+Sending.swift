@@ -53,7 +53,7 @@ extension Device {
 
     /// Charges a message to the user. If they are over their limit, it returns the milliseconds to wait.
     private nonisolated func chargeRateLimit(for size: Int, isPiece: Bool = false) -> UInt32? {
-        guard let nanoseconds = user.onCore({ $0.takeMessage(of: size, isPiece: isPiece) }) else { return nil }
+        guard let nanoseconds = user.onCore({ $0.chargeRateLimit(of: size, isPiece: isPiece) }) else { return nil }
         context.counters.sendsLimited.increment()
         return UInt32(clamping: nanoseconds / 1_000_000 + 1)
     }

@@ -56,8 +56,8 @@ actor User: CoreActor {
     var isRested: Bool { rates.isRested(at: context.clock.now()) }
 
     /// Charges a message. Returns the nanoseconds to wait if it is over the limit.
-    func takeMessage(of size: Int, isPiece: Bool = false) -> UInt64? {
-        rates.takeMessage(of: size, isPiece: isPiece, context.configuration.limits, now: context.clock.now())
+    func chargeRateLimit(of size: Int, isPiece: Bool = false) -> UInt64? {
+        rates.chargeRateLimit(of: size, isPiece: isPiece, context.configuration.limits, now: context.clock.now())
     }
 
     /// Nanoseconds until the user may have more of it; nil: at once.

@@ -30,7 +30,7 @@ struct UserRates: Sendable {
 
     /// Returns nil if the message is allowed, otherwise the nanoseconds to wait. The size is charged afterwards, so
     /// that even a message larger than the burst can pass. Ten pieces count as one message.
-    mutating func takeMessage(of size: Int, isPiece: Bool = false, _ limits: ClusterConfig.Limits, now: UInt64)
+    mutating func chargeRateLimit(of size: Int, isPiece: Bool = false, _ limits: ClusterConfig.Limits, now: UInt64)
         -> UInt64?
     {
         let messageLimit = RateLimit(limits.messagesPerSecondUser, atOnce: 5)

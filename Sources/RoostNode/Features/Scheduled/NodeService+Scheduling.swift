@@ -61,7 +61,7 @@ extension NodeService {
 extension Node {
     package func admit(_ send: SendCommand) async -> Result<SendCommand, Rejection> {
         let size = send.content.readableBytes + (send.details?.chargedBytes ?? 0)
-        guard users[send.sender].onCore({ $0.takeMessage(of: size) }) == nil else { return .failure(.rateLimited) }
+        guard users[send.sender].onCore({ $0.chargeRateLimit(of: size) }) == nil else { return .failure(.rateLimited) }
         guard send.needsScreening(context) else { return .success(send) }
         switch await screen(send) {
         case .accept(let screened): return .success(screened)

@@ -6,7 +6,7 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// What APNs has said of a push, and what follows from it.
-struct APNsAnswer {
+struct APNsResponse {
     private static let checkKey = "Check key_file, key_id and team_id in push.apns, and that the key is not revoked."
     private static let checkTopic = "Set push.apns.topic to the app's bundle id, and check that the key may serve it."
     static let checkAddress = "Check that the node reaches APNs, and push.apns.url if you have set it."
