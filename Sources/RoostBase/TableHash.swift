@@ -18,7 +18,9 @@ package enum TableHash {
 
     /// Hashes a text of ASCII by its bytes. Other texts can be equal although their bytes differ, so they go to `Hasher`.
     static func of(_ text: String, seed: Int) -> Int {
-        var (hash, word, all): (Int, UInt64, UInt8) = (seed, 1, 0)
+        var hash: Int = seed
+        var word: UInt64 = 1
+        var all: UInt8 = 0
         // A string's own iterator finds out for each byte how the string is stored.
         var text: String = text
         text.withUTF8 { bytes in

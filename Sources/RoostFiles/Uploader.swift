@@ -51,7 +51,7 @@ package final class Uploader: Sendable {
         _ bytes: ByteBuffer, for user: UserID, describe: (inout Attachment) -> Void
     ) async throws -> Attachment {
         guard let store = store.value else { throw Problem(Rejection.unavailable) }
-        var attachment: Attachment = Attachment(file: makeID(for: user), size: UInt64(bytes.readableBytes))
+        var attachment = Attachment(file: makeID(for: user), size: UInt64(bytes.readableBytes))
         describe(&attachment)
         try await announce(attachment, by: user)
         guard let record = try await node.ask(FilesRead(among: [attachment.file])).first else {

@@ -12,9 +12,9 @@ extension Chat {
         var firstReplies: [Int64: Int] = [:]
         func thread(at index: Int) -> Int64 { roots[index] == 0 ? Int64(index + 1) : roots[index] }
         for (index, entry) in entries.enumerated() {
-            let original: Int = Int(clamping: entry.replyTo)
+            let original = Int(clamping: entry.replyTo)
             if original >= 0, continuation?.omitted.contains(original) != true {
-                let isRoot: Bool = product == .slack || forumTopics.contains(entries[original].number)
+                let isRoot = product == .slack || forumTopics.contains(entries[original].number)
                 roots[index] = isRoot ? thread(at: original) : roots[original]
             } else if let stored = storedOriginals[index] {
                 roots[index] = -Int64(clamping: stored.root ?? (product == .slack || stored.isTitle ? stored.seq : 0))

@@ -38,7 +38,8 @@ struct Draft {
         guard text.utf8.count > Self.maxTextBytes / 6 || attachments.count > Attachment.maxPerMessage else {
             return [self]
         }
-        var (texts, room) = ([""], Self.maxTextBytes)
+        var texts = [""]
+        var room = Self.maxTextBytes
         for scalar in text.unicodeScalars {
             let cost =
                 scalar < " " && scalar != "\n" ? 6 : "\n\"\\".unicodeScalars.contains(scalar) ? 2 : UTF8.width(scalar)
@@ -177,7 +178,8 @@ package struct Chat {
     }
 
     private func find(_ number: Int64, in sorted: [Int]) -> Int? {
-        var (low, high) = (0, sorted.count)
+        var low = 0
+        var high = sorted.count
         while low < high {
             let middle = (low + high) / 2
             if entries[sorted[middle]].number < number { low = middle + 1 } else { high = middle }

@@ -17,7 +17,9 @@ struct Continuation {
     ///   - start: the earliest time of a message that the conversation can still take.
     ///   - hasMembers: the conversation has all members of the chat, and they have read its messages.
     init(of chat: Chat, from product: History.Product, overlap: Overlap, start: Int64, hasMembers: Bool) {
-        (matches, contested, self.hasMembers) = (overlap.matches, overlap.contested, hasMembers)
+        matches = overlap.matches
+        contested = overlap.contested
+        self.hasMembers = hasMembers
         isForeign = product == .telegram && !overlap.sharesIDs
         isComplete = hasMembers && overlap.isComplete
         // Release 1.1 did not import the titles of topics. That they cannot be added afterwards is no failure.

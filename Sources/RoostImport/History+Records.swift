@@ -93,7 +93,9 @@ extension History {
             part.continued.merge(next.part.continued) { first, _ in first }
             (part.goesOn, mark) = (next.part.goesOn, next.mark)
             if part.goesOn { break }
-            (mark.chat, mark.entry, mark.time) = (mark.chat + 1, 0, 0)
+            mark.chat = mark.chat + 1
+            mark.entry = 0
+            mark.time = 0
         }
         return part
     }
@@ -110,8 +112,11 @@ extension History {
     private func write(_ chat: Chat, from mark: inout Bookmark, size: Int, to part: inout Part) throws {
         writeHead(of: chat, to: &part)
         if mark.entry == 0 { mark.threads = chat.threads(of: product) }
-        let (start, stored, omitted) = (mark.entry, chat.continuation?.matches, chat.continuation?.omitted ?? [])
-        var (times, bytes) = ([Int64](), 0)
+        let start = mark.entry
+        let stored = chat.continuation?.matches
+        let omitted = chat.continuation?.omitted ?? []
+        var times = [Int64]()
+        var bytes = 0
         for entry in chat.entries[start...].prefix(size) where bytes < Self.maxPartBytes {
             mark.time = max(mark.time + 1, entry.time)
             times.append(mark.time)
@@ -124,7 +129,8 @@ extension History {
             !omitted.contains($0) && (chat.continuation?.needsLine($0) != false || $0 == chat.count - 1)
         }
         mark.edits += own.filter { chat.entries[$0].edited > 0 && stored?[$0]?.lacksEdit != false }
-        let (end, goesOn) = (mark.time, part.goesOn)
+        let end = mark.time
+        let goesOn = part.goesOn
         let edits = Set(mark.edits.filter { !goesOn || chat.entries[$0].edited <= end })
         mark.edits.removeAll(where: edits.contains)
         let originals = (own + edits).map { Int(chat.entries[$0].replyTo) }.filter { $0 >= 0 && !omitted.contains($0) }
@@ -134,7 +140,8 @@ extension History {
         if stored != nil { part.continued[chat.id] = (times.first ?? 0, [:]) }
         var names: [Int32: String] = [:]
         for index in (own + repeated).sorted() {
-            let (entry, isOwn) = (chat.entries[index], !repeated.contains(index))
+            let entry = chat.entries[index]
+            let isOwn = !repeated.contains(index)
             let sender = names[entry.sender] ?? JSON.quoted(username(of: people[Int(entry.sender)]))
             names[entry.sender] = sender
             try writeMessage(
@@ -153,7 +160,8 @@ extension History {
         _ index: Int, of chat: Chat, sender: String, time: Int64, isOwn: Bool, isEdit: Bool, thread: Int64,
         to part: inout Part
     ) throws {
-        let (entry, stored) = (chat.entries[index], chat.continuation?.matches[index])
+        let entry = chat.entries[index]
+        let stored = chat.continuation?.matches[index]
         let fields = try spooled(entry)
         let needsOtherID = chat.continuation?.needsOtherID(index, in: chat) == true
         let other = try stored?.id ?? (needsOtherID ? otherID(of: entry) : nil)
@@ -225,7 +233,8 @@ extension History {
         func list(_ field: String, _ items: some Collection<String>) -> String {
             items.isEmpty ? "" : #","\#(field)":[\#(items.joined(separator: ","))]"#
         }
-        var (attachments, paths) = ([String](), "")
+        var attachments = [String]()
+        var paths = ""
         for (index, file) in draft.attachments.enumerated() {
             // Another chat may have a message of the same id, and must not get this one's file.
             let fileID = UUID128.derived(
@@ -244,7 +253,8 @@ extension History {
         }
         var reactions: [String: [String]] = [:]
         for (person, emoji) in draft.reactions {
-            let (user, spelling) = (name(person), JSON.quoted(Emoji.qualified(emoji)))
+            let user = name(person)
+            let spelling = JSON.quoted(Emoji.qualified(emoji))
             if reactions[user]?.contains(spelling) == true { continue }
             if Emoji.isOne(emoji), reactions[user]?.count ?? 0 < 8, reactions.count < Self.maxReacting {
                 reactions[user, default: []].append(spelling)

@@ -56,13 +56,22 @@ package final class History {
     init(_ archive: any Archive, from product: Product, options: Options, progress: @escaping (Int) -> Void = { _ in })
         throws
     {
-        (self.archive, self.product, self.options, self.progress) = (archive, product, options, progress)
+        self.archive = archive
+        self.product = product
+        self.options = options
+        self.progress = progress
         accounts = Dictionary(options.accounts.map { ($0.key.visible, $0.value) }, uniquingKeysWith: min)
         try read()
         // Whoever is mentioned before the export tells their name has got a placeholder. Now their id is known.
         let (byKey, absent) = try checkAccounts()
         if people.contains(where: { $0.account != byKey[$0.key] }) {
-            (accounts, people, chats, indexes, remarks, fileCount, count) = (byKey, [], [], [:], [:], 0, 0)
+            accounts = byKey
+            people = []
+            chats = []
+            indexes = [:]
+            remarks = [:]
+            fileCount = 0
+            count = 0
             try read()
         }
         noteAbsent(absent)
@@ -178,7 +187,8 @@ package final class History {
 
     /// Returns the chosen accounts by people's keys, and by name those that are chosen for nobody in the chats.
     private func checkAccounts() throws -> (byKey: [String: String], absent: [String: String]) {
-        var (byKey, absent) = ([String: String](), [String: String]())
+        var byKey = [String: String]()
+        var absent = [String: String]()
         for (name, account) in accounts.sorted(by: { $0.key < $1.key }) {
             let keys = people.filter { match(for: $0) == name }.map(\.key)
             guard let key = keys.first else {
@@ -304,7 +314,8 @@ package final class History {
         func offset(at time: Int64) -> Int64 {
             Int64(zone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(time))))
         }
-        let (before, after) = (offset(at: local - 86_400), offset(at: local + 86_400))
+        let before = offset(at: local - 86_400)
+        let after = offset(at: local + 86_400)
         let times = before == after ? [] : [before, after].filter { offset(at: local - $0) == $0 }.map { local - $0 }
         // Messages may be a few minutes out of order.
         return (times.first { $0 + 600 >= earliest / 1_000_000 } ?? times.last ?? local - before) * 1_000_000

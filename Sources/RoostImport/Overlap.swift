@@ -65,7 +65,9 @@ package struct Overlap {
     package init(of chat: Chat, in history: History) throws {
         var indexes = [MessageID?: Int32](minimumCapacity: chat.count)
         for (index, entry) in chat.entries.enumerated() { indexes[try history.id(of: entry)] = Int32(index) }
-        (self.history, self.chat, self.indexes) = (history, chat, indexes)
+        self.history = history
+        self.chat = chat
+        self.indexes = indexes
         matches = Array(repeating: nil, count: chat.count)
     }
 
@@ -87,7 +89,8 @@ package struct Overlap {
 
     /// Compares the remaining messages by ever looser rules, so that a good match is never taken by a worse one.
     package mutating func finish() throws {
-        let (jitter, precision) = (history.product.jitter, history.product.precision)
+        let jitter = history.product.jitter
+        let precision = history.product.precision
         try settle { try $0.neighbour(of: $1, within: precision, needsText: true) }
         try settle { try $0.namesake(of: $1) }
         if !undecided.isEmpty {
@@ -177,7 +180,8 @@ package struct Overlap {
     }
 
     private mutating func match(_ stored: Message, _ index: Int) throws {
-        let (entry, state) = (chat.entries[index], stored.state ?? MessageState())
+        let entry = chat.entries[index]
+        let state = stored.state ?? MessageState()
         let lines = try history.spooled(entry)
         let isEqual = lines[1].elementsEqual(stored.content.readableBytesView)
         let reactions = state.reactions.reduce(0) { $0 + Int($1.count) }
@@ -244,7 +248,8 @@ extension History.Product {
 
 extension Chat {
     fileprivate func firstIndex(from time: Int64) -> Int {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if entries[middle].time < time { low = middle + 1 } else { high = middle }

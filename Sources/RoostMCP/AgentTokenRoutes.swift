@@ -30,13 +30,17 @@ struct AgentSecret {
     var id: InviteID { code.id }
     var text: String { Self.prefix + code.text }
 
-    init(for user: UserID) { (self.user, code) = (user, InviteCode(to: ConversationID(user.uuid))) }
+    init(for user: UserID) {
+        self.user = user
+        code = InviteCode(to: ConversationID(user.uuid))
+    }
 
     init?(_ text: String) {
         guard text.hasPrefix(Self.prefix), let code = InviteCode(text.dropFirst(Self.prefix.count)),
             let owner = code.conversation
         else { return nil }
-        (user, self.code) = (UserID(owner.uuid), code)
+        user = UserID(owner.uuid)
+        self.code = code
     }
 }
 
@@ -94,11 +98,12 @@ struct AgentTokenRoutes: FeaturePart {
         guard listed?.isEmpty != true else {
             throw Problem.invalid("conversation_ids must not be empty: leave it out to open all")
         }
-        let (secret, now): (AgentSecret, Int64) = (AgentSecret(for: caller.user), node.wall() / 1_000_000)
+        let secret = AgentSecret(for: caller.user)
+        let now: Int64 = node.wall() / 1_000_000
         let end: Int64 = now + Int64(try body.optional("expires_in", in: Self.lifetimes) ?? Self.defaultLifetime)
         let account: AccountRecord = try await services.gate.confirm(caller)
         var stamp = TokenStamp(id: secret.id.uuid, generation: account.revocations.generation, expires: end)
-        let hasOldPassword: Bool = !node.configuration.auth.allowsPasswords && !account.passwordHash.isEmpty
+        let hasOldPassword = !node.configuration.auth.allowsPasswords && !account.passwordHash.isEmpty
         let lacksFactor: Bool = caller.credential == .own ? try await node.lacksFactor(account) : false
         if !caller.isRenewable || caller.credential == .provider || hasOldPassword || lacksFactor {
             (stamp.id, stamp.expires) = (caller.token.id, min(end, caller.token.expires))

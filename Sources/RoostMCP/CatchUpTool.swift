@@ -46,7 +46,8 @@ struct CatchUpTool {
 
     private func entries() async throws -> (entries: [UnreadEntry], isComplete: Bool) {
         let (all, isComplete) = try await conversations()
-        let (listed, now) = (all.filter(\.isListed), agent.node.wall())
+        let listed = all.filter(\.isListed)
+        let now = agent.node.wall()
         let read = ThreadsRead(
             user: agent.user, after: nil, limit: ThreadsRead.maxThreads, onlyUnread: true, withRoots: false,
             blocked: agent.account.blocked)
@@ -65,7 +66,8 @@ struct CatchUpTool {
     }
 
     private func threads(_ first: ThreadsRead, in partition: PartitionID) async throws -> ThreadPage {
-        var (read, all) = (first, try await agent.node.ask(first, of: partition))
+        var read = first
+        var all = try await agent.node.ask(first, of: partition)
         for _ in 1..<Self.maxThreadPages where all.hasMore {
             read.after = all.threads.last?.place
             let page = try await agent.node.ask(read, of: partition)

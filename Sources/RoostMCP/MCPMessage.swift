@@ -39,12 +39,14 @@ struct MCPMessage {
         do { json = try JSONBody(body) } catch {
             throw Failure(code: .parse, message: "the body must be one JSON object: \(error.detail)")
         }
-        let hasValidID: Bool = !json.has("id") || json["id"] as String? != nil || json["id"] as Double? != nil
+        let hasValidID = !json.has("id") || json["id"] as String? != nil || json["id"] as Double? != nil
         guard json["jsonrpc"] == "2.0", json.duplicate == nil, hasValidID, let method: String = json["method"] else {
             throw Failure(
                 code: .invalidRequest, message: "jsonrpc must be \"2.0\", method a string, and id a string or a number")
         }
-        (id, self.method, parameters) = (json["id"], method, json["params"] ?? JSONBody())
+        id = json["id"]
+        self.method = method
+        parameters = json["params"] ?? JSONBody()
     }
 
     /// A proxy may have decided by the headers, so they must say what the body does. Requests of the newest revision

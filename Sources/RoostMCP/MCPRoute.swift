@@ -17,7 +17,10 @@ struct MCPRoute: FeaturePart {
     let services: Services
     private let gate: ProgramGate
 
-    init(services: Services) { (self.services, gate) = (services, ProgramGate(services)) }
+    init(services: Services) {
+        self.services = services
+        gate = ProgramGate(services)
+    }
 
     func add(to table: RouteTable) {
         table.post("/mcp", .anybody, .streaming) { request in
@@ -101,7 +104,8 @@ struct MCPRoute: FeaturePart {
         guard let tool = MCPTool.all.first(where: { $0.name == message.parameters["name"] }) else {
             throw MCPMessage.Failure(code: .invalidParameters, message: "name: there is no such tool", status: .ok)
         }
-        var (result, text): (JSONText?, String) = (nil, "")
+        var result: JSONText? = nil
+        var text = ""
         do {
             guard !tool.writes || agent.token.mayWrite else { throw Problem.forbidden("this token may only read") }
             result = try await tool.run(agent, tool.arguments(of: message.parameters))

@@ -48,7 +48,8 @@ struct SearchTerms {
 
     /// Spaces between double quotes do not end a word, as in `from:"Ann Lee"`.
     private static func split(_ query: String) -> [String] {
-        var (words, isQuoted) = ([""], false)
+        var words = [""]
+        var isQuoted = false
         for character in query {
             if character == "\"" { isQuoted.toggle() }
             if character.isWhitespace, !isQuoted { words.append("") } else { words[words.count - 1].append(character) }
@@ -71,7 +72,8 @@ struct SearchTerms {
             let (_, day, clock, second, fraction, sign, hours, minutes) = text.wholeMatch(
                 of: pattern.asciiOnlyDigits())?.output
         else { return nil }
-        let (local, style) = ("\(day)T\(clock ?? "00:00")\(second ?? ":00")Z", Date.ISO8601FormatStyle())
+        let local = "\(day)T\(clock ?? "00:00")\(second ?? ":00")Z"
+        let style = Date.ISO8601FormatStyle()
         // The parser would turn 30 February into a day of March.
         guard let date = try? style.parse(local), style.format(date) == local else { return nil }
         func number(_ digits: Substring?) -> Double { digits.flatMap { Double($0) } ?? 0 }

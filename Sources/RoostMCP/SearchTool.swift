@@ -93,7 +93,8 @@ struct SearchTool: Sendable {
     private func senders(named given: String?) async throws -> [Person] {
         guard let given else { return [] }
         if given == "me" { return [Person(agent.account)] }
-        let (name, isGuest) = (String(given.trimmingPrefix("@")), agent.account.isGuest)
+        let name = String(given.trimmingPrefix("@"))
+        let isGuest = agent.account.isGuest
         let named: UserID? = try await node.userID(named: name)
         let accounts = try await node.people([named].compactMap { $0 })
         let exact = try await node.visible(Array(accounts.values), toGuest: isGuest ? agent.user : nil).first

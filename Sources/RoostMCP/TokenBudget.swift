@@ -46,7 +46,9 @@ enum TokenBudget {
     private static func measure(_ bytes: some Sequence<UInt8>, isEscaped: Bool, upTo budget: Int) -> (
         bytes: Int, tokens: Int
     ) {
-        var (count, halves, letters) = (0, 0, 0)
+        var count = 0
+        var halves = 0
+        var letters = 0
         for byte in bytes {
             let isLetter = byte >= UInt8(ascii: "a") && byte <= UInt8(ascii: "z")
             halves += isLetter && letters > 0 && letters < longestWord ? 1 : isEscaped ? 2 : 2 * escapedLength(of: byte)

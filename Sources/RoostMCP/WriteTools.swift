@@ -18,7 +18,8 @@ struct WriteTools {
     private var node: any NodeService { agent.node }
 
     func send(_ arguments: JSONBody) async throws -> JSONText {
-        let (text, limit): (String, Int) = (try arguments.required("text"), node.configuration.limits.maxContent)
+        let text: String = try arguments.required("text")
+        let limit: Int = node.configuration.limits.maxContent
         let content: ByteBuffer = JSONText { $0.value(text) }.bytes
         guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
             throw Problem.invalid("text must not be blank, and may have \(limit) bytes")

@@ -37,7 +37,9 @@ public struct ConversationRules: Sendable, Equatable {
     public var membersAdd: Bool = false
 
     public init(visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0) {
-        (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)
+        self.visibility = visibility
+        self.history = history
+        self.slowSeconds = slowSeconds
     }
 
     public init(
@@ -65,7 +67,10 @@ public struct ConversationUpdate: Sendable, Equatable {
     public var isReplaced: Bool
 
     public init(changed: [Field], ttl: UInt32 = 0, rules: ConversationRules = .init(), isReplaced: Bool = false) {
-        (self.changed, self.ttl, self.rules, self.isReplaced) = (changed, ttl, rules, isReplaced)
+        self.changed = changed
+        self.ttl = ttl
+        self.rules = rules
+        self.isReplaced = isReplaced
     }
 }
 

@@ -3,7 +3,10 @@ package struct EditScope: ExtensionValue {
     package var tags: [UInt8]
     package var namesMentions: Bool
 
-    package init(tags: [UInt8], namesMentions: Bool) { (self.tags, self.namesMentions) = (tags, namesMentions) }
+    package init(tags: [UInt8], namesMentions: Bool) {
+        self.tags = tags
+        self.namesMentions = namesMentions
+    }
 
     package static var tag: UInt8 { 23 }
 }

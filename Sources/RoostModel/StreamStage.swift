@@ -14,7 +14,11 @@ public struct TextPiece: Sendable, Equatable {
     /// Where it begins, in bytes of UTF-8.
     public var offset: UInt32
     public var text: String
-    public init(seq: UInt64, offset: UInt32, text: String) { (self.seq, self.offset, self.text) = (seq, offset, text) }
+    public init(seq: UInt64, offset: UInt32, text: String) {
+        self.seq = seq
+        self.offset = offset
+        self.text = text
+    }
 
     public var end: UInt32 { UInt32(clamping: Int(offset) + text.utf8.count) }
 

@@ -47,7 +47,7 @@ enum HTMLEntities {
 
     private static func character(named name: String) -> Unicode.Scalar? {
         guard name.hasPrefix("#") else { return named[name] }
-        let isHex: Bool = name.hasPrefix("#x") || name.hasPrefix("#X")
+        let isHex = name.hasPrefix("#x") || name.hasPrefix("#X")
         guard let number = UInt32(name.dropFirst(isHex ? 2 : 1), radix: isHex ? 16 : 10) else { return nil }
         return (128..<160).contains(number) ? windows[Int(number) - 128] : Unicode.Scalar(number) ?? " "
     }

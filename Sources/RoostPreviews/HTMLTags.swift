@@ -17,7 +17,10 @@ struct HTMLTags: IteratorProtocol, Sequence {
     private var rest: ArraySlice<UInt8>
     private let wanted: Set<String>
 
-    init(_ page: [UInt8], attributes: Set<String>) { (rest, wanted) = (page[...], attributes) }
+    init(_ page: [UInt8], attributes: Set<String>) {
+        rest = page[...]
+        wanted = attributes
+    }
 
     /// A tag that is cut off by the end of the page is left out.
     mutating func next() -> Tag? {
@@ -34,7 +37,7 @@ struct HTMLTags: IteratorProtocol, Sequence {
     }
 
     private mutating func readTag() -> Tag? {
-        var tag: Tag = Tag(name: Self.name(take { !Self.endsName($0) }))
+        var tag = Tag(name: Self.name(take { !Self.endsName($0) }))
         while true {
             take { Self.isSpace($0) || $0 == UInt8(ascii: "/") }
             if rest.isEmpty { return nil }

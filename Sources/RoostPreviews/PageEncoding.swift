@@ -29,7 +29,8 @@ enum PageEncoding {
                 var source: UnsafeMutablePointer<CChar>? = input.assumingMemoryBound(to: CChar.self).baseAddress
                 var target: UnsafeMutablePointer<CChar>? = UnsafeMutableRawPointer(output.baseAddress)?
                     .assumingMemoryBound(to: CChar.self)
-                var (left, room): (Int, Int) = (input.count, output.count)
+                var left: Int = input.count
+                var room: Int = output.count
                 while left > 0, iconv(converter, &source, &left, &target, &room) == -1, errno == EILSEQ {
                     (source, left) = (source?.successor(), left - 1)
                 }

@@ -81,7 +81,8 @@ struct PageFetcher: Sendable {
         let codings: [String] = response.headers["content-encoding"].map { $0.lowercased() }
         guard let coding = codings.first(where: { $0 != "identity" }) else { return response.body }
         guard ["gzip", "x-gzip", "deflate"].contains(coding) else { return nil }
-        var (body, isWhole): (ByteBuffer, CInt) = (ByteBuffer(), 0)
+        var body = ByteBuffer()
+        var isWhole: CInt = 0
         body.writeWithUnsafeMutableBytes(minimumWritableBytes: maxBytes) { room in
             response.body.withUnsafeReadableBytes {
                 web_gunzip($0.baseAddress, $0.count, room.baseAddress, maxBytes, &isWhole)

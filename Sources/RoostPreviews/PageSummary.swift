@@ -27,8 +27,10 @@ struct PageSummary: Equatable {
             let words: [[Substring]] = keys.compactMap { texts[$0]?.split(whereSeparator: \.isWhitespace) }
             return words.first { !$0.isEmpty }?.joined(separator: " ")
         }
-        (title, description) = (first(of: Self.titles), first(of: Self.descriptions))
-        (image, base) = (first(of: Self.images), first(of: ["<base>"]))
+        title = first(of: Self.titles)
+        description = first(of: Self.descriptions)
+        image = first(of: Self.images)
+        base = first(of: ["<base>"])
         if title == nil, description == nil, image == nil { return nil }
     }
 
@@ -42,7 +44,8 @@ struct PageSummary: Equatable {
         if page.starts(with: [0xff, 0xfe]) || page.starts(with: [0xfe, 0xff]) { return converted(from: "utf-16") }
         guard let found = fields(of: page) else { return nil }
         let labels: [String] = [charset(in: contentType), found["<charset>"].map(lowercased)].compactMap(\.self)
-        let (texts, other): ([String: String], String?) = (decoded(found), labels.first { !$0.hasPrefix("utf") })
+        let texts: [String: String] = decoded(found)
+        let other: String? = labels.first { !$0.hasPrefix("utf") }
         // Many pages name the wrong encoding. Text that is valid UTF-8 is hardly ever anything else, except in this one.
         if texts.count == found.count, other != "iso-2022-jp" { return texts }
         // A page in UTF-8 may have cut its description in the middle of a character.
@@ -53,7 +56,7 @@ struct PageSummary: Equatable {
     /// Finds the first value of each of `keys`. Some sites send their tags late, so the body is read too.
     private static func fields(of page: [UInt8]) -> [String: ArraySlice<UInt8>]? {
         var found: [String: ArraySlice<UInt8>] = [:]
-        var isPastPicture: Bool = false
+        var isPastPicture = false
         func note(_ key: String, _ value: ArraySlice<UInt8>?) {
             if keys.contains(key), found[key] == nil, value?.isEmpty == false { found[key] = value }
         }

@@ -54,12 +54,12 @@ struct PreviewRoutes: FeaturePart {
     private func preview(of link: WebLink, for user: UserID) async -> LinkPreview? {
         let start: UInt64 = node.now()
         // The call may have waited for its turn.
-        let remaining: Int = Int((max(start, CallDeadline.current ?? .max) - start) / 1_000_000)
+        let remaining = Int((max(start, CallDeadline.current ?? .max) - start) / 1_000_000)
         let time: Int = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10, remaining)
         var timed: PageFetcher = fetcher
         timed.pageDeadline = .now() + .milliseconds(Int64(time * 3 / 4))
         guard let page = await within(milliseconds: time, { [timed] in await timed.page(at: link) }) else { return nil }
-        var preview: LinkPreview = LinkPreview(
+        var preview = LinkPreview(
             url: link.text, site: link.host, title: Self.shown(page.summary.title),
             description: Self.shown(page.summary.description), file: nil)
         if let picture = page.picture, services.uploader.isEnabled {

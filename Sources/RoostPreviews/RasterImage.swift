@@ -18,7 +18,9 @@ struct RasterImage: Equatable {
         guard let (format, width, height) = Self.header(of: file.slice()),
             (1...Self.maxPixels).contains(UInt64(width) * UInt64(height))
         else { return nil }
-        (self.format, self.width, self.height) = (format, width, height)
+        self.format = format
+        self.width = width
+        self.height = height
     }
 
     private static func header(of file: ByteBuffer) -> (Format, UInt32, UInt32)? {
@@ -39,7 +41,7 @@ struct RasterImage: Equatable {
 
     /// Walks through the segments up to the first that starts a frame.
     private static func jpegHeader(of file: ByteBuffer) -> (Format, UInt32, UInt32)? {
-        var index: Int = 2
+        var index = 2
         while let segment: UInt32 = file.getInteger(at: index), segment >> 24 == 0xff {
             switch segment >> 16 & 0xff {
             case 0xff: index += 1

@@ -43,7 +43,8 @@ struct AdminPushRoutes: FeaturePart {
             recipients[index].blocked.removeAll { $0 != location.sender }
             for place in recipients[index].devices.indices { recipients[index].devices[place].subscription.token = "" }
         }
-        let (conversation, seq) = (location.conversation, location.seq)
+        let conversation = location.conversation
+        let seq = location.seq
         let exemptions = try await node.ask(PushExemptionsRead(in: conversation, seq: seq, for: recipients))
         let read = PushAttemptsRead(of: location.readers, in: conversation, seq: seq)
         let attempts = Dictionary(grouping: try await attempts(read), by: \.target.user)
@@ -62,7 +63,8 @@ struct AdminPushRoutes: FeaturePart {
             rows.append((user, device, attempt, attempt?.explanation ?? exemption.map { "not owed: \($0)" } ?? owed))
         }
         for attempt in location.readers.flatMap({ attempts[$0] ?? [] }).reversed() where attempt.outcome == .rejected {
-            let (user, device) = (attempt.target.user, attempt.target.device)
+            let user = attempt.target.user
+            let device = attempt.target.device
             if rows.contains(where: { $0.user == user && $0.device == device }) { continue }
             rows.append((user, device, attempt, attempt.explanation))
         }

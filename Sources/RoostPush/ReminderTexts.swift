@@ -20,7 +20,8 @@ struct SavedReminder: Sendable, Hashable {
         guard note.details?.isReminder(from: note.sender, in: note.conversation) == true,
             let place = SavedMessage(in: note.details)
         else { return nil }
-        (user, self.place) = (note.sender, place)
+        user = note.sender
+        self.place = place
         let lines = (JSONBody.text(of: note.content) ?? "").cut(to: Self.maxNote).split(whereSeparator: \.isNewline)
         comment = lines.filter { !$0.hasPrefix("🔖 http") }.joined(separator: "\n")
     }
@@ -36,7 +37,8 @@ extension NodeService {
     }
 
     private func text(of reminder: SavedReminder) async throws -> String? {
-        let (id, seq) = (reminder.place.conversation, reminder.place.seq)
+        let id = reminder.place.conversation
+        let seq = reminder.place.seq
         let read = HistoryRead(of: id, for: reminder.user, before: seq + 1, after: seq - 1, limit: 1)
         // A notification could outlast a disappearing message.
         guard let saved = try await ask(read).first, saved.expiresAt == nil, saved.state?.isDeleted != true,

@@ -71,8 +71,13 @@ package final class Services: Sendable {
         node: any NodeService, dataDirectory: String, core: any EventLoop,
         outbound: any OutboundHTTP, certificates: NodeCertificates?, log: RecentLog, logger: Logger
     ) {
-        (self.node, self.dataDirectory, self.core, self.outbound) = (node, dataDirectory, core, outbound)
-        (self.certificates, self.log, self.logger) = (certificates, log, logger)
+        self.node = node
+        self.dataDirectory = dataDirectory
+        self.core = core
+        self.outbound = outbound
+        self.certificates = certificates
+        self.log = log
+        self.logger = logger
         limits = CallLimits(node: node)
         proxyWatch = ProxyWatch(node: node, logger: logger)
         tokens = TokenAuthority(node: node)

@@ -30,7 +30,7 @@ struct BulkInsert {
 
     /// Calls `bind` with the number of each row, in order. It binds all columns of that row.
     mutating func insert(count: Int, bind: (Int, inout BoundStatement) throws -> Void) throws {
-        var next: Int = 0
+        var next = 0
         func run(_ statement: inout BoundStatement, rows: Int) throws {
             while count - next >= rows {
                 statement.reset()

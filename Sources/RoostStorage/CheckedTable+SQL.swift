@@ -49,9 +49,8 @@ extension CheckedTable {
     /// Like `lookup`, but it finds the conversation's last row before the key if there is none with it.
     var lookupOrPrevious: String {
         let rest: ArraySlice<String> = columns[1..<keyCount]
-        let (names, marks): (String, String) = (
-            rest.joined(separator: ", "), rest.map { _ in "?" }.joined(separator: ", ")
-        )
+        let names: String = rest.joined(separator: ", ")
+        let marks: String = rest.map { _ in "?" }.joined(separator: ", ")
         let order: String = rest.map { "\($0) DESC" }.joined(separator: ", ")
         return select("conversation = ? AND (\(names)) <= (\(marks)) ORDER BY \(order) LIMIT 1")
     }

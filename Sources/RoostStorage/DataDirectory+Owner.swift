@@ -8,7 +8,8 @@ extension DataDirectory {
     /// Nil if the file is missing, or was written for another database.
     package static func owner(of store: StoreID, in directory: String) -> NodeID? {
         guard let data = FileManager.default.contents(atPath: "\(directory)/\(ownerFile)") else { return nil }
-        let (prefix, text): (String, String) = ("\(store) ", String(decoding: data, as: UTF8.self))
+        let prefix = "\(store) "
+        let text = String(decoding: data, as: UTF8.self)
         guard text.hasPrefix(prefix), text.hasSuffix("\n") else { return nil }
         return NodeID(String(text.dropFirst(prefix.count).dropLast()))
     }

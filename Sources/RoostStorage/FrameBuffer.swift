@@ -59,7 +59,9 @@ final class FrameBuffer: @unchecked Sendable {
     /// Gives the file its own methods back. Bytes that are still held belong to a commit that has failed.
     func end() {
         if let log { log.file.pointee.pMethods = log.plain }
-        (log, count, isInLastFrame) = (nil, 0, false)
+        log = nil
+        count = 0
+        isInLastFrame = false
     }
 
     private static func owner(of file: File?) -> FrameBuffer? {
@@ -89,7 +91,8 @@ final class FrameBuffer: @unchecked Sendable {
     private func flush(then next: (sqlite3_io_methods) -> CInt = { _ in SQLITE_OK }) -> CInt {
         guard let log else { return SQLITE_MISUSE }
         let code: CInt = count == 0 ? SQLITE_OK : log.plain.pointee.xWrite(log.file, bytes, CInt(count), offset)
-        (offset, count) = (offset + Int64(count), 0)
+        offset = offset + Int64(count)
+        count = 0
         return code == SQLITE_OK ? next(log.plain.pointee) : code
     }
 }

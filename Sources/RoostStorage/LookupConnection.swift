@@ -10,7 +10,8 @@ final class LookupConnection: Sendable {
     private let steps = Atomic<UInt64>(0)
 
     init(_ connection: DatabaseQueue, directory: String?) {
-        (self.connection, self.directory) = (connection, directory)
+        self.connection = connection
+        self.directory = directory
     }
 
     /// A number that identifies the lookup under way, or nil if there is none. Any thread may ask.

@@ -9,7 +9,8 @@ extension MessageReader {
     /// Counts those of the main line, among the first that the query reaches.
     func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws -> UInt64 {
         let rows: RowCursor = try seqs(mentioning: user, query, limit: SQLiteStore.maxMentions)
-        var (count, member): (UInt64, Attention.Member) = (0, Attention.Member(user))
+        var count: UInt64 = 0
+        var member = Attention.Member(user)
         member.blocked = Array(blocked)
         while let seq = try rows.next()?.bits(0) {
             guard let message = try undeleted(seq, query)?.message else { continue }
@@ -22,11 +23,12 @@ extension MessageReader {
     /// The page ends early if it has to pass over too many.
     func page(_ query: MessageQuery, mentioning user: UserID, where isWanted: (Message) -> Bool) throws -> MessagePage {
         let rows: RowCursor = try seqs(mentioning: user, query, limit: query.limit + SQLiteStore.maxMentions)
-        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        var page = MessagePage()
+        var bytes = 0
         while page.isWhole, let seq = try rows.next()?.bits(0) {
             guard let found = try undeleted(seq, query), isWanted(found.message) else { continue }
             bytes += found.message.payloadBytes
-            let fits: Bool = bytes <= query.maxBytes || page.messages.isEmpty
+            let fits = bytes <= query.maxBytes || page.messages.isEmpty
             if fits { page.messages.append(found) }
             page.isWhole = fits && page.messages.count < query.limit
         }
@@ -44,7 +46,8 @@ extension MessageReader {
     }
 
     private func undeleted(_ seq: UInt64, _ query: MessageQuery) throws -> LoggedMessage? {
-        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        var page = MessagePage()
+        var bytes = 0
         try read(query, seq, seq, &bytes, into: &page)
         return page.messages.first { $0.message.state?.isDeleted != true }
     }

@@ -32,7 +32,8 @@ extension MessageReader {
             """
         var single = query
         if selection == .events { single.wanted = .everything }
-        var (page, bytes) = (MessagePage(), 0)
+        var page = MessagePage()
+        var bytes = 0
         let rows = try db.rows(sql, key, query.after, query.before)
         while page.isWhole, let seq = try rows.next()?.bits(0) {
             try read(single, seq, seq, &bytes, into: &page)
@@ -50,7 +51,8 @@ extension MessageReader {
             """
         var single: MessageQuery = query
         single.wanted = .everything
-        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        var page = MessagePage()
+        var bytes = 0
         let rows: RowCursor = try db.rows(sql, key, query.after, query.before)
         while page.isWhole, let row = try rows.next() {
             let (seq, target): (UInt64, UInt64) = try (row.bits(0), row.bits(1))

@@ -20,7 +20,8 @@ enum PageGap {
         default: return
         }
         let pageBytes = Int64(PageChecksum.pageBytes)
-        let (start, end) = (headerBytes + 2 * number(at: 3), number(at: 5))
+        let start = headerBytes + 2 * number(at: 3)
+        let end = number(at: 5)
         guard offset / pageBytes % mapDistance != 1, start < end, end <= usableBytes else { return }
         // All bytes are zero if the first is, and each equals the next.
         if page.load(fromByteOffset: start, as: UInt8.self) == 0,

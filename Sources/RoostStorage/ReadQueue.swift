@@ -37,7 +37,7 @@ final class ReadQueue: Sendable {
 
     /// Blocks until there is one. Nil once the queue is closed and empty.
     func next() -> Job? {
-        var hasSlept: Bool = false
+        var hasSlept = false
         return state.wait { state in
             if hasSlept { state.sleepingThreads -= 1 }
             if !state.handedOver.isEmpty { return .done(state.handedOver.removeFirst()) }

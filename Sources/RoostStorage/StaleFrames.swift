@@ -24,13 +24,16 @@ struct StaleFrames: Sendable {
 
     /// Returns whether there may be more.
     mutating func overwriteSome(in log: LogFile) throws -> Bool {
-        let (current, size) = (try Self.salt(of: log), try log.size())
-        let (headerBytes, frameBytes) = (WriteAheadLog.headerBytes, WriteAheadLog.frameBytes)
+        let current = try Self.salt(of: log)
+        let size = try log.size()
+        let headerBytes = WriteAheadLog.headerBytes
+        let frameBytes = WriteAheadLog.frameBytes
         let zeros = [UInt8](repeating: 0, count: frameBytes)
         func start(_ frame: Int) -> Int { headerBytes + frame * frameBytes }
         // Frames are written from the start and wiped from the end, so only zeros follow an empty one. The last frame may
         // be cut off.
-        var (written, end) = (0, min(done, (size - headerBytes + frameBytes - 1) / frameBytes))
+        var written = 0
+        var end = min(done, (size - headerBytes + frameBytes - 1) / frameBytes)
         while written < end {
             let middle = (written + end) / 2
             if try log.read(frameBytes, at: start(middle)) == zeros { end = middle } else { written = middle + 1 }
@@ -56,7 +59,8 @@ struct LogFile {
         guard let pointer, let calls = pointer.pointee.pMethods?.pointee else {
             throw DatabaseError(resultCode: .SQLITE_IOERR_FSTAT)
         }
-        (file, self.calls) = (pointer, calls)
+        file = pointer
+        self.calls = calls
     }
 
     func size() throws -> Int {

@@ -14,5 +14,8 @@ package struct Installation: Sendable, Equatable {
     package var header: SnapshotHeader
     /// How many are in the database, and so the number of the next.
     package var pieces: UInt32
-    package init(header: SnapshotHeader, pieces: UInt32) { (self.header, self.pieces) = (header, pieces) }
+    package init(header: SnapshotHeader, pieces: UInt32) {
+        self.header = header
+        self.pieces = pieces
+    }
 }

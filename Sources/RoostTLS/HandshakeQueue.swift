@@ -20,7 +20,8 @@ package final class HandshakeQueue: Sendable {
     ///   - capacity: no new handshake begins while so many steps wait. One that has begun may always go on.
     ///   - beforeStep: runs on the step's thread, and may set its priority.
     package init(threads: Int, capacity: Int, beforeStep: @escaping @Sendable () -> Void = {}) {
-        (self.capacity, self.beforeStep) = (capacity, beforeStep)
+        self.capacity = capacity
+        self.beforeStep = beforeStep
         pool = NIOThreadPool(numberOfThreads: threads)
         pool.start()
     }

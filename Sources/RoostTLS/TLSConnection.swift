@@ -34,7 +34,8 @@ final class TLSConnection: @unchecked Sendable {
     var peerCertificate: TLSCertificate? { ssl.flatMap { TLSCertificate(sharing: SSL_get0_peer_certificate($0)) } }
 
     var negotiatedProtocol: String? {
-        var (name, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
+        var name: UnsafePointer<UInt8>? = nil
+        var count: UInt32 = 0
         SSL_get0_alpn_selected(ssl, &name, &count)
         return name.map { String(decoding: UnsafeBufferPointer(start: $0, count: Int(count)), as: UTF8.self) }
     }

@@ -257,7 +257,9 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     private func abandon() {
         if case .computing(let step, _, _) = state { step.cancel() }
-        (state, hasInputEnded, hasOutputEnded) = (.closed, true, true)
+        state = .closed
+        hasInputEnded = true
+        hasOutputEnded = true
         (input, unflushed) = (ByteBuffer(), ByteBuffer())
         unflushedPromise.take()?.fail(ChannelError.ioOnClosedChannel)
     }

@@ -14,7 +14,8 @@ struct IceAddress: Sendable, Equatable {
         guard let (_, scheme, secure, name, address, number, transport) = url.wholeMatch(of: pattern)?.output else {
             return nil
         }
-        (isRelay, usesTLS) = (scheme == "turn", !secure.isEmpty)
+        isRelay = scheme == "turn"
+        usesTLS = !secure.isEmpty
         usesTCP = usesTLS || transport == "tcp"
         host = String(name ?? address ?? "")
         port = number.flatMap { Int($0) } ?? (usesTLS ? 5_349 : 3_478)

@@ -20,7 +20,7 @@ package struct IceCheck: Sendable, Equatable {
     private static func run(_ url: String, secret: String) async -> IceCheck {
         guard let address = IceAddress(url) else { return IceCheck(finding: url, remedy: "Correct this URL.") }
         do {
-            let connection: STUNConnection = try await STUNConnection(to: address)
+            let connection = try await STUNConnection(to: address)
             defer { connection.close() }
             let (finding, remedy): (String, String?) =
                 address.isRelay ? try await allocate(at: connection, secret: secret) : try await bind(at: connection)
@@ -53,14 +53,14 @@ package struct IceCheck: Sendable, Equatable {
 
     private static func allocate(at connection: STUNConnection, secret: String) async throws -> (String, String?) {
         let udp: [UInt8] = [17, 0, 0, 0]
-        let request: STUNMessage = STUNMessage(.allocate, [(.requestedTransport, udp)])
-        let release: STUNMessage = STUNMessage(.refresh, [(.lifetime, [0, 0, 0, 0])])
+        let request = STUNMessage(.allocate, [(.requestedTransport, udp)])
+        let release = STUNMessage(.refresh, [(.lifetime, [0, 0, 0, 0])])
         let challenge: STUNMessage = try await connection.ask(request)
         if challenge[.relayedAddress] != nil {
             _ = try? await connection.ask(release)
             return ("it relays for anybody, without a login", "Set use-auth-secret and static-auth-secret in coturn.")
         }
-        let login: RelayCredentials = RelayCredentials(
+        let login = RelayCredentials(
             for: "doctor", until: Int64(Date().timeIntervalSince1970) + 60, secret: secret)
         let response: STUNMessage = try await connection.ask(request.signed(by: login, answering: challenge))
         if let address = response.address(.relayedAddress) {

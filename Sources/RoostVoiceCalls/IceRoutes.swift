@@ -40,7 +40,7 @@ struct RelayCredentials: Sendable {
     /// - Parameter expiry: UNIX seconds.
     init(for name: String, until expiry: Int64, secret: String) {
         username = "\(expiry):\(name)"
-        let key: SymmetricKey = SymmetricKey(data: Data(secret.utf8))
+        let key = SymmetricKey(data: Data(secret.utf8))
         password = Data(HMAC<Insecure.SHA1>.authenticationCode(for: Data(username.utf8), using: key))
             .base64EncodedString()
     }

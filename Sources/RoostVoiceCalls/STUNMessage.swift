@@ -32,7 +32,8 @@ struct STUNMessage: Sendable {
     private var attributes: [(Attribute, [UInt8])]
 
     init(_ method: Method, _ attributes: [(Attribute, [UInt8])] = []) {
-        (type, self.attributes) = (method.rawValue, attributes)
+        type = method.rawValue
+        self.attributes = attributes
         transaction = Self.cookie + (0..<12).map { _ in UInt8.random(in: 0...255) }
     }
 
@@ -43,7 +44,9 @@ struct STUNMessage: Sendable {
             let (type, _) = bytes.readMultipleIntegers(as: (UInt16, UInt16).self),
             let transaction = bytes.readBytes(length: 16)
         else { return nil }
-        (self.type, self.transaction, attributes) = (type, transaction, [])
+        self.type = type
+        self.transaction = transaction
+        attributes = []
         while let (number, count) = bytes.readMultipleIntegers(as: (UInt16, UInt16).self),
             let padded = bytes.readBytes(length: (Int(count) + 3) / 4 * 4)
         {
@@ -58,7 +61,7 @@ struct STUNMessage: Sendable {
     /// Addresses are masked with the cookie and the transaction's id.
     func address(_ name: Attribute) -> String? {
         guard let masked = self[name]?.dropFirst(4) else { return nil }
-        let packed: ByteBuffer = ByteBuffer(bytes: zip(masked, transaction).map { $0 ^ $1 })
+        let packed = ByteBuffer(bytes: zip(masked, transaction).map { $0 ^ $1 })
         return (try? SocketAddress(packedIPAddress: packed, port: 0))?.ipAddress
     }
 
@@ -68,7 +71,7 @@ struct STUNMessage: Sendable {
         let added: [(Attribute, [UInt8])] = [
             (.username, Array(login.username.utf8)), (.realm, realm), (.nonce, challenge[.nonce] ?? []),
         ]
-        var request: STUNMessage = STUNMessage(Method(rawValue: type) ?? .binding, attributes + added)
+        var request = STUNMessage(Method(rawValue: type) ?? .binding, attributes + added)
         let key = Insecure.MD5.hash(data: Array("\(login.username):".utf8) + realm + Array(":\(login.password)".utf8))
         // The length in the signed header already counts the signature.
         let signed: [UInt8] = Array(request.encoded(adding: Self.integrityBytes).readableBytesView)
@@ -78,13 +81,13 @@ struct STUNMessage: Sendable {
     }
 
     func encoded(adding extraLength: Int = 0) -> ByteBuffer {
-        var body: ByteBuffer = ByteBuffer()
+        var body = ByteBuffer()
         for (name, value) in attributes {
             body.writeMultipleIntegers(name.rawValue, UInt16(clamping: value.count))
             body.writeBytes(value)
             body.writeRepeatingByte(0, count: (4 - value.count % 4) % 4)
         }
-        var bytes: ByteBuffer = ByteBuffer()
+        var bytes = ByteBuffer()
         bytes.writeMultipleIntegers(type, UInt16(clamping: body.readableBytes + extraLength))
         bytes.writeBytes(transaction)
         bytes.writeBuffer(&body)

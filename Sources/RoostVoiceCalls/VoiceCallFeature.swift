@@ -16,8 +16,8 @@ private enum VoiceCallKeys {
 
     private static func calls(_ value: ConfigValue) throws(ConfigError) -> VoiceCallConfig {
         let section: ConfigSection = try value.section()
-        var calls: VoiceCallConfig = VoiceCallConfig()
-        let rule: String = "must be a URL such as stun:turn.example.com:3478"
+        var calls = VoiceCallConfig()
+        let rule = "must be a URL such as stun:turn.example.com:3478"
         calls.stun = try section.take("stun")?.strings(rule) { IceAddress($0)?.isRelay == false } ?? []
         calls.turn = try section.take("turn").map(relay)
         calls.isRelayOnly = try section.take("relay_only")?.bool() ?? false
@@ -34,8 +34,8 @@ private enum VoiceCallKeys {
 
     private static func relay(_ value: ConfigValue) throws(ConfigError) -> VoiceCallConfig.Relay {
         let section: ConfigSection = try value.section()
-        var relay: VoiceCallConfig.Relay = VoiceCallConfig.Relay()
-        let rule: String = "must be a URL such as turn:turn.example.com:3478?transport=udp"
+        var relay = VoiceCallConfig.Relay()
+        let rule = "must be a URL such as turn:turn.example.com:3478?transport=udp"
         relay.urls = try section.require("urls").strings(rule) { IceAddress($0)?.isRelay == true }
         guard !relay.urls.isEmpty else { throw section.failure("urls", "must have at least one URL") }
         relay.secret = try section.require("secret").string(

@@ -27,7 +27,9 @@ struct EarlierImports {
     private(set) var leftOut: (messages: Int, attachments: Int) = (0, 0)
 
     init(history: History, client: DataClient) {
-        (self.history, self.client, lastMessageTime) = (history, client, history.lastMessageTime)
+        self.history = history
+        self.client = client
+        lastMessageTime = history.lastMessageTime
     }
 
     /// The lines for the summary.
@@ -73,14 +75,17 @@ struct EarlierImports {
             RoostImport.Chat.isImported($0, from: history.product)
         }
         guard !ids.isEmpty, let start = chat.times?.lowerBound else { return nil }
-        let (blank, shift) = (try Overlap(of: chat, in: history), maxShift)
+        let blank = try Overlap(of: chat, in: history)
+        let shift = maxShift
         var best: (id: ConversationID, name: String, verdict: Overlap.Verdict, rank: Int)?
         for id in ids {
             guard let stored = try await StoredConversation(id, in: client) else { continue }
             // The names of WhatsApp's placeholders depend on the chat's id.
             history.continue(id)
             lookUpAccounts()
-            var (overlap, later, name) = (blank, 0, stored.name ?? "")
+            var overlap = blank
+            var later = 0
+            var name = stored.name ?? ""
             overlap.accounts = accounts
             try await stored.scan(from: start - shift) {
                 try overlap.add($0)
@@ -234,7 +239,8 @@ struct EarlierImports {
     private mutating func follow(
         _ chat: RoostImport.Chat, members: [UserID], in stored: StoredConversation, bringsMessages: Bool
     ) async throws {
-        let (name, isOpen) = (Self.shown(stored.name ?? chat.name), try await stored.isOpen())
+        let name = Self.shown(stored.name ?? chat.name)
+        let isOpen = try await stored.isOpen()
         guard chat.kind == .group else {
             return history.note("public channels that stay private", count: isOpen ? 0 : 1, at: name)
         }

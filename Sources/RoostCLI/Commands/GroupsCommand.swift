@@ -31,8 +31,9 @@ private struct ListGroups: AsyncParsableCommand {
 extension AdminClient {
     /// Fetches all pages of the groups whose names have words that begin with those of `text`.
     fileprivate func groups(named text: String) async throws -> [JSONValue] {
-        let search: String = "/admin/conversations?limit=100&q=\(PercentEncoding.encode(text))"
-        var (groups, cursor): ([JSONValue], String?) = ([], "")
+        let search = "/admin/conversations?limit=100&q=\(PercentEncoding.encode(text))"
+        var groups: [JSONValue] = []
+        var cursor: String? = ""
         while let next = cursor {
             let page: JSONValue = try await get("\(search)&cursor=\(next)")
             groups += page["conversations"]?.arrayValue ?? []

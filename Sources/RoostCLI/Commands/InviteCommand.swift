@@ -101,7 +101,8 @@ private struct InviteRow {
             invite[key]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
         }
         id = invite["id"]?.stringValue ?? "?"
-        (created, expires) = (time("created_at") ?? "?", time("expires_at") ?? "never")
+        created = time("created_at") ?? "?"
+        expires = time("expires_at") ?? "never"
         used = "\(invite["uses"]?.intValue ?? 0) of \(invite["max_uses"]?.intValue.map(String.init) ?? "any number")"
         groups = String(invite["conversation_ids"]?.arrayValue?.count ?? 0)
     }

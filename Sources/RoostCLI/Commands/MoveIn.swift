@@ -45,7 +45,8 @@ struct MoveIn: ParsableArguments {
 
     func run(_ file: String, from product: History.Product, isDry: Bool, _ access: DataOptions) async throws {
         do {
-            let (options, continued) = (try options(for: product), try continued())
+            let options = try options(for: product)
+            let continued = try continued()
             var progress = Progress()
             let history = try History.read(file, from: product, options: options) {
                 progress.show("read \($0) messages")
@@ -161,8 +162,11 @@ struct MoveIn: ParsableArguments {
             _exit(130)
         }
         defer { withExtendedLifetime(watch) { try? FileManager.default.removeItem(atPath: scratch) } }
-        var (mark, progress, notes) = (History.Bookmark(), Progress(), 0)
-        var (number, imported) = (0, 0)
+        var mark = History.Bookmark()
+        var progress = Progress()
+        var notes = 0
+        var number = 0
+        var imported = 0
         let latestEdit = history.lastMessageTime
         func prepare(after previous: Import?) throws -> (job: Import, part: History.Part, folder: String)? {
             guard let part = try history.part(at: &mark) else { return nil }

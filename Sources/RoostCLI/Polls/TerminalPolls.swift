@@ -11,7 +11,7 @@ extension TerminalLine {
             .map { $0.trimmingCharacters(in: .whitespaces) }
         let options: [String] = Array(parts.dropFirst())
         guard let question = parts.first, !question.isEmpty, Poll.allows(options) else {
-            let counts: String = "\(Poll.optionCounts.lowerBound) to \(Poll.optionCounts.upperBound)"
+            let counts = "\(Poll.optionCounts.lowerBound) to \(Poll.optionCounts.upperBound)"
             return .mistake(
                 "type \(command) QUESTION | OPTION | OPTION, with \(counts) different options of up to \(Poll.maxOption) bytes"
             )

@@ -88,7 +88,8 @@ struct TerminalLogin {
             modules.indices.contains(y) && modules[y].indices.contains(x) && modules[y][x] == "1" ? 1 : 0
         }
         let blocks: [Character] = [" ", "▀", "▄", "█"]
-        let (start, end) = (-margin, rows.count + margin)
+        let start = -margin
+        let end = rows.count + margin
         var text = ""
         for y in stride(from: start, to: end, by: 2) {
             text += "\u{1b}[38;5;16;48;5;231m"

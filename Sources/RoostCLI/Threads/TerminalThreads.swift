@@ -70,12 +70,16 @@ extension SessionTerminal {
 extension Message {
     /// Takes from a message of history what `MessagePrinter` shows.
     init(_ stored: StoredMessage) {
-        var details: MessageDetails = MessageDetails(
+        var details = MessageDetails(
             replyTo: stored.replyTo, mentions: stored.mentions.map { UserID($0) ?? .everybody },
             attachments: stored.attachments, stream: stored.stream)
         details.thread = stored.thread.map { ThreadReply(root: $0, isAlsoInMain: stored.isAlsoInMain) }
-        (details.replies, details.poll, details.preview) = (stored.replies, stored.poll, stored.preview)
-        (details.call, details.buttons, details.agent) = (stored.call, stored.buttons, stored.agent)
+        details.replies = stored.replies
+        details.poll = stored.poll
+        details.preview = stored.preview
+        details.call = stored.call
+        details.buttons = stored.buttons
+        details.agent = stored.agent
         let reactions: [ReactionCount] = stored.reactions.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
             .map { ReactionCount(emoji: $0.key, count: .init(clamping: $0.value)) }
         func microseconds(_ seconds: Double) -> Int64 { Int64(exactly: (seconds * 1e6).rounded()) ?? 0 }

@@ -13,7 +13,9 @@ internal import RoostModel
     private var hasLoaded = false
 
     init(_ id: ConversationID, root: UInt64? = nil, messenger: Messenger) {
-        (self.id, self.root, self.messenger) = (id, root, messenger)
+        self.id = id
+        self.root = root
+        self.messenger = messenger
     }
 
     /// Nil once the chat or the thread is closed.

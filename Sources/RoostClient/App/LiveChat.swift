@@ -35,7 +35,9 @@ public final class LiveChat: Identifiable {
     @ObservationIgnored private var typedAt: ContinuousClock.Instant?
 
     init(_ conversation: ChatSummary, messenger: Messenger) {
-        (id, self.conversation, self.messenger) = (conversation.id, conversation, messenger)
+        id = conversation.id
+        self.conversation = conversation
+        self.messenger = messenger
         unread = (conversation.readSeq, messenger.state.conversations[conversation.id]?.lastSeq ?? 0)
         history = HistoryLoader(conversation.id, messenger: messenger)
     }
@@ -119,7 +121,8 @@ public final class LiveChat: Identifiable {
     /// Sends a message that has failed again.
     public func retry(_ message: ChatMessage) {
         guard var record = messenger.state.pendingRecord(message.id.message), record.refusal != nil else { return }
-        (record.refusal, record.isUnsent) = (nil, true)
+        record.refusal = nil
+        record.isUnsent = true
         messenger.change { $0.keep(record) }
     }
 

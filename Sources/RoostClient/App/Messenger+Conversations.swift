@@ -106,7 +106,8 @@ extension Messenger {
             if state.conversations[id] == nil, !told.isDeleted {
                 let last: [MessageRecord] = try await get("conversations/\(id)/messages", [("size", "1")])
                 (told.type, told.name, told.lastMessage) = ("group", "Former group", last.first)
-                (told.lastSeq, told.unread) = (last.first?.seq ?? 0, 0)
+                told.lastSeq = last.first?.seq ?? 0
+                told.unread = 0
             }
         }
         change { $0.receive(told) }
@@ -171,7 +172,7 @@ extension Messenger {
     }
 
     private func fetchWhileWanted(_ id: ConversationID) async throws {
-        var pause: Int = 500
+        var pause = 500
         while link.toFetch.remove(id) != nil {
             do throws(RoostError) { try await fetch(id) } catch {
                 guard error.retryable, !Task.isCancelled else { throw error }
@@ -187,7 +188,8 @@ extension Messenger {
 
     private var strangers: [UserID] {
         let open = chats.keys.flatMap { id in
-            let (members, loaded) = (state.conversations[id]?.members ?? [], state.timelines[id]?.all ?? [])
+            let members = state.conversations[id]?.members ?? []
+            let loaded = state.timelines[id]?.all ?? []
             return members.map(\.id) + loaded.flatMap(\.people) + loaded.compactMap(\.event).flatMap(\.subjects)
         }
         let listed: [UserID] = threadLists.flatMap(\.records).flatMap { $0.root?.people ?? $0.replies?.users ?? [] }

@@ -90,10 +90,11 @@ extension Messenger {
 
     /// Loads all changes, or as much of the whole list as this device knows.
     private func loadPages(since: String?) async throws(RoostError) -> Listed {
-        let isFirst: Bool = account.list == nil && link.cursor == nil
-        var (listed, unseen): (Listed, Set<ConversationID>) = (Listed(), Set(state.conversations.keys))
+        let isFirst = account.list == nil && link.cursor == nil
+        var listed = Listed()
+        var unseen: Set<ConversationID> = Set(state.conversations.keys)
         var page: Page = try await loadPage(nil, since: since, isFurther: isFirst)
-        let isWhole: Bool = !page.hasOnlyChanges(since: since)
+        let isWhole = !page.hasOnlyChanges(since: since)
         func hasLeft(_ id: ConversationID) -> Bool { state.conversations[id]?.hasLeft == true }
         listed.state = page.state
         for pages in 1...Self.maxPages {

@@ -71,7 +71,7 @@ extension Messenger {
         guard let data = try? encoder.encode(operation) else {
             throw RoostError(.invalidJSON, "JSON has no NaN and no infinity")
         }
-        let removesPreview: Bool = operation.setsPreview == true && operation.preview == nil
+        let removesPreview = operation.setsPreview == true && operation.preview == nil
         let text = ByteBuffer(bytes: removesPreview ? data.dropLast() + Data(#","preview":null}"#.utf8) : data)
         do { _ = try ClientFrame(parsing: text, contentLimit: 2 << 20) } catch {
             throw RoostError(.init(rawValue: error.code.rawValue), error.detail)
@@ -138,13 +138,12 @@ extension Messenger {
         start(.send) { messenger in
             while !Task.isCancelled, let operation = messenger.nextToSubmit {
                 messenger.link.submitted.insert(operation.id)
-                let isUnsent: Bool = messenger.link.released.remove(operation.id) != nil
+                let isUnsent = messenger.link.released.remove(operation.id) != nil
                 let madeAt: Double? = messenger.state.pendingRecord(operation.id)?.madeAt
-                let (chosenAt, cluster) = (
-                    madeAt.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }, messenger.account.cluster
-                )
+                let chosenAt = madeAt.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }
+                let cluster = messenger.account.cluster
                 do throws(RoostError) {
-                    let isReplyOrPoll: Bool = operation.isSend && (operation.thread != nil || operation.poll != nil)
+                    let isReplyOrPoll = operation.isSend && (operation.thread != nil || operation.poll != nil)
                     if isReplyOrPoll, messenger.state.conversations[operation.conversation]?.threadUnread == nil {
                         try await session.requireThreads()
                     }

@@ -87,7 +87,7 @@ extension Messenger {
     private func confirm(_ given: String) async throws(RoostError) -> AccessToken {
         do { return try await tokens.confirm(given) } catch {
             let subject = TokenSubject(of: given)
-            let isOwn: Bool = given == tokens.current?.token || subject != nil && subject == account.subject
+            let isOwn = given == tokens.current?.token || subject != nil && subject == account.subject
             if let end = error.accountEnd, isOwn { erase(after: end) }
             throw error
         }
@@ -276,7 +276,8 @@ extension Messenger {
         case .connected:
             offlineReason = nil
             become(.online)
-            (link.watched, link.lookedUp) = ([], [])
+            link.watched = []
+            link.lookedUp = []
             // After a lost connection, others have lost theirs too.
             let delay: Duration? = link.hasListed ? .milliseconds(.random(in: 0...2_000)) : nil
             start(.refresh, after: delay, replacing: true) { try await $0.refresh() }

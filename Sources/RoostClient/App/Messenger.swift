@@ -168,7 +168,10 @@ public final class Messenger {
             chat.end()
         }
         for list in exchange(&threadLists, with: []) { list.empty() }
-        (chats, summaries, conversations, hasMoreConversations) = ([:], [:], [], true)
+        chats = [:]
+        summaries = [:]
+        conversations = []
+        hasMoreConversations = true
         account = AccountRecord(device: account.device, user: user, clockOffset: account.clockOffset)
         state = ChatState(me: user ?? .everybody, hasEvents: state.hasEvents, hasThreads: state.hasThreads)
         saver.writes = []
@@ -188,7 +191,7 @@ public final class Messenger {
 
     /// Repeats a request until it succeeds, is refused for good, or the connection is lost.
     func insist(_ request: () async throws(RoostError) -> Void) async throws {
-        var pause: Int = 250
+        var pause = 250
         while status == .online {
             do throws(RoostError) { return try await request() } catch {
                 guard error.retryable || error.status ?? 0 >= 500 else { throw error }

@@ -14,7 +14,8 @@ final class TokenSource {
     var timeout: TimeAmount = .seconds(30)
 
     init(client: RoostClient, stored: AccountRecord, getToken: (@Sendable () async throws -> String?)?) {
-        (self.client, self.getToken) = (client, getToken)
+        self.client = client
+        self.getToken = getToken
         guard getToken == nil, let token = stored.token, let user = stored.user else { return }
         current = AccessToken(token: token, userID: user, expiresIn: 0)
     }

@@ -19,8 +19,11 @@ extension ConversationRecord {
     /// This is all that a device keeps of a deleted group, so that no late copy of it or of a message brings it back.
     init(deleted id: ConversationID) {
         self.init(id: id)
-        (name, left, deleted) = ("Deleted group", true, true)
-        (revision, clearedTo) = (0, Message.seqs.upperBound)
+        name = "Deleted group"
+        left = true
+        deleted = true
+        revision = 0
+        clearedTo = Message.seqs.upperBound
     }
 
     var isDeleted: Bool { deleted == true }

@@ -7,10 +7,13 @@ struct PollRecord: Codable, Equatable, Sendable {
     var closed: Bool?
     var counts: [UInt32]?
 
-    init(asking poll: Poll) { (options, multiple) = (poll.options, poll.isMultiple) }
+    init(asking poll: Poll) {
+        options = poll.options
+        multiple = poll.isMultiple
+    }
 
     func shown(mine: [Int]) -> Poll {
-        var poll: Poll = Poll(options: options, isMultiple: multiple == true)
+        var poll = Poll(options: options, isMultiple: multiple == true)
         (poll.counts, poll.isClosed, poll.ownVotes) = (counts ?? [], closed == true, mine)
         return poll
     }

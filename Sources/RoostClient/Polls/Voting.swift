@@ -58,7 +58,8 @@ extension LiveChat {
     /// Replaces the user's whole choice with these indexes. An empty list takes the vote back. The vote is undone if the
     /// question is edited before it reaches a node.
     public func vote(in message: ChatMessage, for options: [Int]) throws(RoostError) {
-        let (poll, chosen): (Poll, [Int]) = (try Self.poll(of: message), Set(options).sorted())
+        let poll: Poll = try Self.poll(of: message)
+        let chosen: [Int] = Set(options).sorted()
         guard chosen.allSatisfy(poll.options.indices.contains), poll.isMultiple || chosen.count < 2 else {
             let allowed: String = poll.isMultiple ? "indexes" : "one index"
             throw RoostError(.invalidField, "options must be \(allowed) from 0 to \(poll.options.count - 1), or none")

@@ -32,7 +32,8 @@ extension ConversationRecord {
         let inThreads: Int = unreadOnlyInThreads
         if message.sender == me {
             if shownReadSeq < message.seq - 1 { presumedReadSeq = message.seq }
-            (readSeq, unread) = (message.seq, 0)
+            readSeq = message.seq
+            unread = 0
             lowerMentions(to: 0)
             forgetMarkIfReached()
         } else {

@@ -99,7 +99,9 @@ struct GoneMessages: Sendable {
 
     private static func left(of event: Message, after edit: Edit) -> Message? {
         guard event.change == nil else { return (event.sentAt, event.seq) < (edit.time, edit.seq) ? nil : event }
-        var (message, details, state) = (event, event.details ?? MessageDetails(), event.state ?? MessageState())
+        var message = event
+        var details = event.details ?? MessageDetails()
+        var state = event.state ?? MessageState()
         details.mentions = edit.mentions ?? details.mentions
         details.preview = details.preview?.kept(with: try? APICoding.value(JSONValue.self, of: edit.content))
         state.editedAt = edit.time

@@ -77,7 +77,11 @@ struct Liveness: Sendable {
     mutating func reset(now: UInt64) -> Bool {
         if hasSpare { dialAbandoned(now: now) }
         defer { hasSpare = false }
-        (heardAt, pingedAt, hangUpAt, spareDueAt, spares) = (now, nil, .max, .max, 0)
+        heardAt = now
+        pingedAt = nil
+        hangUpAt = .max
+        spareDueAt = .max
+        spares = 0
         return hasSpare
     }
 
@@ -86,7 +90,10 @@ struct Liveness: Sendable {
         if let movedAt, now < movedAt + Self.calmAfter { setPatience(2 * patience) }
         if heartbeat == nil { dialAbandoned(now: now) }
         left(now: now)
-        (movedAt, hasSpare, unansweredPings, pongsUntilProof) = (now, false, 0, 0)
+        movedAt = now
+        hasSpare = false
+        unansweredPings = 0
+        pongsUntilProof = 0
         _ = reset(now: now)
     }
 

@@ -16,7 +16,7 @@ extension RoostSession {
         if thread != nil || poll != nil { try await requireThreads() }
         var content = ByteBuffer()
         content.writeJSON(string: text)
-        var details: MessageDetails = MessageDetails(attachments: attachments)
+        var details = MessageDetails(attachments: attachments)
         (details.thread, details.poll, details.preview) = (ThreadReply(thread, alsoInMain: alsoInMain), poll, preview)
         return try await submit(content: content, to: target, details: details.isEmpty ? nil : details).accepted()
     }
@@ -43,7 +43,7 @@ extension RoostSession {
     }
 
     private func outgoing(_ send: ClientSend, id: MessageID) throws(RoostError) -> OutgoingSend {
-        var outgoing: OutgoingSend = try OutgoingSend(send, id: id)
+        var outgoing = try OutgoingSend(send, id: id)
         guard send.readSeq == nil else { return outgoing }
         let direct: ConversationID? = send.toUser.flatMap { UserID($0) }.flatMap { peer in
             token.map { ConversationID(direct: $0.userID, peer) }

@@ -60,7 +60,7 @@ extension ChatState {
 
     /// Settles the operations that need not wait for a node. Each may decide the fate of others, so it begins anew.
     mutating func settle() {
-        var place: Int = 0
+        var place = 0
         while place < pending.count { place = settle(pending[place]) ? 0 : place + 1 }
     }
 
@@ -74,8 +74,8 @@ extension ChatState {
             if operation.isSend { keep(plain) } else { forget(operation.id) }
             return true
         }
-        let hasFailed: Bool = target.refusal != nil
-        let isUnsent: Bool = hasFailed || target.isUnsent == true
+        let hasFailed = target.refusal != nil
+        let isUnsent = hasFailed || target.isUnsent == true
         switch operation.op {
         case "delete" where isUnsent:
             forget(id)

@@ -19,7 +19,7 @@ extension ChatState {
         let others: [PersonRecord] = receivers(in: id)
         // In the main line an expired root stays as a placeholder, so that its replies can be reached.
         let shown: [MessageRecord] = timeline.messages.filter {
-            let isKeptAsRoot: Bool = timeline.line == .main && $0.isShownAsRoot && $0.replies?.count ?? 0 > 0
+            let isKeptAsRoot = timeline.line == .main && $0.isShownAsRoot && $0.replies?.count ?? 0 > 0
             return timeline.line.has($0) && (isThere($0) || isKeptAsRoot)
         }
         let loaded = shown.map { $0.erased(at: now) }.map { record -> ChatEntry in
@@ -54,7 +54,8 @@ extension ChatState {
         let activeAt: Date? = [last?.sentAt, record.activeAt.map(Date.init(timeIntervalSince1970:))]
             .compactMap { $0 }.max()
         let isBlocked = peer.map { blocked.contains($0.id) } ?? false
-        let (mutedUntil, silencedUntil) = (future(record.mutedUntil), future(record.silencedUntil))
+        let mutedUntil = future(record.mutedUntil)
+        let silencedUntil = future(record.silencedUntil)
         return ChatSummary(
             id: id, type: type, title: record.name ?? names, avatar: record.avatar ?? peer?.avatar,
             description: record.description, peer: peer,

@@ -60,7 +60,9 @@ struct ChatState: Sendable {
     var line: MessageLine { hasThreads ? .main : .all }
 
     init(me: UserID, stored: ChatStore.Contents = .init(), hasEvents: Bool = false, hasThreads: Bool = false) {
-        (self.me, self.hasEvents, self.hasThreads) = (me, hasEvents, hasThreads)
+        self.me = me
+        self.hasEvents = hasEvents
+        self.hasThreads = hasThreads
         notify = NotifyLevel(name: stored.account.notify ?? "") ?? .all
         for conversation in stored.conversations { conversations[conversation.id] = conversation }
         for person in stored.people { people[person.id] = person }
@@ -107,7 +109,7 @@ struct ChatState: Sendable {
         effects.writes.append(.add(message))
         if !message.isPlain || message.mentions.names(me) { fetchUnlessTold([message.thread], in: id) }
         guard let known = conversations[id] else { return reach(message.seq, in: id) }
-        let isAcceptance: Bool = told.revision == 0
+        let isAcceptance = told.revision == 0
         // An acceptance may overtake the messages of others, which have yet to be counted.
         if isAcceptance, !message.isPlain { return }
         // If they have overtaken it, no frame will say what it has left unread.
@@ -171,7 +173,8 @@ struct ChatState: Sendable {
     }
 
     mutating func receive(_ told: ConversationRecord) {
-        let (id, known) = (told.id, conversations[told.id])
+        let id = told.id
+        let known = conversations[told.id]
         guard known?.isDeleted != true else { return }
         guard !told.isDeleted else { return drop(deleted: id) }
         guard known != nil || told.type != nil else { return leftUnknown[id] = told }
@@ -258,11 +261,14 @@ struct ChatState: Sendable {
         heldAtRestore = Set(
             (timelines.values.flatMap(\.all) + conversations.values.compactMap(\.lastMessage)).map(\.id))
         (conversations, remembered, growing) = ([:], RememberedCopies(), GrowingTexts())
-        (leftUnknown, outdated) = ([:], [:])
+        leftUnknown = [:]
+        outdated = [:]
         timelines = timelines.mapValues(\.emptied)
         for each in pending where each.operation.seq != nil { forget(each.operation.id) }
         for var each in pending where each.operation.isSend {
-            (each.operation.replyTo, each.operation.thread, each.operation.alsoInMain) = (nil, nil, nil)
+            each.operation.replyTo = nil
+            each.operation.thread = nil
+            each.operation.alsoInMain = nil
             each.operation.readSeq = 0
             keep(each)
         }

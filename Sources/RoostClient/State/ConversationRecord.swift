@@ -153,7 +153,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     /// Raises a member's marks. In a direct conversation, the seqs that they have missed come with these.
     mutating func mark(_ told: PersonRecord) {
         guard let place = members?.firstIndex(where: { $0.id == told.id }), let known = members?[place] else { return }
-        let (delivered, read): (UInt64, UInt64) = (told.deliveredSeq ?? 0, told.readSeq ?? 0)
+        let delivered: UInt64 = told.deliveredSeq ?? 0
+        let read: UInt64 = told.readSeq ?? 0
         if type == "direct", delivered >= known.deliveredSeq ?? 0 {
             members?[place].missed = told.missed ?? known.missed
         }

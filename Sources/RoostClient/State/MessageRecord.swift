@@ -80,7 +80,8 @@ struct MessageRecord: Codable, Equatable, Sendable {
     func erased(at now: Double) -> Self {
         guard !isDeleted, hasExpired(at: now) else { return self }
         var rest: Self = tombstone
-        (rest.expiresAt, rest.erased) = (expiresAt, true)
+        rest.expiresAt = expiresAt
+        rest.erased = true
         return rest
     }
 

@@ -50,7 +50,8 @@ struct OperationRecord: Codable, Equatable, Sendable {
     func written(under timer: UInt32?) -> OperationRecord {
         guard ttl == nil, timer != nil else { return self }
         var operation: OperationRecord = self
-        (operation.ttl, operation.ttlIsMax) = (timer, true)
+        operation.ttl = timer
+        operation.ttlIsMax = true
         return operation
     }
 
@@ -94,6 +95,8 @@ public struct OutgoingFile: Codable, Equatable, Sendable {
     public var width: UInt32?, height: UInt32?, preview: String?, duration: Double?, waveform: [UInt32]?
 
     public init(_ bytes: some Sequence<UInt8>, name: String, type: String = "application/octet-stream") {
-        (data, self.name, self.type) = (Data(bytes), name, type)
+        data = Data(bytes)
+        self.name = name
+        self.type = type
     }
 }

@@ -28,7 +28,7 @@ struct Timeline: Sendable {
 
     /// The same open chat and threads, without any messages.
     var emptied: Timeline {
-        var empty: Timeline = Timeline(line)
+        var empty = Timeline(line)
         empty.threads = threads.mapValues(\.emptied)
         return empty
     }
@@ -63,7 +63,8 @@ struct Timeline: Sendable {
         messages.insert(message, at: place)
         guard messages.count > limit else { return }
         messages.removeFirst(Self.maxMessages / 2)
-        (hasOlder, quoted) = (true, [:])
+        hasOlder = true
+        quoted = [:]
     }
 
     mutating func update(_ seq: UInt64, _ change: (MessageRecord) -> MessageRecord) {
@@ -102,7 +103,10 @@ struct Timeline: Sendable {
 
     /// Begins anew with the newest messages. Open threads stay as they are.
     mutating func restart(with page: [MessageRecord], hasOlder: Bool) {
-        (messages, beyond, quoted, hasNewer) = ([], [], [:], false)
+        messages = []
+        beyond = []
+        quoted = [:]
+        hasNewer = false
         prepend(page, hasOlder: hasOlder)
     }
 
@@ -116,7 +120,8 @@ struct Timeline: Sendable {
 
     /// Where a message with this seq stands, or would stand.
     private func place(_ seq: UInt64) -> Int {
-        var (low, high) = (0, messages.count)
+        var low = 0
+        var high = messages.count
         while low < high {
             let middle = (low + high) / 2
             if messages[middle].seq < seq { low = middle + 1 } else { high = middle }

@@ -94,7 +94,7 @@ struct ChatStore: Sendable {
     /// Makes the tables, or brings those of an earlier version up to date.
     private static func prepare(_ db: Database) throws {
         let version = try Int.fetchOne(db, sql: "PRAGMA user_version") ?? 0
-        let isKnown: Bool = try (1...Self.version).contains(version) && db.tableExists("records")
+        let isKnown = try (1...Self.version).contains(version) && db.tableExists("records")
         if isKnown, version == Self.version { return }
         if !isKnown {
             guard try Int.fetchOne(db, sql: "SELECT count(*) FROM sqlite_master") == 0 else {
@@ -141,7 +141,7 @@ struct ChatStore: Sendable {
         try await queue.read { db in
             let start: Int64? = try Int64.fetchOne(
                 db, sql: "SELECT seq FROM replies_from WHERE conversation = ?", arguments: ["\(id)"])
-            let sql: String = "SELECT json FROM messages WHERE conversation = ? AND seq >= ? ORDER BY seq"
+            let sql = "SELECT json FROM messages WHERE conversation = ? AND seq >= ? ORDER BY seq"
             let stored: [MessageRecord] = try Self.fetch(db, sql, ["\(id)", line == .main ? 0 : start ?? 0])
             return stored.filter { line.has($0) }
         }
@@ -236,7 +236,7 @@ struct ChatStore: Sendable {
                 sql: "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?",
                 arguments: ["\(id)", Int64(clamping: seqs.lowerBound), Int64(clamping: seqs.upperBound)])
         case .replaceNames(let place):
-            let sql: String = "SELECT json FROM messages WHERE conversation = ?"
+            let sql = "SELECT json FROM messages WHERE conversation = ?"
             let stored: [MessageRecord] = try fetch(db, sql, ["\(place.conversation)"])
             for copy in stored.compactMap({ $0.replaced(by: place.seq) }) { try put(copy, db) }
         case .forgetConversations:
@@ -266,7 +266,7 @@ struct ChatStore: Sendable {
     /// Keeps the last messages, and as many of the main line, so that replies do not crowd that out.
     private static func trim(_ id: ConversationID, _ db: Database) throws {
         func newestToRemove(where condition: String) throws -> Int64? {
-            let sql: String = "SELECT seq FROM messages WHERE conversation = ? AND \(condition) ORDER BY seq DESC"
+            let sql = "SELECT seq FROM messages WHERE conversation = ? AND \(condition) ORDER BY seq DESC"
             return try Int64.fetchOne(db, sql: sql + " LIMIT 1 OFFSET ?", arguments: ["\(id)", keptMessages])
         }
         guard let cut = try newestToRemove(where: "1") else { return }
@@ -284,7 +284,8 @@ struct ChatStore: Sendable {
     }
 
     private static func put(_ message: MessageRecord, _ db: Database) throws {
-        let (json, end) = (try JSONEncoder().encode(message), message.isDeleted ? nil : message.expiresAt)
+        let json = try JSONEncoder().encode(message)
+        let end = message.isDeleted ? nil : message.expiresAt
         try db.execute(
             sql: "REPLACE INTO messages VALUES (?, ?, ?, ?, ?)",
             arguments: ["\(message.conversation)", Int64(clamping: message.seq), end, json, message.isInMain])

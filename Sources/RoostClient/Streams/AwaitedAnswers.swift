@@ -45,7 +45,8 @@ struct AwaitedAnswers: Sendable {
             // The user's own answer was begun here, and interrupted by a node.
             let isUnknown = stage != nil && event.sender != me
             guard var message = awaited.removeValue(forKey: place) ?? (isUnknown ? event : nil) else { return event }
-            var (details, state) = (message.details ?? MessageDetails(), message.state ?? MessageState())
+            var details = message.details ?? MessageDetails()
+            var state = message.state ?? MessageState()
             (details.stream, state.editedAt) = (stage ?? .done, event.sentAt)
             if let mentions = event.details?.mentions, !mentions.isEmpty { details.mentions = mentions }
             (message.seq, message.type, message.content) = (place.seq, event.type, event.content)

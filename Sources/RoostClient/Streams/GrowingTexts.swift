@@ -5,7 +5,10 @@ struct MessagePlace: Hashable, Comparable, Sendable {
     var conversation: ConversationID
     var seq: UInt64
 
-    init(_ conversation: ConversationID, _ seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+    init(_ conversation: ConversationID, _ seq: UInt64) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     static func < (a: Self, b: Self) -> Bool { (a.conversation, a.seq) < (b.conversation, b.seq) }
 }

@@ -89,7 +89,8 @@ struct OutgoingAnswers: Sendable {
         while answer.written > 0, answer.written < answer.text.count, UTF8.isContinuation(answer.text[answer.written]) {
             answer.written -= 1
         }
-        (answer.isRefused, answer.isAsked) = (false, true)
+        answer.isRefused = false
+        answer.isAsked = true
         answers[place] = answer
     }
 

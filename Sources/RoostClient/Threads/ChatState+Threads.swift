@@ -75,7 +75,8 @@ extension ChatState {
     /// The user has seen an open thread up to `seq`, or all of it. Returns the frame to send if the mark has moved. The
     /// mark stays before an answer that is still being written.
     mutating func see(thread root: UInt64, in id: ConversationID, upTo seq: UInt64?) -> ClientRead? {
-        let (shown, replies): (ChatThread, [MessageRecord]) = (thread(root, in: id), self[id, root]?.messages ?? [])
+        let shown: ChatThread = thread(root, in: id)
+        let replies: [MessageRecord] = self[id, root]?.messages ?? []
         let wanted: UInt64 = seq ?? max(shown.replies?.lastSeq ?? 0, replies.last?.seq ?? 0)
         let answer: MessageRecord? = replies.first { $0.streaming == true && $0.seq > shown.readSeq }
         let mark: UInt64 = isCutOff(from: id) ? wanted : min(wanted, (answer?.seq ?? .max) - 1)
@@ -118,7 +119,7 @@ extension ChatState {
         // A reply counts as reading until a node has told whether it did. Nodes leave out deleted replies.
         let assumed: UInt64 = written > status?.replies?.lastSeq ?? 0 ? written : 0
         let readSeq: UInt64 = marks.map(\.seq).reduce(max(status?.readSeq ?? 0, assumed), max)
-        let isRead: Bool = readSeq >= replies?.lastSeq ?? 0 || conversations[id]?.hasLeft == true
+        let isRead = readSeq >= replies?.lastSeq ?? 0 || conversations[id]?.hasLeft == true
         return ChatThread(
             id: ChatThread.ID(conversation: id, seq: seq), root: root, replies: replies,
             isFollowing: status?.isFollowing ?? false, readSeq: readSeq, unread: isRead ? 0 : status?.unread ?? 0,

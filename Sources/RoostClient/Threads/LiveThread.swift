@@ -24,7 +24,8 @@ public final class LiveThread: Identifiable {
     private var messenger: Messenger { chat.messenger }
 
     init(_ root: UInt64, in chat: LiveChat) {
-        (id, self.chat) = (ChatThread.ID(conversation: chat.id, seq: root), chat)
+        id = ChatThread.ID(conversation: chat.id, seq: root)
+        self.chat = chat
         summary = chat.messenger.state.thread(root, in: chat.id)
         history = HistoryLoader(chat.id, root: root, messenger: chat.messenger)
     }
@@ -110,9 +111,9 @@ extension LiveChat {
             open.openCount.open()
             return open
         }
-        let thread: LiveThread = LiveThread(root, in: self)
+        let thread = LiveThread(root, in: self)
         threads[root] = thread
-        var timeline: Timeline = Timeline(.thread(root))
+        var timeline = Timeline(.thread(root))
         if let known = loaded.lookUp(root) { timeline.quoted[root] = known }
         thread.openCount.beginOpening()
         await thread.history.begin(with: timeline)

@@ -22,7 +22,10 @@ public final class LiveThreadList {
     @ObservationIgnored private(set) var records: [ThreadRecord] = []
     @ObservationIgnored private var cursor: String?
 
-    init(onlyUnread: Bool, messenger: Messenger) { (self.onlyUnread, self.messenger) = (onlyUnread, messenger) }
+    init(onlyUnread: Bool, messenger: Messenger) {
+        self.onlyUnread = onlyUnread
+        self.messenger = messenger
+    }
 
     public func loadMore() async throws(RoostError) {
         guard let next = cursor else { return }
@@ -41,7 +44,9 @@ public final class LiveThreadList {
     public func close() { messenger.threadLists.removeAll { $0 === self } }
 
     func reload() async throws(RoostError) {
-        var (found, next, lacksSome): ([ThreadRecord], String?, Bool) = ([], nil, false)
+        var found: [ThreadRecord] = []
+        var next: String? = nil
+        var lacksSome = false
         var wanted: Int { min(max(Self.page, records.count), Self.maxReloaded) }
         repeat {
             let page = try await load(after: next, limit: min(wanted - found.count, Self.maxPage))

@@ -25,7 +25,7 @@ public enum MessageLine: Sendable, Hashable, Comparable {
 
     /// The frame that marks this line as read.
     func read(_ conversation: ConversationID, upTo seq: UInt64) -> ClientRead {
-        var read: ClientRead = ClientRead(conversation, seq: seq)
+        var read = ClientRead(conversation, seq: seq)
         (read.thread, read.includesThreads) = (root, self == .all)
         return read
     }

@@ -8,7 +8,7 @@ extension Messenger {
     /// Loads the threads that the user follows, and keeps that list up to date until its `close`.
     /// - Throws: `unsupported` at a node before version 1.2, or why no node has answered.
     public func threads(onlyUnread: Bool = false) async throws(RoostError) -> LiveThreadList {
-        let list: LiveThreadList = LiveThreadList(onlyUnread: onlyUnread, messenger: self)
+        let list = LiveThreadList(onlyUnread: onlyUnread, messenger: self)
         let asked: Int = link.threadNewsCount
         try await list.reload()
         threadLists.append(list)
@@ -30,7 +30,7 @@ extension Messenger {
         guard status == .online, !open.isEmpty || !threadLists.isEmpty else { return }
         link.threadNews = open.union(link.threadNews ?? [])
         start(.threads) { messenger in
-            var pause: Int = 500
+            var pause = 500
             while messenger.status == .online, let ids = messenger.link.threadNews.take() {
                 let isDone: Bool = await messenger.reloadThreads(in: ids)
                 try Task.checkCancellation()
@@ -43,7 +43,7 @@ extension Messenger {
 
     /// Returns false if it has to be tried again.
     private func reloadThreads(in ids: Set<ConversationID>) async -> Bool {
-        var isDone: Bool = true
+        var isDone = true
         for thread in ids.compactMap({ chats[$0] }).flatMap(\.threads.values) {
             do { try await thread.ask() } catch { isDone = isDone && !error.retryable }
         }

@@ -93,7 +93,7 @@ extension RoostClient {
     func threadStatus<Root>(_ seq: UInt64, in id: ConversationID, following: Bool?, _ token: String)
         async throws(RoostError) -> ThreadStatus<Root>
     {
-        let path: String = "/api/conversations/\(id)/threads/\(seq)"
+        let path = "/api/conversations/\(id)/threads/\(seq)"
         do throws(RoostError) {
             guard let following else { return try await get(path, [], token) }
             return try await submit("PUT", path + "/me", ["following": .bool(following)], token).decoded()

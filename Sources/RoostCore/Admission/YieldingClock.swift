@@ -24,7 +24,8 @@ struct YieldingClock: Sendable {
     }
 
     mutating func timerRang(now: UInt64) {
-        let (loss, elapsed) = (loss(at: now), max(1, now - (timer?.setAt ?? now)))
+        let loss = loss(at: now)
+        let elapsed = max(1, now - (timer?.setAt ?? now))
         note(speed: 1 - Double(loss) / Double(elapsed), for: elapsed)
         (lost, timer, rangAt) = (lost + loss, nil, now)
     }

@@ -13,7 +13,9 @@ package struct RaftBase: Sendable, Equatable, WireRecord, BinaryCodable {
     package private(set) var terms: [RaftTermRun] = []
 
     package init(index: UInt64 = 0, term: UInt64 = 0, configuration: RaftEntry? = nil) {
-        (self.index, self.term, self.configuration) = (index, term, configuration)
+        self.index = index
+        self.term = term
+        self.configuration = configuration
     }
 
     package static var fields: some WireFields<Self> {

@@ -4,7 +4,10 @@ package import NIOCore
 package struct RaftPeer: Hashable, Sendable, Comparable, WireRecord {
     package let node: NodeID
     package let store: StoreID
-    package init(node: NodeID, store: StoreID) { (self.node, self.store) = (node, store) }
+    package init(node: NodeID, store: StoreID) {
+        self.node = node
+        self.store = store
+    }
     package static func < (a: RaftPeer, b: RaftPeer) -> Bool { a.node != b.node ? a.node < b.node : a.store < b.store }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.store) }, Self.init) }
@@ -25,7 +28,10 @@ package struct RaftEntry: Sendable, Equatable {
     package var kind: Kind
     package var payload: ByteBuffer
     package init(index: UInt64, term: UInt64, kind: Kind, payload: ByteBuffer) {
-        (self.index, self.term, self.kind, self.payload) = (index, term, kind, payload)
+        self.index = index
+        self.term = term
+        self.kind = kind
+        self.payload = payload
     }
 
     /// Approximate size in memory: the payload's whole capacity, plus the overhead of the entry, the buffer and the
@@ -73,5 +79,8 @@ package struct RaftConfiguration: Sendable, Equatable, WireRecord, BinaryCodable
 package struct RaftHardState: Sendable, Equatable {
     package var term: UInt64
     package var vote: RaftPeer?
-    package init(term: UInt64 = 0, vote: RaftPeer? = nil) { (self.term, self.vote) = (term, vote) }
+    package init(term: UInt64 = 0, vote: RaftPeer? = nil) {
+        self.term = term
+        self.vote = vote
+    }
 }

@@ -48,7 +48,7 @@ extension RaftGroup {
         guard base.index >= log.baseIndex else { return confirmBase(to: peer, &actions) }
         if log.term(at: base.index) != base.term {
             // Once there are two histories, only a base that is known to continue this one may replace it.
-            let mayReplace: Bool = rivalPeers.isEmpty || base.term(at: own.index) != nil
+            let mayReplace = rivalPeers.isEmpty || base.term(at: own.index) != nil
             guard base.index > commitIndex, mayReplace, !isStorageFull else { return }
             reset(to: base, &actions)
         }
@@ -60,8 +60,12 @@ extension RaftGroup {
     private mutating func reset(to base: RaftBase, _ actions: inout [Action]) {
         log.reset(to: base)
         outbox.stageReset(to: base)
-        (lacksState, isUnfit, skippedElections) = (true, true, 0)
-        (appliedIndex, applyLoad, applyRetryAt) = (base.index, nil, nil)
+        lacksState = true
+        isUnfit = true
+        skippedElections = 0
+        appliedIndex = base.index
+        applyLoad = nil
+        applyRetryAt = nil
         adoptConfiguration()
         actions.append(.membershipChanged(configuration))
     }

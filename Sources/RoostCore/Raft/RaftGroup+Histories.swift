@@ -76,7 +76,10 @@ package struct RaftHistory: Sendable, Equatable, WireRecord {
     }
 
     private init(index: UInt64, term: UInt64, terms: [RaftTermRun], leads: Bool) {
-        (self.index, self.term, self.terms, self.leads) = (index, term, terms, leads)
+        self.index = index
+        self.term = term
+        self.terms = terms
+        self.leads = leads
     }
 
     package var committed: RaftBase { RaftBase(index: index, term: term).remembering(terms) }

@@ -28,7 +28,10 @@ package struct RaftTestimony: Sendable, Equatable {
     package let replica: StoreID
     package let term: UInt64
 
-    package init(replica: StoreID, term: UInt64) { (self.replica, self.term) = (replica, term) }
+    package init(replica: StoreID, term: UInt64) {
+        self.replica = replica
+        self.term = term
+    }
 
     /// The claim and the testimony must both have been made after the read began.
     package func confirms(_ claim: RaftTestimony, planted: PlantedFaults = []) -> Bool {

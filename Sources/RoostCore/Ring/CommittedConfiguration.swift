@@ -10,8 +10,11 @@ package struct CommittedConfiguration: Sendable, Equatable {
     package var tombstones: [RaftPeer]
 
     package init(partition: PartitionID, index: UInt64, term: UInt64, voters: [RaftPeer], tombstones: [RaftPeer]) {
-        (self.partition, self.index, self.term) = (partition, index, term)
-        (self.voters, self.tombstones) = (voters, tombstones)
+        self.partition = partition
+        self.index = index
+        self.term = term
+        self.voters = voters
+        self.tombstones = tombstones
     }
 
     /// Whether changes of membership can have led from `earlier` to this. A voter always leaves a tombstone.

@@ -3,7 +3,7 @@ extension Ring {
     /// have counted its version up without the changes that the others have made.
     package func follows(_ earlier: Ring) -> Bool {
         guard replication != nil || earlier.replication == nil else { return false }
-        let mayHaveForgotten: Bool = removed.count >= Self.maxRemoved - 1
+        let mayHaveForgotten = removed.count >= Self.maxRemoved - 1
         return earlier.members.allSatisfy { member in
             self[member.node].map { $0.since >= member.since } ?? mayHaveForgotten
         }

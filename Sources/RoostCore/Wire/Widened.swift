@@ -6,7 +6,10 @@ public struct Widened<First: WireValue, Second: WireValue>: WireValue {
     public var first: First?
     public var second: Second?
 
-    @inlinable public init(_ first: First?, _ second: Second?) { (self.first, self.second) = (first, second) }
+    @inlinable public init(_ first: First?, _ second: Second?) {
+        self.first = first
+        self.second = second
+    }
 
     @inlinable public func encode(into buffer: inout ByteBuffer) {
         buffer.writeByte((first == nil ? 0 : 1) | (second == nil ? 0 : 2))
@@ -26,7 +29,10 @@ public struct WidenedFlag<Second: WireValue>: WireValue {
     public var first: Bool
     public var second: Second?
 
-    @inlinable public init(_ first: Bool, _ second: Second?) { (self.first, self.second) = (first, second) }
+    @inlinable public init(_ first: Bool, _ second: Second?) {
+        self.first = first
+        self.second = second
+    }
 
     /// Leaves the newer field out while it has its default.
     @inlinable public init(_ first: Bool, _ second: Second, unless usual: Second) where Second: Equatable {

@@ -37,7 +37,8 @@ enum AWSKeySource: Sendable, Equatable {
 
     /// The keys of the settings, or else the first source that the environment names, in the order of AWS's own tools.
     init(_ settings: S3Config, _ environment: AWSEnvironment, region: String) throws(S3Failure) {
-        let (id, secret) = (environment["AWS_ACCESS_KEY_ID"], environment["AWS_SECRET_ACCESS_KEY"])
+        let id = environment["AWS_ACCESS_KEY_ID"]
+        let secret = environment["AWS_SECRET_ACCESS_KEY"]
         let profile = environment["AWS_PROFILE"]
         let usualFile = environment["HOME"].map { $0 + "/.aws/credentials" }
             .flatMap { profile != nil || FileManager.default.fileExists(atPath: $0) ? $0 : nil }

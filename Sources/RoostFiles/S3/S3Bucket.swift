@@ -81,7 +81,8 @@ package struct S3Bucket: Sendable {
     }
 
     func put(_ file: FileID, size: Int, for user: UserID, block: (Int) async throws -> ByteBuffer) async throws {
-        let (key, count) = ("\(prefix)\(file)", FileDirectory.blocks(in: size))
+        let key = "\(prefix)\(file)"
+        let count = FileDirectory.blocks(in: size)
         func putPart(from first: Int, query: String) async throws -> String {
             try await userTurns.run(for: user) {
                 try await turns.run(for: .everybody) {

@@ -76,7 +76,8 @@ package struct S3Client: Sendable {
     }
 
     private func send(_ request: S3Request, signedWith keys: AWSKeys) async throws -> OutboundResponse {
-        let (method, query) = (request.method, request.query.isEmpty ? "" : "?" + request.query)
+        let method = request.method
+        let query = request.query.isEmpty ? "" : "?" + request.query
         let call = "S3 \(method.rawValue) at \(address.host)"
         let outgoing = OutboundRequest(
             method: method, url: "\(address.scheme)://\(address.host)\(path(of: request))\(query)",

@@ -16,7 +16,10 @@ struct HookPostRoute: FeaturePart {
     let services: Services
     private let gate: ProgramGate
 
-    init(services: Services) { (self.services, gate) = (services, ProgramGate(services)) }
+    init(services: Services) {
+        self.services = services
+        gate = ProgramGate(services)
+    }
 
     func add(to table: RouteTable) {
         table.post("/hooks/:code", .anybody, .streaming) { request in
@@ -84,7 +87,8 @@ struct HookPostRoute: FeaturePart {
     /// A text that is too long for a message is shortened.
     private func content(_ text: String) -> ByteBuffer {
         let limit: Int = node.configuration.limits.maxContent
-        var (json, length): (ByteBuffer, Int) = (JSONText { $0.value(text) }.bytes, text.unicodeScalars.count)
+        var json: ByteBuffer = JSONText { $0.value(text) }.bytes
+        var length: Int = text.unicodeScalars.count
         while json.readableBytes > limit, length > 0 {
             length = length * limit / json.readableBytes * 49 / 50
             json = JSONText { $0.value(text.cut(to: length) + "…") }.bytes

@@ -17,7 +17,8 @@ struct IncomingHookRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        let (path, admin): (String, UserID) = ("/conversations/:id/incoming-hooks", ChangeMembersCommand.theOperator)
+        let path = "/conversations/:id/incoming-hooks"
+        let admin: UserID = ChangeMembersCommand.theOperator
         table.post("/api" + path, .user) { try await create(in: $0.id("id"), by: $0.caller().user, $0) }
         table.get("/api" + path, .user) {
             try await list(node.ask(IncomingHooksRead(of: $0.id("id"), for: $0.caller().user)))
@@ -59,7 +60,7 @@ struct IncomingHookRoutes: FeaturePart {
             return url.hasSuffix("/") ? String(url.dropLast()) : url
         }
         let headers: HTTPHeaders = request.head.headers
-        let isSecure: Bool =
+        let isSecure =
             node.configuration.security.clientCertificate != nil || headers.first(name: "x-forwarded-proto") == "https"
         return (isSecure ? "https://" : "http://") + (headers.first(name: "host") ?? "localhost")
     }

@@ -32,7 +32,8 @@ final class OpenFile {
     let descriptor: Int32
 
     init(_ path: String, _ flags: Int32 = O_RDONLY) throws {
-        (self.path, descriptor) = (path, open(path, flags | O_CLOEXEC, 0o600))
+        self.path = path
+        descriptor = open(path, flags | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw AccessFailure(path) }
     }
 
@@ -85,7 +86,8 @@ final class FolderArchive: Archive {
 
     init(_ path: String, isFolder: Bool) {
         let url = URL(fileURLWithPath: path)
-        (name, chosen) = (url.lastPathComponent, isFolder ? nil : path)
+        name = url.lastPathComponent
+        chosen = isFolder ? nil : path
         root = Self.resolved((isFolder ? url : url.deletingLastPathComponent()).path) ?? path
         paths =
             isFolder

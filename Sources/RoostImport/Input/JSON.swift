@@ -147,7 +147,8 @@ final class JSONReader {
 
     private func string() throws -> String {
         try expect("\"")
-        var (bytes, units) = ([UInt8](), [UInt16]())
+        var bytes = [UInt8]()
+        var units = [UInt16]()
         while true {
             // The two halves of a surrogate pair are decoded together.
             if !units.isEmpty, try source.peek() != 0x5c { flush(&units, into: &bytes) }

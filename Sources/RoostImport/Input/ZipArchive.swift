@@ -8,7 +8,8 @@ final class ZipArchive: Archive {
     private let directory: ZipDirectory
 
     init(_ file: OpenFile) throws {
-        (name, self.file) = (file.path.lastPart, file)
+        name = file.path.lastPart
+        self.file = file
         directory = try ZipDirectory(name, size: file.size, bytes: file.bytes)
     }
 

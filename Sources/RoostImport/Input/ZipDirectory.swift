@@ -24,7 +24,8 @@ struct ZipDirectory {
         guard let end = (0..<max(0, tail.count - 21)).last(where: { tail.number($0, 4) == 0x0605_4b50 }) else {
             throw damaged
         }
-        var (length, start) = (tail.number(end + 12, 4), tail.number(end + 16, 4))
+        var length = tail.number(end + 12, 4)
+        var start = tail.number(end + 16, 4)
         if end >= 20, tail.number(end - 20, 4) == 0x0706_4b50 {
             let record = try bytes(min(size, tail.number(end - 12, 8)), 56)
             (length, start) = (record.number(40, 8), record.number(48, 8))
@@ -36,8 +37,10 @@ struct ZipDirectory {
         guard start <= size, length <= size - start else { throw damaged }
         let tooMany = InputFlaw("\(name) has too many files: unpack it, and name the folder")
         guard length <= Self.maxListBytes else { throw tooMany }
-        let (list, limit) = (try bytes(start, length), max(Self.freeBytes, size * Self.maxRatio))
-        var (position, total) = (0, 0)
+        let list = try bytes(start, length)
+        let limit = max(Self.freeBytes, size * Self.maxRatio)
+        var position = 0
+        var total = 0
         while position < list.count {
             guard let (path, entry, next) = try Self.entry(in: list, at: position, of: name), entry.offset < size,
                 entry.packedSize <= size
@@ -80,7 +83,8 @@ struct ZipDirectory {
             }
             return nil
         }
-        var (numbers, position) = ([field(24, 4), field(20, 4), field(42, 4)], 0)
+        var numbers = [field(24, 4), field(20, 4), field(42, 4)]
+        var position = 0
         for index in numbers.indices where numbers[index] == 0xffff_ffff {
             numbers[index] = extra(1)?.number(position, 8) ?? numbers[index]
             position += 8

@@ -41,7 +41,8 @@ enum LenientJSON {
 
     /// Drops trailing commas, and puts double quotes around all keys and strings.
     private static func repaired(_ text: Text) -> String {
-        var (json, rest) = ("", text)
+        var json = ""
+        var rest = text
         func next() -> Unicode.Scalar? { rest.first { $0 > " " } }
         while let scalar = rest.popFirst() {
             if scalar == "\"" || scalar == "'" {

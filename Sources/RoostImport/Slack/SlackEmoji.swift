@@ -93,7 +93,9 @@ package enum SlackEmoji {
     static func replaced(in text: String, beforeLetters: Bool = true) -> String {
         guard text.utf8.contains(0x3a) else { return text }
         let parts = text.unicodeScalars.split(separator: ":", omittingEmptySubsequences: false).map { String($0) }
-        var (result, index, isInPath) = (parts[0], 1, false)
+        var result = parts[0]
+        var index = 1
+        var isInPath = false
         while index < parts.count {
             // Two colons that close no name begin a path, as in `std::thread::spawn`.
             if parts[index].isEmpty, index == 1 || !couldBeName(parts[index - 1]) { isInPath = true }

@@ -106,7 +106,7 @@ final class SlackExport {
     /// The lists have everybody of the workspace but Slackbot, so any other user is from another organisation.
     private func isGuest(_ id: String) -> Bool {
         if guests.contains(id) { return true }
-        let isUser: Bool = (id.hasPrefix("U") || id.hasPrefix("W")) && id != "USLACKBOT"
+        let isUser = (id.hasPrefix("U") || id.hasPrefix("W")) && id != "USLACKBOT"
         return isUser && !listed.isEmpty && !listed.contains(id)
     }
 
@@ -129,7 +129,8 @@ final class SlackExport {
             }
         }
         for path in days { try each(in: path) { try take($0, at: "\(path), line \($1)", into: &chat) } }
-        let (members, creator) = (head["members"].items.compactMap(\.text), head["creator"].text)
+        let members = head["members"].items.compactMap(\.text)
+        let creator = head["creator"].text
         chat.members = (members.filter { $0 == creator } + members.filter { $0 != creator }).map { person($0) }
         chat.listsMembers = !members.isEmpty
         if chat.members.isEmpty, chat.count == 0, let creator { chat.members = [person(creator)] }
@@ -184,7 +185,8 @@ final class SlackExport {
         if draft.text != whole { history.note("secret tokens of Slack's, removed from their texts", at: place) }
         if whole.isEmpty { history.note("messages of an unknown kind, imported without text", at: place) }
         for reaction in entry["reactions"].items {
-            let (emoji, users) = (SlackEmoji.named(reaction["name"].text ?? "") ?? "", reaction["users"].items)
+            let emoji = SlackEmoji.named(reaction["name"].text ?? "") ?? ""
+            let users = reaction["users"].items
             draft.reactions += users.compactMap(\.text).map { (person($0), emoji) }
             if reaction["count"].integer ?? 0 > users.count {
                 history.note("reactions of people whom the export does not name, left out", at: place)
@@ -196,7 +198,8 @@ final class SlackExport {
     /// A bot may post each message under another name. Each name is then a person of its own.
     private func sender(of entry: JSON) -> Int {
         let user = entry["user"].text ?? entry["comment"]["user"].text
-        let (id, bot) = (user ?? entry["bot_id"].text ?? "unknown", entry["bot_profile"]["name"].text)
+        let id = user ?? entry["bot_id"].text ?? "unknown"
+        let bot = entry["bot_profile"]["name"].text
         let isBot = user == nil || entry["bot_id"] != .null || entry["subtype"].text == "bot_message"
         guard isBot, let name = entry["username"].text, name != bot, users[id]?.aliases.contains(name) != true,
             !history.isChosen(id, id: nil)

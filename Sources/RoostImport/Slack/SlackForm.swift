@@ -31,7 +31,8 @@ enum SlackForm {
 
     /// The result need not be UTF-8, and a percent sign without two digits stays.
     private static func percentDecoded(_ value: Bytes) -> [UInt8] {
-        var (bytes, rest): ([UInt8], Bytes) = ([], value)
+        var bytes: [UInt8] = []
+        var rest: Bytes = value
         while let byte = rest.popFirst() {
             let digits = rest.prefix(byte == UInt8(ascii: "%") ? 2 : 0).compactMap {
                 Character(Unicode.Scalar($0)).hexDigitValue

@@ -47,10 +47,11 @@ struct SlackMarkdown {
     }
 
     private mutating func spans(of line: Text) -> String {
-        var (pieces, rest): ([String], Text) = ([], line)
+        var pieces: [String] = []
+        var rest: Text = line
         var openers: [Unicode.Scalar: Int] = [:]
         while let sign = rest.first {
-            var length: Int = 1
+            var length = 1
             let inner: Text =
                 sign == "`" || sign == "<" ? rest.dropFirst().prefix { $0 != sign && (sign == "`" || $0 != ">") } : []
             if sign == "`", !inner.isEmpty, inner.endIndex < rest.endIndex {
@@ -62,10 +63,11 @@ struct SlackMarkdown {
                 length = inner.count + 2
             } else if sign == "*" || sign == "~" {
                 length = rest.prefix { $0 == sign }.count
-                let (before, after) = (line[..<rest.startIndex].last ?? " ", rest.dropFirst(length).first ?? " ")
+                let before = line[..<rest.startIndex].last ?? " "
+                let after = rest.dropFirst(length).first ?? " "
                 // A step in a cron schedule, such as `*/5`, neither opens nor closes a span.
-                let isStep: Bool = after == "/" && rest.dropFirst(2).first?.properties.numericType != nil
-                let isMarker: Bool = length == 1 && !isStep
+                let isStep = after == "/" && rest.dropFirst(2).first?.properties.numericType != nil
+                let isMarker = length == 1 && !isStep
                 pieces.append(length == 1 && sign == "*" ? "\\*" : Self.string(rest.prefix(length)))
                 if isMarker, !before.properties.isWhitespace, !after.isInWord,
                     let opener = openers.removeValue(forKey: sign)
@@ -97,9 +99,8 @@ struct SlackMarkdown {
     /// What stands between `<` and `>`. Returns nil if it is neither a link nor a mention, as in `a < b > c`.
     private mutating func reference(_ text: Text) -> String? {
         let target: Text = text.prefix { $0 != "|" }
-        let (id, label): (String, String) = (
-            Self.words(target.dropFirst()), Self.words(text.dropFirst(target.count + 1))
-        )
+        let id: String = Self.words(target.dropFirst())
+        let label: String = Self.words(text.dropFirst(target.count + 1))
         switch target.first {
         case "!" where ["channel", "here", "everyone"].contains(id):
             mentionsAll = true
@@ -132,7 +133,8 @@ struct SlackMarkdown {
 
     /// - Parameter escaping: whether signs that only Markdown would act on get a backslash.
     private static func decoded(_ text: Text, escaping: Bool = false) -> String {
-        var (result, rest): (Text, Text) = ([], text)
+        var result: Text = []
+        var rest: Text = text
         while let first = rest.first {
             let entity = first == "&" ? entities.first { rest.starts(with: $0.name.unicodeScalars) } : nil
             rest = rest.dropFirst(entity?.name.utf8.count ?? 1)
@@ -143,7 +145,7 @@ struct SlackMarkdown {
             // An underscore within a word or an address does nothing.
             let isInert: Bool =
                 sign == "_" && result.last?.isInWord == true && rest.prefix(4).first { $0 != "_" }?.isInWord == true
-            let follows: Bool = sign == "_" && result.last == "_" && result.dropLast().last?.isInWord == true
+            let follows = sign == "_" && result.last == "_" && result.dropLast().last?.isInWord == true
             if escaping, isLiteral, !isInert, !follows { result.append("\\") }
             result.append(sign)
         }

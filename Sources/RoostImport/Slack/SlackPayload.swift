@@ -22,26 +22,31 @@ package struct SlackPayload: Sendable, Equatable {
         let blocks: [String] = json["blocks"].items.map {
             $0["type"].text == "markdown" ? $0["text"].text ?? "" : markdown.converted(reader.source(of: $0))
         }.filter { !$0.isEmpty }
-        let (given, blocksMentionAll): (String, Bool) = (json["text"].text ?? "", markdown.mentionsAll)
+        let given: String = json["text"].text ?? ""
+        let blocksMentionAll: Bool = markdown.mentionsAll
         let summary: String = markdown.converted(
             json["mrkdwn"] == .literal("false") ? SlackMarkdown.literal(given) : given)
-        let linksNames: Bool =
+        let linksNames =
             ["1", "1.0", "true"].contains(json["link_names"].text?.lowercased() ?? "") || json["parse"].text == "full"
         // Beside blocks, `text` is only what Slack's notification shows, but its mentions count.
-        let mayAddNames: Bool = linksNames && summary.contains("@") && !blocks.contains(summary)
-        let isShown: Bool = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll || mayAddNames
+        let mayAddNames = linksNames && summary.contains("@") && !blocks.contains(summary)
+        let isShown = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll || mayAddNames
         var parts: [String] = (isShown ? [summary] : []) + blocks
         // A shared message has a converter of its own, so that its mentions reach nobody.
-        var (ownParts, shared) = (parts, SlackMarkdown())
+        var ownParts = parts
+        var shared = SlackMarkdown()
         for card in cards {
-            let (source, isShared) = (reader.text(ofCard: card), card["is_share"].isTrue)
+            let source = reader.text(ofCard: card)
+            let isShared = card["is_share"].isTrue
             parts.append(isShared ? shared.converted(source) : markdown.converted(source))
             if !isShared { ownParts += parts.suffix(1) }
         }
         text = parts.filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n\n")
         textWithNames = linksNames ? ownParts.joined(separator: "\n\n") : nil
         color = cards.compactMap { $0["color"].text.flatMap(Self.color) }.max { Self.severity($0) < Self.severity($1) }
-        (username, mentionsAll, mentioned) = (json["username"].text, markdown.mentionsAll, markdown.mentioned)
+        username = json["username"].text
+        mentionsAll = markdown.mentionsAll
+        mentioned = markdown.mentioned
     }
 
     /// Some senders write the fields of their one attachment beside `text`.
@@ -55,7 +60,9 @@ package struct SlackPayload: Sendable, Equatable {
     private static func severity(_ color: String) -> Int {
         let digits: [Int] = color.compactMap(\.hexDigitValue)
         let width: Int = digits.count / 3
-        let (red, green, blue): (Int, Int, Int) = (digits[0], digits[width], digits[2 * width])
+        let red: Int = digits[0]
+        let green: Int = digits[width]
+        let blue: Int = digits[2 * width]
         guard red >= green, 2 * red > 3 * blue else { return 0 }
         return red >= 2 * green ? 2 : 1
     }

@@ -47,7 +47,8 @@ extension SlackExport {
     }
 
     private func converted(_ text: String, in draft: inout Draft) -> String {
-        var (result, spans) = ("", Self.codeSpans(in: text)[...])
+        var result = ""
+        var spans = Self.codeSpans(in: text)[...]
         func isCode(at index: String.Index) -> Bool {
             spans = spans.drop { $0.upperBound <= index }
             return spans.first?.contains(index) == true
@@ -87,7 +88,8 @@ extension SlackExport {
     /// What stands between `<` and `>`.
     private func reference(_ text: String, in draft: inout Draft) -> String {
         let target = String(text.prefix { $0 != "|" })
-        let (id, rest) = (String(target.dropFirst()), String(text.dropFirst(target.count + 1)))
+        let id = String(target.dropFirst())
+        let rest = String(text.dropFirst(target.count + 1))
         let label = rest.isEmpty ? nil : rest
         switch target.first {
         case "@" where !id.isEmpty:

@@ -37,7 +37,9 @@ struct TelegramExport {
                 "\(history.archive.name) must have one result.json: export from Telegram Desktop in the format JSON, not HTML"
             )
         }
-        (self.history, path, reader) = (history, found[0], JSONReader(try history.archive.read(found[0])))
+        self.history = history
+        path = found[0]
+        reader = JSONReader(try history.archive.read(found[0]))
     }
 
     func read() throws {
@@ -50,8 +52,12 @@ struct TelegramExport {
 
     /// A chat or an account. Returns whether it was either.
     private func readObject(owner: inout Int?) throws -> Bool {
-        var (chat, head, hasMessages, hasChats) = (Chat(), [String: String](), false, false)
-        var (first, lastTime) = ("", Int64(0))
+        var chat = Chat()
+        var head = [String: String]()
+        var hasMessages = false
+        var hasChats = false
+        var first = ""
+        var lastTime = Int64(0)
         try reader.fields { key in
             switch key {
             case "name", "type", "id": head[key] = try reader.value().text
@@ -68,7 +74,8 @@ struct TelegramExport {
                 hasMessages = true
                 try reader.items {
                     _ = try reader.peek()
-                    let (line, entry) = (reader.source.line, try reader.value())
+                    let line = reader.source.line
+                    let entry = try reader.value()
                     if first.isEmpty {
                         first = ["date_unixtime", "date", "from", "text"].map { entry[$0].text ?? "" }.joined(
                             separator: " ")
@@ -215,7 +222,8 @@ struct TelegramExport {
             } ?? false
         }
         return pieces.indices.map { index in
-            let (piece, text) = (pieces[index], texts[index])
+            let piece = pieces[index]
+            let text = texts[index]
             let isInWord =
                 isLetter(texts[..<index].last?.last) && isLetter(text.first)
                 || isLetter(text.last) && isLetter(texts[(index + 1)...].first?.first)
@@ -276,7 +284,8 @@ struct TelegramExport {
                     "- " + text(of: answer["text"], in: &draft) + (answer["voters"].text.map { " (\($0))" } ?? ""))
             }
         }
-        let (place, contact) = (entry["location_information"], entry["contact_information"])
+        let place = entry["location_information"]
+        let contact = entry["contact_information"]
         let invoice = entry["invoice_information"]
         if invoice["amount"] != .null { history.note("amounts of invoices, left out", at: "line \(line)") }
         func listed(_ sign: String, _ values: JSON...) -> String {

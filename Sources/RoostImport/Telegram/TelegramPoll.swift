@@ -15,7 +15,8 @@ struct TelegramPoll {
         options = answers.map { Self.plain($0["text"]) }
         counts = answers.map { UInt32(clamping: $0["voters"].integer ?? 0) }
         let sum: Int64 = counts.reduce(0) { $0 + Int64($1) }
-        (isMultiple, wasOpen) = (sum > poll["total_voters"].integer ?? sum, !poll["closed"].isTrue)
+        isMultiple = sum > poll["total_voters"].integer ?? sum
+        wasOpen = !poll["closed"].isTrue
         guard Poll.allows(options), !Self.plain(poll["question"]).allSatisfy(\.isWhitespace) else { return nil }
     }
 

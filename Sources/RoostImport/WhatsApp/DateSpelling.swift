@@ -35,11 +35,14 @@ struct DateSpelling {
     private var turns: [[String]: Int] = [:]
 
     init(file: String, options: History.Options) {
-        (self.file, given, today) = (file, options.dates, Int(options.now.timeIntervalSince1970) / 86_400 + 1)
+        self.file = file
+        given = options.dates
+        today = Int(options.now.timeIntervalSince1970) / 86_400 + 1
     }
 
     mutating func look(at stamp: Stamp, line: Int) {
-        let (date, phrase) = (stamp.date.map(\.value), stamp.phrase)
+        let date = stamp.date.map(\.value)
+        let phrase = stamp.phrase
         first = first ?? (line, stamp)
         count += 1
         hasLateHour = hasLateHour || stamp.hour > 12
@@ -147,7 +150,9 @@ struct DateSpelling {
         func field(_ letter: UInt8) -> (value: Int, digits: Int) {
             stamp.date[Array(order.utf8).firstIndex(of: letter) ?? 0]
         }
-        let (day, month, year) = (field(0x64), field(0x6d), field(0x79))
+        let day = field(0x64)
+        let month = field(0x6d)
+        let year = field(0x79)
         guard day.digits <= 2, month.digits <= 2, (1...31).contains(day.value), (1...13).contains(month.value),
             year.digits > 2 || !["ydm", "myd"].contains(order)
         else { return nil }

@@ -41,12 +41,12 @@ struct PhoneNotices {
     /// - Parameter title: the name of the export, which may contain that of the chat.
     mutating func decide(title: String) {
         // A chat of two is named after a person.
-        let isGroup: Bool = writers.union(marks.keys).count > 2
+        let isGroup = writers.union(marks.keys).count > 2
         for (name, mark) in marks where !writers.contains(name) {
             let isInTitle: Bool = title.filter(\.isLetter).contains(name.filter(\.isLetter))
             // A person's own text may have a colon before a mark too, as when it was edited.
             guard isInTitle || !writers.contains(String(name.prefix { $0 != ":" })) else { continue }
-            let namesChat: Bool = name == first?.name || (title.visible + ".").contains("Chat - \(name).")
+            let namesChat = name == first?.name || (title.visible + ".").contains("Chat - \(name).")
             if mark == Self.leftToRight || isGroup && namesChat { groupNames.insert(name) }
         }
     }
@@ -96,7 +96,7 @@ struct PhoneNotices {
                 continue
             }
             let text: String = String(after).visible
-            let isMessage: Bool = text.hasPrefix("<") || text.hasSuffix(":") || text.contains("://")
+            let isMessage = text.hasPrefix("<") || text.hasSuffix(":") || text.contains("://")
             return isMessage ? nil : (String(rest[..<colon]).visible, mark)
         }
         return nil

@@ -26,11 +26,17 @@ struct Stamp {
 
     init?(_ line: String) {
         let scalars = line.unicodeScalars
-        var (numbers, gaps) = ([(value: Int, digits: Int)](), [Gap()])
-        var (isInNumber, isInWord, isBracketed, wasSpace) = (false, false, false, false)
-        var (end, fallback): ((String.Index, String)?, (index: String.Index, count: Int, gap: Gap)?) = (nil, nil)
+        var numbers = [(value: Int, digits: Int)]()
+        var gaps = [Gap()]
+        var isInNumber = false
+        var isInWord = false
+        var isBracketed = false
+        var wasSpace = false
+        var end: (String.Index, String)? = nil
+        var fallback: (index: String.Index, count: Int, gap: Gap)? = nil
         for index in scalars.indices.prefix(Self.maxScalars) {
-            let (scalar, after) = (scalars[index], scalars.index(after: index))
+            let scalar = scalars[index]
+            let after = scalars.index(after: index)
             if scalar.isInvisibleMark { continue }
             if let digit = Self.digit(scalar) {
                 if !isInNumber {
@@ -41,10 +47,13 @@ struct Stamp {
                 let last = numbers[numbers.count - 1]
                 guard last.digits < 4 else { break }
                 numbers[numbers.count - 1] = (last.value * 10 + digit, last.digits + 1)
-                (isInNumber, isInWord, wasSpace) = (true, false, false)
+                isInNumber = true
+                isInWord = false
+                wasSpace = false
                 continue
             }
-            let (gap, isSpace) = (gaps.count - 1, scalar.isASCII ? scalar == " " : scalar.properties.isWhitespace)
+            let gap = gaps.count - 1
+            let isSpace = scalar.isASCII ? scalar == " " : scalar.properties.isWhitespace
             if numbers.count >= 5 {
                 if isBracketed ? scalar == "]" : wasSpace && "-–—".unicodeScalars.contains(scalar) {
                     end = (after, isBracketed ? "]" : "-")
@@ -94,7 +103,8 @@ struct Stamp {
         else { return nil }
         date = Array(numbers[day..<day + 3])
         hour = numbers[time].value
-        let (minute, second) = (numbers[time + 1].value, count == 3 ? numbers[time + 2].value : 0)
+        let minute = numbers[time + 1].value
+        let second = count == 3 ? numbers[time + 2].value : 0
         // Out of range, so that the line is refused rather than taken for text.
         seconds = minute < 60 && second < 60 ? minute * 60 + second : -1
         words = [gaps[time].words, gaps[time + count].words]

@@ -44,7 +44,8 @@ struct WhatsAppChat {
     }
 
     private init(history: History, path: String) {
-        (self.history, self.path) = (history, path)
+        self.history = history
+        self.path = path
         namesWithColon = history.options.accounts.keys.map(\.visible).filter { $0.contains(":") }
     }
 
@@ -77,7 +78,8 @@ struct WhatsAppChat {
         var spelling = try findSpelling()
         var source = try history.archive.read(path)
         // An entry, and if it is a message, the lines without a sender that have followed it.
-        var (open, pasted): ([Entry], [Int]) = ([], [])
+        var open: [Entry] = []
+        var pasted: [Int] = []
         func checkPasted(most: Int) throws {
             guard pasted.count > most else { return }
             throw InputFlaw(
@@ -177,7 +179,10 @@ struct WhatsAppChat {
 
     /// All who write somewhere in the file at a time that fits there.
     private func findRegulars(_ spelling: DateSpelling) throws -> Set<String> {
-        var (source, spelling, latest, names) = (try history.archive.read(path), spelling, Int64(0), Set<String>())
+        var source = try history.archive.read(path)
+        var spelling = spelling
+        var latest = Int64(0)
+        var names = Set<String>()
         while let (line, text) = try source.nextLine() {
             guard let stamp = Stamp(text), stamp.shape == shape,
                 let local = try? spelling.localTime(of: stamp, line: line), local >= latest
@@ -194,8 +199,10 @@ struct WhatsAppChat {
 
     /// The first line gives the shape of a stamp, and all stamps of that shape give its meaning.
     private mutating func findSpelling() throws -> DateSpelling {
-        var (source, spelling) = (try history.archive.read(path), DateSpelling(file: path, options: history.options))
-        var (own, others) = (0, [String: (line: Int, count: Int)]())
+        var source = try history.archive.read(path)
+        var spelling = DateSpelling(file: path, options: history.options)
+        var own = 0
+        var others = [String: (line: Int, count: Int)]()
         var firstTexts: [String: String] = [:]
         while let (line, text) = try source.nextLine() {
             guard let stamp = Stamp(text) else {
@@ -209,7 +216,8 @@ struct WhatsAppChat {
                 spelling.look(at: stamp, line: line)
                 lookForOddSender(in: stamp.rest, firstTexts: &firstTexts)
                 notices.look(at: text, stamp, sender: splitAtColon(stamp.rest)?.name, isFirst: own == 0)
-                (own, others) = (own + 1, [:])
+                own = own + 1
+                others = [:]
             } else if others.count < 100 {
                 others[stamp.shape, default: (line, 0)].count += 1
             }
@@ -306,7 +314,8 @@ struct WhatsAppChat {
     /// `<attached: NAME>` and `NAME (file attached)` are translated, so this goes by the brackets and by the files.
     private func withoutAttachment(_ text: String) -> (text: String, attachments: [Draft.Attached]) {
         guard text.utf8.contains(0x2e) else { return (text.trimmed, []) }
-        var (kept, found) = ([Substring](), [Draft.Attached]())
+        var kept = [Substring]()
+        var found = [Draft.Attached]()
         for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
             var candidates: [(name: Substring, rest: Substring)] = []
             let bare = line.contains(where: "<(（".contains) ? String(line).withoutMarks.trimmed[...] : ""

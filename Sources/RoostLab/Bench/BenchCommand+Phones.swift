@@ -68,7 +68,8 @@ extension BenchCommand {
         )
         try checkPace()
         try require(rate ?? 1 <= 100_000, "--rate must be at most 100000 visits a second")
-        let (book, steps) = (try phone.book(isBrief: programs != nil), try phone.namedSteps())
+        let book = try phone.book(isBrief: programs != nil)
+        let steps = try phone.namedSteps()
         ProcessSetup.raiseFileLimit()
         if let programs {
             let comparison = try PhoneComparison(
@@ -80,7 +81,8 @@ extension BenchCommand {
         let (addresses, names) = try cluster()
         let processes = try processes(addresses, names)
         let report = try await Phones.with(book, on: addresses, admin: access) { phones in
-            let (run, duration) = (PhoneRun(phones: phones, processes: processes), duration ?? 30)
+            let run = PhoneRun(phones: phones, processes: processes)
+            let duration = duration ?? 30
             return try await run.measure(
                 steps ?? PhoneStep.usual, rate: rate ?? 100, warmup: warmup ?? 2, duration: duration,
                 drainTimeout: drainTimeout, idle: run.idle(after: PhoneRun.settling(forRunsOf: duration)))

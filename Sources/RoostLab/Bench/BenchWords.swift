@@ -23,7 +23,8 @@ enum BenchWords {
     /// A few of its words are common, and most are rare.
     private static func text(of alphabet: String) -> [UInt8] {
         let letters: [[UInt8]] = alphabet.map { Array($0.utf8) }
-        var (chance, text): (SeededGenerator, [UInt8]) = (SeededGenerator(seed: 1), [])
+        var chance = SeededGenerator(seed: 1)
+        var text: [UInt8] = []
         while text.count < 64 << 10 {
             var word = SeededGenerator(seed: chance.next() % (2 << (chance.next() % 14)))
             for _ in 0..<2 + word.next() % 8 { text += letters[Int(word.next() % UInt64(letters.count))] }

@@ -9,7 +9,10 @@ public struct Buttons: Sendable, Equatable {
         public var style: String?
 
         public init(_ label: String, id: String? = nil, url: String? = nil, style: String? = nil) {
-            (self.label, self.id, self.url, self.style) = (label, id, url, style)
+            self.label = label
+            self.id = id
+            self.url = url
+            self.style = style
         }
     }
 
@@ -17,7 +20,10 @@ public struct Buttons: Sendable, Equatable {
         public var button: String
         public var user: UserID
 
-        package init(_ button: String, by user: UserID) { (self.button, self.user) = (button, user) }
+        package init(_ button: String, by user: UserID) {
+            self.button = button
+            self.user = user
+        }
 
         private enum CodingKeys: String, CodingKey { case button, user = "user_id" }
     }
@@ -38,7 +44,9 @@ public struct Buttons: Sendable, Equatable {
     package var lastEdit: UInt64 = 0
 
     public init(_ items: [Item], isOnce: Bool = false, for users: [UserID] = []) {
-        (self.items, self.isOnce, self.users) = (items, isOnce, users)
+        self.items = items
+        self.isOnce = isOnce
+        self.users = users
     }
 }
 
@@ -65,7 +73,10 @@ package struct ButtonPress: ExtensionValue {
     /// The revision of the message that they saw.
     package var revision: UInt64?
 
-    package init(_ button: String, revision: UInt64?) { (self.button, self.revision) = (button, revision) }
+    package init(_ button: String, revision: UInt64?) {
+        self.button = button
+        self.revision = revision
+    }
 
     package static var tag: UInt8 { 26 }
 }

@@ -22,7 +22,7 @@ struct MarkdownSpans {
     private var brackets: [Range<Int>] = []
 
     static func words(of line: Text, isRow: Bool, keepingAddresses: Bool, labels: Set<String>) -> Text {
-        var spans: MarkdownSpans = MarkdownSpans(
+        var spans = MarkdownSpans(
             line: line, isRow: isRow, keepsAddresses: keepingAddresses, labels: labels)
         var rest: Text = line
         while let first = rest.first { rest = rest.dropFirst(spans.read(first, in: rest) ?? spans.keep([first])) }
@@ -31,7 +31,10 @@ struct MarkdownSpans {
     }
 
     private init(line: Text, isRow: Bool, keepsAddresses: Bool, labels: Set<String>) {
-        (self.line, self.isRow, self.keepsAddresses, self.labels) = (line, isRow, keepsAddresses, labels)
+        self.line = line
+        self.isRow = isRow
+        self.keepsAddresses = keepsAddresses
+        self.labels = labels
     }
 
     /// Returns how many scalars it has taken, or nil if the first one is no sign here.
@@ -91,7 +94,7 @@ struct MarkdownSpans {
 
     private mutating func readEntity(_ rest: Text) -> Int? {
         guard let end = rest.prefix(11).firstIndex(of: ";") else { return nil }
-        let name: String = String(String.UnicodeScalarView(rest[..<end].dropFirst()))
+        let name = String(String.UnicodeScalarView(rest[..<end].dropFirst()))
         let isHex: Bool = name.lowercased().hasPrefix("#x")
         let digits: Substring = name.dropFirst(isHex ? 2 : 1)
         var character: Unicode.Scalar? = Self.entities[name]
@@ -112,7 +115,7 @@ struct MarkdownSpans {
 
     private mutating func closeBracket(_ rest: Text) -> Int? {
         let after: Text = rest.dropFirst()
-        let isInline: Bool = after.first == "("
+        let isInline = after.first == "("
         let target: Text = isInline ? Self.destination(after) : Self.reference(after)
         guard let bracket = brackets.popLast(), isInline ? !target.isEmpty : labels.contains(target.lowercased) else {
             return nil
@@ -124,7 +127,7 @@ struct MarkdownSpans {
 
     /// An address and perhaps a title, with the parentheses around them. It is empty if the text begins with none.
     private static func destination(_ text: Text) -> Text {
-        var depth: Int = 0
+        var depth = 0
         let end: Int? = text.indices.first {
             depth += text[$0] == "(" ? 1 : text[$0] == ")" ? -1 : 0
             // Stopping at the next link keeps the time linear.
@@ -143,9 +146,8 @@ struct MarkdownSpans {
     private mutating func readEmphasis(_ sign: Unicode.Scalar, in rest: Text) -> Int {
         let run: Text = rest.prefix { $0 == sign }
         guard sign != "~" || run.count == 2 else { return keep(run) }
-        let (before, after): (Unicode.Scalar, Unicode.Scalar) = (
-            scalar(before: rest), rest[run.endIndex...].first ?? " "
-        )
+        let before: Unicode.Scalar = scalar(before: rest)
+        let after: Unicode.Scalar = rest[run.endIndex...].first ?? " "
         var unpaired: Text = run
         while !unpaired.isEmpty, Self.faces(sign, before, outer: after), let opener = openers[sign]?.popLast() {
             words[opener] = nil

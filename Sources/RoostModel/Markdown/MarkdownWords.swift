@@ -23,7 +23,7 @@ package struct MarkdownWords {
     /// - Parameter keepingAddresses: whether a link's address follows its label, in brackets.
     package static func of(_ text: String, keepingAddresses: Bool = false) -> String {
         let lines: [Text] = Array(text.unicodeScalars).split(separator: "\n", omittingEmptySubsequences: false)
-        var reader: MarkdownWords = MarkdownWords(
+        var reader = MarkdownWords(
             keepsAddresses: keepingAddresses, labels: Set(lines.compactMap { label(definedBy: $0.trimmed) }))
         var words: [Unicode.Scalar] = []
         for (index, line) in lines.enumerated() {
@@ -48,7 +48,7 @@ package struct MarkdownWords {
         }
         var (item, body): (Text, Text) = Self.splitAfterMarks(line)
         let below: Text = next.drop(while: \.isSpaceOrQuote).trimmed
-        let isHeader: Bool = !isInTable && body.contains("|") && Self.isTableRule(below)
+        let isHeader = !isInTable && body.contains("|") && Self.isTableRule(below)
         isInTable = !body.isEmpty && (isInTable || isHeader)
         (fence, isFenceQuoted) = (Self.fence(opening: body), line[..<body.startIndex].contains(">"))
         if !fence.isEmpty || body.isEmpty || Self.isRule(line) { return [] }
@@ -66,7 +66,8 @@ package struct MarkdownWords {
 
     /// Drops the marks of quotes and list items, and returns what stands for the innermost item.
     private static func splitAfterMarks(_ line: Text) -> (item: Text, body: Text) {
-        var (item, body): (Text, Text) = ([], line.drop(while: \.isSpaceOrQuote))
+        var item: Text = []
+        var body: Text = line.drop(while: \.isSpaceOrQuote)
         while true {
             let digits: Int = body.prefix(9).prefix { ("0"..."9").contains($0) }.count
             let rest: Text = body.dropFirst(digits)

@@ -13,7 +13,10 @@ public struct Poll: Sendable, Equatable {
     /// It is empty until the first vote.
     package var totals: [UInt32] = []
 
-    public init(options: [String], isMultiple: Bool = false) { (self.options, self.isMultiple) = (options, isMultiple) }
+    public init(options: [String], isMultiple: Bool = false) {
+        self.options = options
+        self.isMultiple = isMultiple
+    }
 
     package static func allows(_ options: [String]) -> Bool { brokenRule(of: options) == nil }
 
@@ -39,7 +42,10 @@ public struct UserVotes: Sendable, Equatable {
     public var user: UserID
     public var options: [Int]
 
-    public init(user: UserID, options: [Int]) { (self.user, self.options) = (user, options) }
+    public init(user: UserID, options: [Int]) {
+        self.user = user
+        self.options = options
+    }
 }
 
 /// Some users' new votes, or the end of a poll, and the resulting totals.
@@ -49,7 +55,9 @@ public struct PollChange: Sendable, Equatable {
     public var isClosed: Bool
 
     public init(users: [UserVotes] = [], counts: [UInt32] = [], isClosed: Bool = false) {
-        (self.users, self.counts, self.isClosed) = (users, counts, isClosed)
+        self.users = users
+        self.counts = counts
+        self.isClosed = isClosed
     }
 
     /// What a client sends in order to vote. The node fills in the user.

@@ -23,7 +23,11 @@ public struct LinkPreview: Sendable, Equatable, Decodable {
     }
 
     package init(url: String, site: String, title: String?, description: String?, file: FileID?) {
-        (self.url, self.site, self.title, self.description, self.file) = (url, site, title, description, file)
+        self.url = url
+        self.site = site
+        self.title = title
+        self.description = description
+        self.file = file
     }
 }
 

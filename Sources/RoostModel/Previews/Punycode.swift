@@ -4,12 +4,14 @@ enum Punycode {
 
     /// Encodes one part of a name. A part that is in ASCII stays as it is.
     static func label(_ scalars: [Unicode.Scalar]) -> String {
-        let plain: String = String(String.UnicodeScalarView(scalars.filter(\.isASCII)))
+        let plain = String(String.UnicodeScalarView(scalars.filter(\.isASCII)))
         let points: [Int] = scalars.map { Int($0.value) }
-        var written: Int = plain.utf8.count
+        var written = plain.utf8.count
         guard written < points.count else { return plain }
         var text: String = plain.isEmpty ? "xn--" : "xn--\(plain)-"
-        var (current, delta, bias): (Int, Int, Int) = (128, 0, 72)
+        var current = 128
+        var delta = 0
+        var bias = 72
         while let next = points.filter({ $0 >= current }).min() {
             delta += (next - current) * (written + 1)
             for point in points where point <= next {
@@ -41,7 +43,7 @@ enum Punycode {
     private static func bias(after delta: Int, count: Int, isFirst: Bool) -> Int {
         var scaled: Int = delta / (isFirst ? 700 : 2)
         scaled += scaled / count
-        var bias: Int = 0
+        var bias = 0
         while scaled > 455 { (scaled, bias) = (scaled / 35, bias + 36) }
         return bias + 36 * scaled / (scaled + 38)
     }

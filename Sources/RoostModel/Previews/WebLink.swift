@@ -21,7 +21,7 @@ package struct WebLink: Sendable, Equatable {
         let rest: [UInt8] = Array(text.utf8.dropFirst(scheme.utf8.count).prefix { $0 != UInt8(ascii: "#") })
         let authority: ArraySlice<UInt8> = rest.prefix { !"/?".utf8.contains($0) }
         let digits: Int = authority.reversed().prefix { Self.digits.contains($0) }.count
-        let hasPort: Bool = authority.dropLast(digits).last == UInt8(ascii: ":")
+        let hasPort = authority.dropLast(digits).last == UInt8(ascii: ":")
         let port: String = hasPort ? String(decoding: authority.suffix(digits + 1), as: UTF8.self) : ""
         guard !hasPort || UInt16(port.dropFirst()) ?? 0 > 0,
             let host = Self.host(String(decoding: authority.dropLast(port.utf8.count), as: UTF8.self))
@@ -33,7 +33,7 @@ package struct WebLink: Sendable, Equatable {
 
     /// Percent-encodes what a URL cannot contain, and keeps what is encoded already.
     package static func escaped(_ bytes: ArraySlice<UInt8>) -> String {
-        var text: String = ""
+        var text = ""
         for (index, byte) in zip(bytes.indices, bytes) {
             let next: ArraySlice<UInt8> = bytes[index...].dropFirst().prefix(2)
             let isEscape: Bool = byte == UInt8(ascii: "%") && next.count { Self.character($0).isHexDigit } == 2
@@ -51,7 +51,7 @@ package struct WebLink: Sendable, Equatable {
         var link: [Unicode.Scalar] = Array(text.unicodeScalars.drop { $0 != "/" }.dropFirst(2))
         if link.last == "/" { link.removeLast() }
         let scalars: [Unicode.Scalar] = Array(message.unicodeScalars)
-        var start: Int = 0
+        var start = 0
         while start < scalars.count {
             let matched: Int = zip(scalars[start...], link).prefix { $0 == $1 }.count
             var end: Int = start + max(1, matched)

@@ -11,7 +11,11 @@ public struct QuietHours: Sendable, Equatable, Codable {
         public var from: String
         public var to: String
 
-        public init(days: [Day], from: String, to: String) { (self.days, self.from, self.to) = (days, from, to) }
+        public init(days: [Day], from: String, to: String) {
+            self.days = days
+            self.from = from
+            self.to = to
+        }
     }
 
     public static let maxRanges: Int = 14
@@ -21,11 +25,15 @@ public struct QuietHours: Sendable, Equatable, Codable {
     public var zone: String
     public var ranges: [Range]
 
-    public init(zone: String, ranges: [Range]) { (self.zone, self.ranges) = (zone, ranges) }
+    public init(zone: String, ranges: [Range]) {
+        self.zone = zone
+        self.ranges = ranges
+    }
 
     /// - Parameter localSeconds: UNIX seconds plus the zone's offset at that moment.
     package func contain(localSeconds: Int64) -> Bool {
-        let (day, week): (Int, Int) = (Self.minutesPerDay, 7 * Self.minutesPerDay)
+        let day: Int = Self.minutesPerDay
+        let week: Int = 7 * Self.minutesPerDay
         // The first day of 1970 was a Thursday.
         let sinceMonday: Int = (Int(localSeconds / 60) + 3 * day) % week
         return ranges.contains { range in

@@ -9,7 +9,9 @@ public struct UserStatus: Sendable, Equatable, Codable {
     public var until: Int64?
 
     public init(emoji: String? = nil, text: String? = nil, until: Int64? = nil) {
-        (self.emoji, self.text, self.until) = (emoji, text, until)
+        self.emoji = emoji
+        self.text = text
+        self.until = until
     }
 
     /// - Parameter time: microseconds since 1970.

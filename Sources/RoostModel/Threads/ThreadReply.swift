@@ -10,7 +10,10 @@ public struct ThreadReply: Sendable, Equatable {
     /// Whether it is applied by the rules of peer protocol 4, under which more users follow because of it.
     package var isRevised: Bool = false
 
-    public init(root: UInt64, isAlsoInMain: Bool = false) { (self.root, self.isAlsoInMain) = (root, isAlsoInMain) }
+    public init(root: UInt64, isAlsoInMain: Bool = false) {
+        self.root = root
+        self.isAlsoInMain = isAlsoInMain
+    }
 }
 
 /// What the root of a thread shows of the replies that its reader can read.
@@ -25,7 +28,10 @@ public struct ThreadSummary: Sendable, Equatable {
     public var users: [UserID]
 
     public init(count: UInt64, lastSeq: UInt64, lastAt: Int64, users: [UserID]) {
-        (self.count, self.lastSeq, self.lastAt, self.users) = (count, lastSeq, lastAt, users)
+        self.count = count
+        self.lastSeq = lastSeq
+        self.lastAt = lastAt
+        self.users = users
     }
 }
 

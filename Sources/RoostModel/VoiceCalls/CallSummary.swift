@@ -23,7 +23,9 @@ public struct CallSummary: Sendable, Equatable {
     package var isErased: Bool = false
 
     public init(_ outcome: Outcome, isVideo: Bool, duration: UInt32 = 0) {
-        (self.outcome, self.isVideo, self.duration) = (outcome, isVideo, duration)
+        self.outcome = outcome
+        self.isVideo = isVideo
+        self.duration = duration
     }
 
     /// Whether the callee has not reacted to the call. Only then is its message unread, and notified.
@@ -42,7 +44,8 @@ public struct CallSummary: Sendable, Equatable {
 
     private var clockText: String {
         func padded(_ number: UInt32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        let (hours, minutes): (UInt32, UInt32) = (duration / 3_600, duration / 60 % 60)
+        let hours: UInt32 = duration / 3_600
+        let minutes: UInt32 = duration / 60 % 60
         return (hours > 0 ? "\(hours):\(padded(minutes))" : "\(minutes)") + ":\(padded(duration % 60))"
     }
 }
@@ -52,7 +55,7 @@ extension CallSummary: ExtensionValue {
 
     /// The outcome stays, because replaying the entry must tell whether the message was unread.
     package var remnant: Self? {
-        var rest: Self = Self(outcome, isVideo: false)
+        var rest = Self(outcome, isVideo: false)
         rest.isErased = true
         return rest
     }

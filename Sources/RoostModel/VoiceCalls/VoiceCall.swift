@@ -8,7 +8,8 @@ package struct VoiceCall: Sendable, Equatable {
         package var id: MessageID
 
         package init(_ id: MessageID, in conversation: ConversationID) {
-            (self.id, self.conversation) = (id, conversation)
+            self.id = id
+            self.conversation = conversation
         }
     }
 
@@ -17,7 +18,10 @@ package struct VoiceCall: Sendable, Equatable {
         package var user: UserID
         package var device: DeviceID
 
-        package init(_ user: UserID, on device: DeviceID) { (self.user, self.device) = (user, device) }
+        package init(_ user: UserID, on device: DeviceID) {
+            self.user = user
+            self.device = device
+        }
     }
 
     /// The answer that took the call.
@@ -28,7 +32,9 @@ package struct VoiceCall: Sendable, Equatable {
         package var at: Int64
 
         package init(on device: DeviceID, id: MessageID?, at time: Int64) {
-            (self.device, self.id, at) = (device, id, time)
+            self.device = device
+            self.id = id
+            at = time
         }
     }
 
@@ -36,7 +42,10 @@ package struct VoiceCall: Sendable, Equatable {
         package var outcome: CallSummary.Outcome
         package var at: Int64
 
-        package init(_ outcome: CallSummary.Outcome, at time: Int64) { (self.outcome, at) = (outcome, time) }
+        package init(_ outcome: CallSummary.Outcome, at time: Int64) {
+            self.outcome = outcome
+            at = time
+        }
     }
 
     /// A call only ever moves to a later state.
@@ -57,7 +66,11 @@ package struct VoiceCall: Sendable, Equatable {
     package var end: End?
 
     package init(_ key: Key, from caller: Party, to callee: UserID, isVideo: Bool, at time: Int64) {
-        (self.key, self.caller, self.callee, self.isVideo, startedAt) = (key, caller, callee, isVideo, time)
+        self.key = key
+        self.caller = caller
+        self.callee = callee
+        self.isVideo = isVideo
+        startedAt = time
     }
 
     package var state: State { end != nil ? .ended : answer != nil ? .active : .ringing }

@@ -4,14 +4,18 @@ package struct AllowedHosts: Sendable, Equatable {
         let name: String
         /// Nil stands for any port but the nodes' admin ports, which ask for no token on loopback.
         let port: Int?
-        package init(name: String, port: Int?) { (self.name, self.port) = (name, port) }
+        package init(name: String, port: Int?) {
+            self.name = name
+            self.port = port
+        }
     }
 
     private let hosts: [Host]
     private let adminPorts: [Int]
 
     package init(_ hosts: [Host] = [], adminPorts: [Int] = []) {
-        (self.hosts, self.adminPorts) = (hosts, hosts.isEmpty ? [] : adminPorts)
+        self.hosts = hosts
+        self.adminPorts = hosts.isEmpty ? [] : adminPorts
     }
 
     package var isEmpty: Bool { hosts.isEmpty }

@@ -21,9 +21,15 @@ struct NodeFeatures {
     private let context: NodeContext
 
     init(_ parts: FeatureParts) {
-        (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
-        (witness, answers, lists) = (AccountWitness(parts), AnswerSender(parts), ListToucher(parts))
-        (threads, updates, notices) = (ThreadKeeper(parts), UpdateFetcher(parts), NoticeSender(parts))
+        push = PushNotifier(parts)
+        webhooks = WebhookPoster(parts)
+        files = FileKeeper(parts)
+        witness = AccountWitness(parts)
+        answers = AnswerSender(parts)
+        lists = ListToucher(parts)
+        threads = ThreadKeeper(parts)
+        updates = UpdateFetcher(parts)
+        notices = NoticeSender(parts)
         refresher = Refresher(parts)
         switchboard = Switchboard(parts, notifier: push.urgent)
         all = [push, webhooks, files, witness, answers, lists, threads, updates, refresher, notices, switchboard]
@@ -37,9 +43,8 @@ struct NodeFeatures {
         let configuration = context.configuration
         var seeds = SeededGenerator(seed: seed)
         let ofFeatures = all.flatMap { $0.duties(seeds: &seeds) }
-        let (seconds, idSeconds) = (
-            configuration.durability.retentionSeconds, configuration.durability.idRetentionSeconds
-        )
+        let seconds = configuration.durability.retentionSeconds
+        let idSeconds = configuration.durability.idRetentionSeconds
         let timeout = configuration.timing.proposalTimeoutMilliseconds
         return ofFeatures + [
             Assignment(DeviceDuty(expirySeconds: configuration.limits.deviceExpirySeconds)),

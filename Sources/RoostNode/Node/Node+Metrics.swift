@@ -30,7 +30,8 @@ extension Node {
     }
 
     private var clusterFamilies: [Family] {
-        let (me, links) = (context.id, linkViews)
+        let me = context.id
+        let links = linkViews
         let views = replicas.all.map { $0.onCore { $0.view() } }
         func perPartition(_ value: (NodeView.PartitionView) -> Double) -> [Sample] {
             views.map { Sample(labels: [("partition", $0.id.description)], value: value($0)) }
@@ -92,7 +93,8 @@ extension Node {
     }
 
     private var storageFamilies: [Family] {
-        let (metrics, view) = (context.storage.metrics(), storageView)
+        let metrics = context.storage.metrics()
+        let view = storageView
         return [
             .histogram("roost_commit_batch_writes", "Writes gathered in one transaction.", metrics.batchSize),
             .histogram("roost_commit_seconds", "Time of a transaction with its sync.", metrics.commitSeconds),

@@ -16,7 +16,9 @@ final class NodeLife {
     private let onFailure: @Sendable (String) -> Void
 
     init(context: NodeContext, facts: NodeFacts, seed: UInt64, onFailure: @escaping @Sendable (String) -> Void) {
-        (self.context, self.facts, self.onFailure) = (context, facts, onFailure)
+        self.context = context
+        self.facts = facts
+        self.onFailure = onFailure
         generator = SeededGenerator(seed: seed)
     }
 

@@ -33,8 +33,10 @@ struct RecentActivity {
     }
 
     func view(_ now: Totals) -> NodeView.Recent {
-        let (oldest, lately) = (samples[0], samples[max(0, samples.count - 2)])
-        let (commits, slow) = (now.commits - lately.commits, now.slowCommits - lately.slowCommits)
+        let oldest = samples[0]
+        let lately = samples[max(0, samples.count - 2)]
+        let commits = now.commits - lately.commits
+        let slow = now.slowCommits - lately.slowCommits
         // One bad moment is no trouble.
         return NodeView.Recent(
             elections: now.elections - oldest.elections,

@@ -17,10 +17,12 @@ struct InviteLine: ExportLine {
     var guest: Bool?
 
     init(_ invite: Invite) {
-        (id, createdBy, createdAt) = (
-            invite.id.description, invite.creator?.description, Self.seconds(invite.createdAt)
-        )
-        (expiresAt, maxUses, uses) = (invite.expiresAt.map(Self.seconds), invite.maxUses, invite.uses)
+        id = invite.id.description
+        createdBy = invite.creator?.description
+        createdAt = Self.seconds(invite.createdAt)
+        expiresAt = invite.expiresAt.map(Self.seconds)
+        maxUses = invite.maxUses
+        uses = invite.uses
         conversationIds = invite.groups.isEmpty ? nil : invite.groups.map(\.description)
         if invite.grant == .guest { guest = true }
     }

@@ -63,11 +63,15 @@ struct ObjectName: Hashable, Sendable, LosslessStringConvertible {
     var backup: Int?
     let digest: String
 
-    init(of data: Data, in backup: Int?) { (self.backup, digest) = (backup, hex(SHA256.hash(data: data))) }
+    init(of data: Data, in backup: Int?) {
+        self.backup = backup
+        digest = hex(SHA256.hash(data: data))
+    }
 
     init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-        (backup, digest) = (parts.count == 2 ? Self.number(parts[0]) : nil, String(parts.last ?? ""))
+        backup = parts.count == 2 ? Self.number(parts[0]) : nil
+        digest = String(parts.last ?? "")
         guard description == text, digest.utf8.count == 64, digest.allSatisfy(\.isHexDigit) else { return nil }
     }
 

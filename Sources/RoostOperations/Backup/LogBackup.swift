@@ -42,7 +42,8 @@ struct LogBackup: BackupContents {
     private let blobs: [String: [ObjectName]]
 
     init(endingWith last: LogIncrement, in store: BackupStore) async throws {
-        var (chain, first) = ([last], last)
+        var chain = [last]
+        var first = last
         while !first.isFull {
             guard let name = first.previous, let before = try await store.manifest(name).increment,
                 before.number == first.number - 1, before.cluster == first.cluster
@@ -50,7 +51,9 @@ struct LogBackup: BackupContents {
             chain.append(before)
             first = before
         }
-        (self.store, self.last, self.chain) = (store, last, chain.reversed())
+        self.store = store
+        self.last = last
+        self.chain = chain.reversed()
         blobs = Dictionary(chain.flatMap { $0.files.map { ($0, $1) } }) { newer, _ in newer }
     }
 
@@ -70,9 +73,11 @@ struct LogBackup: BackupContents {
     /// Passes on a partition's entries, an object at a time. Checksums do not show that they form a log.
     private func readLog(of partition: PartitionID, _ body: ([RaftEntry]) throws -> Void) async throws {
         let number = Int(partition.value)
-        let (segments, log) = (chain.flatMap { $0.logs[number].segments }, last.logs[number])
+        let segments = chain.flatMap { $0.logs[number].segments }
+        let log = last.logs[number]
         let broken = NodeRunError(.damaged, "the backup is damaged: the log of partition \(partition) is inconsistent")
-        var (index, term) = (UInt64(0), UInt64(0))
+        var index = UInt64(0)
+        var term = UInt64(0)
         for name in segments + log.prerequisites {
             let bytes = ByteBuffer(bytes: try await store.object(name))
             guard let entries = try? LogPage.decoded(bytes).entries else { throw broken }

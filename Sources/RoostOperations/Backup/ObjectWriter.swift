@@ -15,7 +15,8 @@ struct ObjectWriter: Sendable {
     private(set) var bytes = 0
 
     init(_ store: BackupStore, in number: Int, sharing names: [ObjectName]) {
-        (self.store, self.number) = (store, number)
+        self.store = store
+        self.number = number
         for name in names { share(name) }
     }
 
@@ -35,7 +36,8 @@ struct ObjectWriter: Sendable {
 
     /// An item itself decides whether an object ends after it, so that a change leaves the other objects as they were.
     mutating func add(list: [some WireValue]) async throws -> [ObjectName] {
-        var (names, buffer) = ([ObjectName](), ByteBuffer())
+        var names = [ObjectName]()
+        var buffer = ByteBuffer()
         for place in list.indices {
             let start = buffer.readableBytes
             list[place].encode(into: &buffer)

@@ -22,7 +22,9 @@ struct PartitionCopy: Sendable {
         _ partition: PartitionID, from client: DataClient, to store: BackupStore, in number: Int,
         earlier: BackupManifest.Part
     ) {
-        (self.partition, self.client, self.earlier) = (partition, client, earlier)
+        self.partition = partition
+        self.client = client
+        self.earlier = earlier
         writer = ObjectWriter(store, in: number, sharing: earlier.snapshot + earlier.accounts)
     }
 
@@ -83,7 +85,9 @@ struct PartitionCopy: Sendable {
     /// Call it after all snapshots: a later one may have messages of a user who is newer than this one.
     mutating func copyNewAccounts() async throws {
         try await copyNewDeletions()
-        var (page, found, isLast) = ([AccountRecord](), [AccountRecord](), false)
+        var page = [AccountRecord]()
+        var found = [AccountRecord]()
+        var isLast = false
         while !isLast {
             page = try await client.ask(AccountsRead(after: page.last?.user, limit: .max), of: partition)
             isLast = page.isEmpty

@@ -53,8 +53,8 @@ struct RestoredCredentials {
     }
 
     var notes: [String] {
-        let tokens: String = "agents' tokens that have ended, and that their users must make again: \(endedTokens)"
-        let live: String =
+        let tokens = "agents' tokens that have ended, and that their users must make again: \(endedTokens)"
+        let live =
             "these incoming webhooks are live, even if they were ended after the backup. End such ones again:"
         var notes: [String] = endedTokens > 0 ? [tokens] : []
         if endedLinks > 0 { notes.append("sign-up, guest, setup and reset links that have ended: \(endedLinks)") }

@@ -26,14 +26,18 @@ struct SnapshotSource: Sendable {
     /// Replicas that have lost a snapshot on the way, the latest last. They are asked after the others.
     private var unreliable: [DataClient.Replica] = []
 
-    init(_ partition: PartitionID, _ client: DataClient) { (self.partition, self.client) = (partition, client) }
+    init(_ partition: PartitionID, _ client: DataClient) {
+        self.partition = partition
+        self.client = client
+    }
 
     /// Call it if the snapshot could not be read to its end.
     mutating func lost() { unreliable = unreliable.filter { $0 != replica } + [replica] }
 
     /// Opens a snapshot that has the entry at `index`.
     mutating func open(from index: UInt64) async throws -> SnapshotHeader {
-        var (waited, rounds) = (Duration.zero, 0)
+        var waited = Duration.zero
+        var rounds = 0
         var obstacles: [DataClient.Replica: Obstacle] = [:]
         func ask(_ candidate: DataClient.Replica, _ source: Self) async throws -> SnapshotHeader? {
             do { return try await source.open(from: index, at: candidate) } catch let obstacle as Obstacle {
@@ -61,7 +65,9 @@ struct SnapshotSource: Sendable {
     }
 
     private func open(from index: UInt64, at replica: DataClient.Replica) async throws -> SnapshotHeader {
-        var (waited, pause, hasFailed) = (Duration.zero, Duration.milliseconds(10), false)
+        var waited = Duration.zero
+        var pause = Duration.milliseconds(10)
+        var hasFailed = false
         while waited < Self.turn {
             do {
                 if let header = try await client.ask(OpenSnapshotRead(from: index), of: partition, at: replica) {

@@ -208,7 +208,8 @@ struct ConversationImport {
     private mutating func flush() async throws {
         let results = try await job.apply(batch.map { .send($0.send) }, allowing: .conflict, "a message of \(subject)")
         for (entry, result) in zip(batch, results) {
-            let (isMessage, place) = (entry.send.change == nil, entry.place)
+            let isMessage = entry.send.change == nil
+            let place = entry.place
             if case .sent(_, let seq, let sentAt, _) = result {
                 if isMessage { seqs[place.number] = seq }
                 if case .edit? = entry.send.change?.kind, let revision = place.revision {
@@ -296,7 +297,8 @@ struct ConversationImport {
         if present.description != plan.head.description {
             job.note(.present, line: plan.line, "\(plan.subject) keeps the description that the cluster has")
         }
-        var (stored, page) = ([UserID: ArchivedMember](), [ArchivedMember]())
+        var stored = [UserID: ArchivedMember]()
+        var page = [ArchivedMember]()
         repeat {
             page = try await job.client.ask(ArchivedConversationRead(present.id, after: page.last?.user))?.members ?? []
             for member in page { stored[member.user] = member }

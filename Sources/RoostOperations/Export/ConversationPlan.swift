@@ -73,7 +73,10 @@ struct ConversationPlan: Sendable {
     private var keys: [Int128] = []
 
     init(line: Int, given: ConversationLine, head: ArchivedConversation, access: ArchivedAccess) {
-        (self.line, self.given, self.head, self.access) = (line, given, head, access)
+        self.line = line
+        self.given = given
+        self.head = head
+        self.access = access
     }
 
     var subject: String { "conversation \(given.name.map(ImportReport.quoted) ?? given.id)" }
@@ -108,7 +111,7 @@ struct ConversationPlan: Sendable {
     /// Imports an expired message for a seq that the file lacks. It has the sender of the message that needs it, and is
     /// dated just before the next message.
     mutating func addPlaceholder(at seq: Int128, for other: Place) {
-        let id: MessageID = MessageID(.version5(namespace: head.id.uuid, name: "placeholder \(seq)".utf8))
+        let id = MessageID(.version5(namespace: head.id.uuid, name: "placeholder \(seq)".utf8))
         messages.append(
             Place(
                 line: other.line, bytes: other.bytes, seq: seq, id: id, sender: other.sender, sentAt: .min,
@@ -123,7 +126,8 @@ struct ConversationPlan: Sendable {
     }
 
     private mutating func dropRepeatedMessages(in data: Data, _ report: inout ImportReport) throws(Problem) {
-        var (indexes, kept) = ([[UUID128]: Int](), [Place]())
+        var indexes = [[UUID128]: Int]()
+        var kept = [Place]()
         for place in messages {
             let identity = [place.sender.uuid, place.id.uuid]
             guard let first = indexes[identity].map({ kept[$0] }) else {
@@ -230,7 +234,8 @@ struct ConversationPlan: Sendable {
     }
 
     private mutating func translateMarks(at index: Int, _ report: inout ImportReport) {
-        let (entry, given) = (members[index], members[index].given)
+        let entry = members[index]
+        let given = members[index].given
         func note(_ text: String) { report.note(.marks, line: entry.line, "\(entry.subject): \(text)") }
         var member = entry.member
         if let memberships = given.memberships {
@@ -255,7 +260,8 @@ struct ConversationPlan: Sendable {
     }
 
     private mutating func dropRepeatedMembers(_ report: inout ImportReport) throws(Problem) {
-        var (indexes, kept) = ([UserID: Int](), [Member]())
+        var indexes = [UserID: Int]()
+        var kept = [Member]()
         for entry in members {
             guard let first = indexes[entry.member.user].map({ kept[$0] }) else {
                 indexes[entry.member.user] = kept.count
@@ -286,7 +292,8 @@ struct ConversationPlan: Sendable {
         let heir = given.ownerless == true ? nil : current.first
         if let owner = current.first(where: { members[$0].member.role == .owner }) ?? heir {
             for index in current where (index == owner) != (members[index].member.role == .owner) {
-                let (entry, role) = (members[index], index == owner ? MemberRole.owner : .admin)
+                let entry = members[index]
+                let role = index == owner ? MemberRole.owner : .admin
                 members[index].member.role = role
                 guard !head.isDirect || entry.given.role != nil else { continue }
                 report.note(.roles, line: entry.line, "\(entry.subject) becomes \(role.name): \(subject) has one owner")

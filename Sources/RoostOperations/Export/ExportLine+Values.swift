@@ -10,7 +10,7 @@ protocol LineFields: Decodable {}
 /// Writing the values of a line, and checking those that are read.
 extension LineFields {
     init(_ line: ByteBuffer) throws {
-        let decoder: JSONDecoder = JSONDecoder()
+        let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         self = try decoder.decode(Self.self, from: Data(line.readableBytesView))
     }

@@ -35,7 +35,9 @@ struct ImportText: Sequence, IteratorProtocol {
 
     private mutating func skipObject(in bytes: UnsafeRawBufferPointer) {
         let isObject = bytes[position] == UInt8(ascii: "{")
-        var (depth, isInString, isEscaped) = (0, false, false)
+        var depth = 0
+        var isInString = false
+        var isEscaped = false
         repeat {
             let byte = bytes[position]
             if byte == 0x0a || byte == 0x0d {

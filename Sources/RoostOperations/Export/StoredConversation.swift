@@ -16,7 +16,9 @@ package struct StoredConversation: Sendable {
     /// Nil if there is no such conversation.
     package init?(_ id: ConversationID, in client: DataClient) async throws {
         guard let head = try await client.ask(ArchivedConversationRead(id, after: nil)) else { return nil }
-        (self.id, name, self.client) = (id, head.name, client)
+        self.id = id
+        name = head.name
+        self.client = client
         var page = head.members
         while true {
             for member in page { members[member.user] = (member.isCurrent, member.readSeq) }
@@ -89,7 +91,9 @@ package struct StoredConversation: Sendable {
 
     /// Finds the place by doubling and halving, since times rise with the seq.
     private func page(from time: Int64) async throws -> [Message] {
-        var (low, high, next) = (UInt64(0), UInt64?.none, UInt64(0))
+        var low = UInt64(0)
+        var high = UInt64?.none
+        var next = UInt64(0)
         while low < high ?? .max {
             let messages = try await page(after: next)
             if let first = messages.first, first.sentAt < time {

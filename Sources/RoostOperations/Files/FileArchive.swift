@@ -23,7 +23,8 @@ struct FileArchive: BlobArchive {
     func backUp(_ partition: PartitionID, from client: DataClient, into copies: inout BlobCopies) async throws
         -> [SavedBlob]
     {
-        var (changed, page) = ([SavedBlob](), [FileRecord]())
+        var changed = [SavedBlob]()
+        var page = [FileRecord]()
         repeat {
             page = try await client.ask(FilesRead(after: page.last?.id), of: partition)
             for record in page where record.stage == .stored {
@@ -133,7 +134,8 @@ struct FileArchive: BlobArchive {
 
     func `import`(_ files: [Attachment], for use: FileUse, by owner: UserID, line: Int, in job: Import) async throws {
         for attachment in files {
-            let (id, subject) = (attachment.file, "attachment \(ImportReport.quoted(attachment.name))")
+            let id = attachment.file
+            let subject = "attachment \(ImportReport.quoted(attachment.name))"
             guard let bytes = job.file.bytes(of: attachment) else { continue }
             try await job.apply([Command(FileCommand(id, .announce(attachment, owner: owner, cost: 0)))], subject)
             guard let stage = try await job.client.ask(FilesRead(among: [id])).first?.stage, stage != .removed else {
@@ -164,7 +166,9 @@ extension FileTable {
 extension DataClient {
     /// Passes a file to `write` in parts, and checks its digest. Returns false if it was removed in the meantime.
     fileprivate func download(_ record: FileRecord, write: (Data) async throws -> Void) async throws -> Bool {
-        var (hash, part, offset) = (SHA256(), Data(), 0)
+        var hash = SHA256()
+        var part = Data()
+        var offset = 0
         while offset < record.size {
             do {
                 let bytes = try await call("GET", "files/\(record.id)?offset=\(offset)")

@@ -83,7 +83,8 @@ package struct ClusterPicture {
         let silent = members.filter { $0.says == nil }.map(\.id)
         guard silent.isEmpty else { return "waiting for \(Words.list(silent))" }
         let says = members.compactMap(\.says)
-        let (all, done) = (own.ring.partitions, voters.values.count { $0.count == copies })
+        let all = own.ring.partitions
+        let done = voters.values.count { $0.count == copies }
         let moving = max(all - done, says.reduce(0) { $0 + $1.unsettledPartitions })
         guard moving == 0 else { return "\(moving) of \(all) partitions moving" }
         let isFilled = says.allSatisfy { $0.ring.replication == copies && $0.unfilledReplicasEverywhere == 0 }

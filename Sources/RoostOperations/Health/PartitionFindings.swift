@@ -17,7 +17,8 @@ extension ClusterPicture {
 
     var leaderFindings: [Health.Finding] {
         guard own.status != "starting" else { return [] }
-        let (all, gone) = (own.ring.partitions, self.gone.map(\.id))
+        let all = own.ring.partitions
+        let gone = self.gone.map(\.id)
         let lacks = votes.map { $0.needed - $0.up }.filter { $0 > 0 }
         if let most = lacks.max(), let one = gone.first {
             let means =
@@ -67,7 +68,8 @@ extension ClusterPicture {
 
     var copyFindings: [Health.Finding] {
         var found: [Health.Finding] = []
-        let (wanted, staying) = (own.ring.replication, members.count { !$0.isLeaving })
+        let wanted = own.ring.replication
+        let staying = members.count { !$0.isLeaving }
         if staying < wanted {
             let risk = staying > 2 ? "If a node fails, no other may." : "If a node fails, messages stop."
             found.append(

@@ -5,7 +5,10 @@ package struct NoticeFrame: TextFrame, Sendable, Equatable {
     package var conversation: ConversationID
     package var seq: UInt64
 
-    package init(_ conversation: ConversationID, seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+    package init(_ conversation: ConversationID, seq: UInt64) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     package var op: String { "notice" }
     package func writeFields(to json: inout JSONText) {

@@ -5,7 +5,8 @@ public struct PieceFrame: TextFrame, Sendable, Equatable {
     public var conversation: ConversationID
     public var piece: TextPiece
     public init(conversation: ConversationID, piece: TextPiece) {
-        (self.conversation, self.piece) = (conversation, piece)
+        self.conversation = conversation
+        self.piece = piece
     }
 
     package var op: String { "append" }
@@ -26,7 +27,9 @@ public struct ResendFrame: TextFrame, Sendable, Equatable {
     public var seq: UInt64
     public var offset: UInt32
     public init(conversation: ConversationID, seq: UInt64, offset: UInt32) {
-        (self.conversation, self.seq, self.offset) = (conversation, seq, offset)
+        self.conversation = conversation
+        self.seq = seq
+        self.offset = offset
     }
 
     package var op: String { "resend" }
@@ -49,7 +52,9 @@ public struct StopFrame: TextFrame, Sendable, Equatable {
     public var seq: UInt64
     public var user: UserID
     public init(conversation: ConversationID, seq: UInt64, user: UserID) {
-        (self.conversation, self.seq, self.user) = (conversation, seq, user)
+        self.conversation = conversation
+        self.seq = seq
+        self.user = user
     }
 
     package var op: String { "stop" }

@@ -20,7 +20,7 @@ extension Poll: JSONExtension {
 
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given = try json.optional("poll", "an object", \.object) else { return }
-        var poll: Poll = try Poll(options: given.required("options"), isMultiple: given.optional("multiple") ?? false)
+        var poll = try Poll(options: given.required("options"), isMultiple: given.optional("multiple") ?? false)
         (poll.isClosed, poll.counts) = try (given.optional("closed") ?? false, given.optional("counts") ?? [])
         poll.ownVotes = try json.optional("my_votes") ?? []
         details.poll = poll

@@ -17,11 +17,15 @@ package struct ConversationFrame: TextFrame, Sendable {
     package var hasLeft: Bool { description == nil }
 
     package init(_ conversation: ConversationID, _ description: ByteBuffer, lastSeq: UInt64) {
-        (self.conversation, self.description, self.lastSeq) = (conversation, description, lastSeq)
+        self.conversation = conversation
+        self.description = description
+        self.lastSeq = lastSeq
     }
 
     package init(left conversation: ConversationID, settings: MemberSettings?, revision: UInt64?) {
-        (self.conversation, self.settings, self.revision) = (conversation, settings, revision)
+        self.conversation = conversation
+        self.settings = settings
+        self.revision = revision
     }
 
     package var op: String { "conversation" }

@@ -6,7 +6,10 @@ package struct ReloadFrame: TextFrame, Sendable, Equatable {
     package var conversation: ConversationID
     /// Its delivery number, if it stands for a backlog and must be acknowledged.
     package var n: UInt64?
-    package init(_ conversation: ConversationID, n: UInt64? = nil) { (self.conversation, self.n) = (conversation, n) }
+    package init(_ conversation: ConversationID, n: UInt64? = nil) {
+        self.conversation = conversation
+        self.n = n
+    }
 
     package var op: String { "reload" }
     package func writeFields(to json: inout JSONText) {

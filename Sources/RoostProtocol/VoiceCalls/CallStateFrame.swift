@@ -6,9 +6,15 @@ package struct CallStateFrame: TextFrame, Sendable {
     private let key: VoiceCall.Key
     private let call: VoiceCall?
 
-    package init(_ call: VoiceCall) { (key, self.call) = (call.key, call) }
+    package init(_ call: VoiceCall) {
+        key = call.key
+        self.call = call
+    }
     /// A call that the server does not know has ended, as far as the client is concerned.
-    package init(unknown key: VoiceCall.Key) { (self.key, call) = (key, nil) }
+    package init(unknown key: VoiceCall.Key) {
+        self.key = key
+        call = nil
+    }
 
     package var op: String { "call" }
 
@@ -34,7 +40,10 @@ package struct CallSignalFrame: TextFrame, Sendable {
     private let key: VoiceCall.Key
     private let data: ByteBuffer
 
-    package init(_ data: ByteBuffer, in key: VoiceCall.Key) { (self.key, self.data) = (key, data) }
+    package init(_ data: ByteBuffer, in key: VoiceCall.Key) {
+        self.key = key
+        self.data = data
+    }
 
     package var op: String { "call.signal" }
 

@@ -9,22 +9,28 @@ package struct OutgoingFrame: Sendable {
     /// The length of the frame's text.
     package let count: Int
 
-    package init(_ text: ByteBuffer) { (bytes, delivery, count) = (text, nil, text.readableBytes) }
+    package init(_ text: ByteBuffer) {
+        bytes = text
+        delivery = nil
+        count = text.readableBytes
+    }
 
     /// - Parameter tail: from `MessageFrame.encodeTail`, or that of a `MessageUpdate`.
     package init(_ operation: MessageFrame.Operation, n: UInt64, tail: ByteBuffer) {
-        (bytes, delivery, count) = (tail, (n, operation), MessageFrame.length(n: n, tail: tail))
+        bytes = tail
+        delivery = (n, operation)
+        count = MessageFrame.length(n: n, tail: tail)
     }
 
     package var text: ByteBuffer {
-        var text: ByteBuffer = ByteBuffer()
+        var text = ByteBuffer()
         writeText(into: &text)
         return text
     }
 
     /// The frames as WebSocket frames, one after the other.
     package static func encode(_ frames: [OutgoingFrame]) -> ByteBuffer {
-        var capacity: Int = 0
+        var capacity = 0
         for place in frames.indices { capacity += frames[place].count + WebSocketFrames.maxHeader }
         var buffer: ByteBuffer = ByteBufferAllocator().buffer(capacity: capacity)
         for place in frames.indices {

@@ -23,7 +23,8 @@ final class APNsClient: Sendable {
     private let badTokens = Mutex<[String: (answer: APNsResponse, isSandbox: Bool, at: Int)]>([:])
 
     init(_ config: PushConfig.APNs) throws {
-        (topic, key) = (config.topic, try APNsKey(config))
+        topic = config.topic
+        key = try APNsKey(config)
         let dialler = try OutboundClient.http2Dialler()
         production = HTTP2Client(url: config.url ?? "https://api.push.apple.com", dialler: dialler)
         sandbox = HTTP2Client(url: config.url ?? "https://api.sandbox.push.apple.com", dialler: dialler)

@@ -29,7 +29,8 @@ final class APNsKey: Sendable {
                 reason: "\(config.keyFile) holds no P-256 private key: name the AuthKey_….p8 from Apple, "
                     + "not a certificate or a .p12")
         }
-        (self.key, self.config) = (key, config)
+        self.key = key
+        self.config = config
     }
 
     func authorization(now: Int) throws -> String {

@@ -14,7 +14,8 @@ final class HTTP2Client: Sendable {
 
     /// - Parameter dialler: its TLS must offer `h2`.
     init(url: String, dialler: HTTPClient) {
-        (self.url, self.dialler) = (url, dialler)
+        self.url = url
+        self.dialler = dialler
         connection = .makeEmptyBox(eventLoop: dialler.eventLoop)
     }
 

@@ -47,7 +47,8 @@ final class HTTP2Connection: ChannelInboundHandler {
             ":method": "POST", ":scheme": url.origin.isSecure ? "https" : "http", ":authority": url.origin.hostHeader,
         ]
         pathPrefix = url.target == "/" ? "" : url.target
-        (self.loop, self.lingering) = (loop, lingering)
+        self.loop = loop
+        self.lingering = lingering
     }
 
     func begin(_ dialled: Result<any Channel, any Error>) {
@@ -81,7 +82,8 @@ final class HTTP2Connection: ChannelInboundHandler {
         isRetired = true
         timer?.cancel()
         let calls = Array(streams.values) + waiting
-        (streams, waiting) = ([:], [])
+        streams = [:]
+        waiting = []
         for call in calls { call.promise.fail(OutboundError.failed(farewell ?? reason)) }
         channel.take()?.close(promise: nil)
     }

@@ -20,7 +20,8 @@ struct InviteRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        let (path, admin) = ("/api/conversations/:id/invites", ChangeMembersCommand.theOperator)
+        let path = "/api/conversations/:id/invites"
+        let admin = ChangeMembersCommand.theOperator
         table.post(path, .user) { try await create($0, to: $0.id("id"), by: $0.caller().user) }
         table.get(path, .user) { try await list(invites(to: $0.id("id"), for: $0.caller().user), to: $0.id("id")) }
         table.delete(path + "/:invite", .user) { try await revoke($0, to: $0.id("id"), by: $0.caller().user) }
@@ -54,13 +55,14 @@ struct InviteRoutes: FeaturePart {
     private func create(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response
     {
         let body = try request.json(mayBeEmpty: true)
-        let isOfTeam: Bool = conversation == nil && user != ChangeMembersCommand.theOperator
+        let isOfTeam = conversation == nil && user != ChangeMembersCommand.theOperator
         // A typo would silently make a link that never ends.
         try body.refuseFields(
             except: ["expires_in", "max_uses"] + (conversation == nil ? ["conversation_ids"] : [])
                 + (isOfTeam ? ["guest"] : []))
         let grant: Invite.Grant? = try body.optional("guest") == true ? .guest : nil
-        let (code, now) = (conversation.map(InviteCode.init(to:)) ?? InviteCode(granting: grant), node.wall())
+        let code = conversation.map(InviteCode.init(to:)) ?? InviteCode(granting: grant)
+        let now = node.wall()
         let lifetime = try body.optional("expires_in", in: Self.lifetimes)
         var invite = Invite(
             id: code.id, creator: user, createdAt: now, expiresAt: lifetime.map { now + Int64($0) * 1_000_000 },

@@ -24,7 +24,7 @@ struct PeopleListRoute: FeaturePart {
         let caller: Caller = try request.caller(calls: node.callsOfAll)
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? Self.defaultPage
         // One more than fits tells whether another page follows.
-        let read: ListPeopleRead = ListPeopleRead(for: caller.user, after: try cursor(of: request), limit: limit + 1)
+        let read = ListPeopleRead(for: caller.user, after: try cursor(of: request), limit: limit + 1)
         let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
         if found.value.isEmpty, let failure = found.failure {
             throw Problem(failure)

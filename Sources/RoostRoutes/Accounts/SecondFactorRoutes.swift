@@ -38,7 +38,8 @@ struct SecondFactorRoutes: FeaturePart {
 
     /// A factor that the account has stays in force until the new one is confirmed.
     private func begin(_ request: Request) async throws -> Response {
-        let (account, secret) = (try await provenAccount(request), OneTimeCode.makeSecret())
+        let account = try await provenAccount(request)
+        let secret = OneTimeCode.makeSecret()
         let issuer = try await node.team()?.name ?? node.configuration.cluster
         try await node.apply(ChangeSecurityCommand(account.user, .beginFactor(secret: secret)))
         return .secret { $0.field("uri", OneTimeCode.uri(of: secret, issuer: issuer, username: account.username)) }

@@ -25,7 +25,7 @@ struct AdminGroupsRoute: FeaturePart {
         let after: GroupPlace? = GroupPlace(base64URL: cursor)
         guard cursor.isEmpty || after != nil else { throw Problem.invalid("cursor is not valid") }
 
-        let read: GroupsRead = GroupsRead(named: text, after: after, limit: limit)
+        let read = GroupsRead(named: text, after: after, limit: limit)
         let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
         if let failure = found.failure { throw Problem(failure) }
         let page: ArraySlice<GroupPlace> = found.value.flatMap(\.answer).sorted().prefix(Int(limit))

@@ -17,7 +17,7 @@ struct PollRoutes: FeaturePart {
     }
 
     private func votes(_ request: Request) async throws -> Response {
-        let read: VotesRead = try VotesRead(
+        let read = try VotesRead(
             of: request.seq("seq"), in: request.id("id"), for: request.caller().user,
             after: request.query("cursor", as: UserID.self))
         let votes: [UserVotes] = try await node.ask(

@@ -31,7 +31,8 @@ struct ScheduledRoutes: FeaturePart {
 
     private func schedule(_ request: Request, _ key: ScheduledMessage.Key) async throws -> Response {
         let body = try request.json()
-        let (at, now): (Double, Int64) = (try body.required("at"), node.wall() / 1_000_000)
+        let at: Double = try body.required("at")
+        let now: Int64 = node.wall() / 1_000_000
         let send = try await send(in: body, key)
         guard Self.delays.contains(at - Double(now)), let time = Timestamps.microseconds(at) else {
             // A late retry must not be told that its message was refused.

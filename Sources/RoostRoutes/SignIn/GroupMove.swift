@@ -36,7 +36,8 @@ struct GroupMove: Sendable {
             ChangeMembersCommand(
                 conversation: id, actor: ChangeMembersCommand.theOperator, users: [user], action: action)
         }
-        let (joining, leaving) = (change(.add, linked.user), change(.remove, replaced))
+        let joining = change(.add, linked.user)
+        let leaving = change(.remove, replaced)
         // Whoever an operator adds to a group without an owner becomes its owner.
         if linked.isGuest, try await !node.ask(UnfitHeirsRead(after: joining)).guests.isEmpty {
             throw Problem.conflict("the group has no owner, and a guest cannot become one: add somebody else first")
@@ -66,7 +67,8 @@ struct GroupMove: Sendable {
     }
 
     private func otherAdmins(in id: ConversationID) async throws -> [UserID] {
-        var (admins, page): ([UserID], [ArchivedMember]) = ([], [])
+        var admins: [UserID] = []
+        var page: [ArchivedMember] = []
         repeat {
             page = try await node.ask(ArchivedConversationRead(id, after: page.last?.user))?.members ?? []
             admins += page.filter { $0.isCurrent && $0.role == .admin && $0.user != linked.user }.map(\.user)

@@ -19,7 +19,9 @@ struct HandleSearch: Sendable {
         let share = Self.maxAccounts / node.configuration.partitions
         let parts: [[AccountRecord]] = try await concurrently(PartitionSet(count: node.configuration.partitions).all) {
             partition in
-            var (found, page, count): ([AccountRecord], [AccountRecord], Int) = ([], [], 0)
+            var found: [AccountRecord] = []
+            var page: [AccountRecord] = []
+            var count = 0
             repeat {
                 page = try await node.ask(AccountsRead(after: page.last?.user, limit: Self.pageSize), of: partition)
                 found += page.filter(matches)

@@ -67,7 +67,7 @@ struct LoginRoutes: FeaturePart {
         guard let token else {
             AuditLog.record(request, by: name, .forbidden, level: .warning)
             let sub: String = outcome.token.texts(of: "sub").first ?? ""
-            let hint: String = ". You have too many groups for the provider to list them: name operators by roles"
+            let hint = ". You have too many groups for the provider to list them: name operators by roles"
             throw Problem(
                 .forbidden, "not_operator",
                 "you are not an operator: login.operators of the issuer \(outcome.issuer.name) lists none of your "

@@ -68,7 +68,8 @@ struct TeamPeopleRoutes: FeaturePart {
 
     /// Lets a client that knows only some members of a large group say that it has guests.
     private func guests(in id: ConversationID, _ request: Request) async throws -> Response {
-        var (guests, page): ([Person], [UserID]) = ([], [])
+        var guests: [Person] = []
+        var page: [UserID] = []
         repeat {
             let read = MembersRead(
                 of: id, for: try request.caller(calls: 1 + page.count / 100).user, after: page.last, limit: Self.maxPage

@@ -39,7 +39,8 @@ struct TeamRoutes: FeaturePart {
         let admin = try await firstAdmin(in: body)
         // This comes first, so that no failure loses the code.
         let admins = Set(try await node.admins().map(\.username) + (admin.map { [$0.username] } ?? []))
-        let (code, now) = (admin == nil ? InviteCode(granting: .admin) : nil, node.wall())
+        let code = admin == nil ? InviteCode(granting: .admin) : nil
+        let now = node.wall()
         var link = code.map {
             Invite(id: $0.id, createdAt: now, expiresAt: now + Self.setupLinkMicroseconds, maxUses: 1)
         }

@@ -20,15 +20,18 @@ package struct SignUpInvite: Sendable {
     package init(_ id: InviteID, for user: UserID?, at node: any NodeService) async throws {
         _ = try await node.ask(InviteRead(id, to: nil, for: user))
         guard let invite = try await node.backedInvite(id, to: nil) else { throw Problem(.inviteEnded) }
-        (self.id, grant) = (id, invite.grant)
+        self.id = id
+        grant = invite.grant
         guard let sponsor = invite.sponsor else {
-            (groups, listings) = (invite.groups, nil)
+            groups = invite.groups
+            listings = nil
             return
         }
         let open = try await node.listings(of: invite.groups.map { SponsoredGroup($0, by: sponsor) })
         // A guest would find nothing at all.
         if grant == .guest, open.isEmpty, !invite.groups.isEmpty { throw Problem(.inviteEnded) }
-        (groups, listings) = (open.map(\.id), open)
+        groups = open.map(\.id)
+        listings = open
     }
 
     /// Returns the invite of a request that may also come without one. A wrong or ended code is ignored, unless it was made
@@ -41,7 +44,7 @@ package struct SignUpInvite: Sendable {
         guard let code = request.offeredInvite, code.conversation == nil else { return nil }
         if code.hasGrant { return try await SignUpInvite(code.id, for: user, at: node) }
         do {
-            var invite: SignUpInvite = try await SignUpInvite(code.id, for: user, at: node)
+            var invite = try await SignUpInvite(code.id, for: user, at: node)
             invite.isRequired = isRequired
             return invite.groups.isEmpty && !isRequired ? nil : invite
         } catch let problem as Problem where problem.status == .notFound {

@@ -52,7 +52,8 @@ struct ConfigReferences {
     }
 
     private func expand(_ text: Substring, at path: String) throws(ConfigError) -> String {
-        var (result, rest) = ("", text)
+        var result = ""
+        var rest = text
         while let match = rest.firstMatch(of: reference) {
             result += rest[..<match.range.lowerBound]
             result += match.1.isEmpty ? try content(of: match.2, at: path) : "${\(match.2)}"

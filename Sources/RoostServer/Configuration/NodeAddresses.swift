@@ -13,7 +13,8 @@ extension ClusterConfig.Node {
     }
 
     package func adminURL(_ security: ClusterConfig.Security) -> String {
-        let (admin, own) = (HostName(security.adminHost), HostName(host))
+        let admin = HostName(security.adminHost)
+        let own = HostName(host)
         let isOwn =
             if Self.isWildcard(admin.text) {
                 // A socket for all IPv4 addresses takes no others.

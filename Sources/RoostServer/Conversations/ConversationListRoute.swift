@@ -27,8 +27,8 @@ struct ConversationListRoute: FeaturePart {
             return try await offLoop { [page] in try await find(text, from: page, isLean: isLean, request) }
         }
         let given: ListState? = try request.listState()
-        let isFirst: Bool = page.after == nil
-        let wantsChanges: Bool = isFirst || request.query("cursor")?.hasPrefix(Self.changesPrefix) == true
+        let isFirst = page.after == nil
+        let wantsChanges = isFirst || request.query("cursor")?.hasPrefix(Self.changesPrefix) == true
         let (footprint, notify) = try await request.footprintAndLevel(at: node)
         let found: Gathered<ShownList> = await node.show(
             page, in: footprint, since: wantsChanges ? given : nil, isLean: isLean)
@@ -59,8 +59,9 @@ struct ConversationListRoute: FeaturePart {
         guard text.utf8.count <= DisplayName.maxBytes, request.query("since") == nil else {
             throw Problem.invalid("q must have at most \(DisplayName.maxBytes) bytes, and does not go with since")
         }
-        let (pattern, footprint) = (SearchPattern(text), try await request.footprint(at: node))
-        let hasWords: Bool = pattern.termCount > 0
+        let pattern = SearchPattern(text)
+        let footprint = try await request.footprint(at: node)
+        let hasWords = pattern.termCount > 0
         let found = await node.find(page, in: footprint, isLean: isLean) { names in
             hasWords ? pattern.matches(names) : names.contains { $0.contains(text) }
         }

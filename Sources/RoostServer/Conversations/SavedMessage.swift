@@ -11,6 +11,7 @@ package struct SavedMessage: Sendable, Hashable {
             let conversation: ConversationID = saved["conversation_id"], let seq: UInt64 = saved["seq"],
             Message.seqs.contains(seq)
         else { return nil }
-        (self.conversation, self.seq) = (conversation, seq)
+        self.conversation = conversation
+        self.seq = seq
     }
 }

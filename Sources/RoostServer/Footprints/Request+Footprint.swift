@@ -9,7 +9,10 @@ struct CallerHome: Sendable {
     /// This is nil if the partition could not be asked.
     let notify: NotifyLevel?
 
-    init(_ answer: HomeAnswer<AccountRecord?>) { (footprint, notify) = (answer.footprint, answer.value?.quiet.level) }
+    init(_ answer: HomeAnswer<AccountRecord?>) {
+        footprint = answer.footprint
+        notify = answer.value?.quiet.level
+    }
 }
 
 /// Calls that ask several partitions about their caller.

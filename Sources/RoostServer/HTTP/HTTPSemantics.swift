@@ -58,7 +58,8 @@ extension HTTPHeaders {
 
     /// The value of `Date` (RFC 9110, section 5.6.7). The process keeps the C locale, so the names are English.
     static func date(_ seconds: time_t) -> String {
-        var (seconds, parts) = (seconds, tm())
+        var seconds = seconds
+        var parts = tm()
         gmtime_r(&seconds, &parts)
         return String(unsafeUninitializedCapacity: 40) { text in
             text.withMemoryRebound(to: CChar.self) { text in

@@ -5,8 +5,10 @@ enum MarkdownProse {
     /// Returns the text without quotations, code, links and backslash escapes. A line break stands for each gap.
     static func of(_ markdown: String) -> [Unicode.Scalar] {
         let text: [Unicode.Scalar] = markdown.unicodeScalars.filter { $0 != "\r" }
-        var (prose, fence): ([Unicode.Scalar], Text) = ([], [])
-        var (isInParagraph, isInList) = (false, false)
+        var prose: [Unicode.Scalar] = []
+        var fence: Text = []
+        var isInParagraph = false
+        var isInList = false
         for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
             let content = line.drop(while: isBlank)
             let followsText = exchange(&isInParagraph, with: false)
@@ -49,7 +51,9 @@ enum MarkdownProse {
 
     private static func words(of line: Text) -> [Unicode.Scalar] {
         let codeEnds = codeEnds(in: line)
-        var (words, rest, labelStart): ([Unicode.Scalar], Text, Int?) = ([], line, nil)
+        var words: [Unicode.Scalar] = []
+        var rest: Text = line
+        var labelStart: Int? = nil
         while let scalar = rest.popFirst() {
             if scalar == "\\", let next = rest.first, next.isASCII, !next.properties.isAlphabetic {
                 words.append(rest.removeFirst())
@@ -72,7 +76,8 @@ enum MarkdownProse {
 
     /// Maps the start of each run of backticks to the end of the next run of the same length.
     private static func codeEnds(in line: Text) -> [Int: Int] {
-        var (ends, startsByLength): ([Int: Int], [Int: Int]) = ([:], [:])
+        var ends: [Int: Int] = [:]
+        var startsByLength: [Int: Int] = [:]
         for run in line.split(whereSeparator: { $0 != "`" }) {
             if let start = startsByLength.updateValue(run.startIndex, forKey: run.count) { ends[start] = run.endIndex }
         }

@@ -63,7 +63,8 @@ struct MentionScanner: Sendable {
             }
         }
         let lengths = Set(owners.keys.map(\.count)).subtracting([0]).sorted(by: >)
-        var (found, nextOrdinal): ([ID], Int) = ([], 0)
+        var found: [ID] = []
+        var nextOrdinal = 0
         for (text, ordinal) in candidates where ordinal >= nextOrdinal {
             let length = lengths.first { $0 <= text.count && Self.mayEnd(text, at: $0) && owners[text[..<$0]] != nil }
             guard let length, let ids = owners[text[..<length]] else { continue }

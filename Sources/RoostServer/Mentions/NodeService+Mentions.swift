@@ -21,7 +21,8 @@ extension NodeService {
     {
         let scanner = await offLoop { MentionScanner(markdown) }
         guard !scanner.isEmpty else { return ([], false) }
-        var (known, after): ([Person], UserID?) = ([], nil)
+        var known: [Person] = []
+        var after: UserID? = nil
         for _ in 0..<maxMemberPages {
             let page = try await memberPage(of: conversation, after: after, for: sender)
             known += try await people(page.filter(\.current).map(\.user)).values

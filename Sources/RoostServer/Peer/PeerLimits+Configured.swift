@@ -4,6 +4,7 @@ extension PeerLimits {
     package init(_ limits: ClusterConfig.Limits) {
         self.init(maxQueueBytes: limits.maxLinkQueueBytes)
         let share: Int = FileBudget.current.peerHandshakes
-        (maxStrangers, maxHandshakes) = (min(maxStrangers, share), min(maxHandshakes, share))
+        maxStrangers = min(maxStrangers, share)
+        maxHandshakes = min(maxHandshakes, share)
     }
 }

@@ -40,7 +40,9 @@ final class PeerResolver {
         on loop: any EventLoop, resolve: @escaping Resolve = { try NameLookup.resolve($0, port: $1) },
         warn: @escaping (_ host: String, _ text: String) -> Void
     ) {
-        (self.loop, self.resolve, self.warn) = (loop, resolve, warn)
+        self.loop = loop
+        self.resolve = resolve
+        self.warn = warn
     }
 
     func addresses(of host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
@@ -53,10 +55,11 @@ final class PeerResolver {
     }
 
     private func lookUp(_ name: Name) -> EventLoopFuture<[SocketAddress]> {
-        let (found, inTime) = (loop.makePromise(of: [SocketAddress].self), loop.makePromise(of: [SocketAddress].self))
+        let found = loop.makePromise(of: [SocketAddress].self)
+        let inTime = loop.makePromise(of: [SocketAddress].self)
         entries[name, default: Entry()].lookup = inTime.futureResult
         let deadline: Scheduled<Void> = loop.assumeIsolated().scheduleTask(in: Self.patience) {
-            let text: String = "the DNS lookup of \(name.host) takes more than a second"
+            let text = "the DNS lookup of \(name.host) takes more than a second"
             self.warn(name.host, "\(text): check the name server, or put the name into /etc/hosts")
             inTime.fail(Failure(description: text))
         }

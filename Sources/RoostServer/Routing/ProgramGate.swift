@@ -18,7 +18,8 @@ package struct ProgramGate: Sendable {
         _ request: Request, of credential: UUID128, verify: () async throws -> Holder,
         _ handle: (Holder, ByteBuffer) async throws -> Response
     ) async throws -> Response {
-        let (node, payer): (any NodeService, UserID) = (services.node, UserID(credential))
+        let node: any NodeService = services.node
+        let payer = UserID(credential)
         try await services.limits.admitCall(of: payer)
         return try await turns.run(for: payer) {
             let holder: Holder = try await node.withinHTTPTimeout(verify)

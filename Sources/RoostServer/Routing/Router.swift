@@ -41,7 +41,7 @@ struct Router: HTTPService {
             let guarded = middleware.reversed().reduce(checked) { next, item in
                 { try await item.handle($0, next: next) }
             }
-            let pattern: PathPattern = PathPattern(route.path)
+            let pattern = PathPattern(route.path)
             let index = paths.firstIndex { $0.pattern == pattern } ?? paths.endIndex
             if index == paths.endIndex { paths.append(Path(pattern: pattern)) }
             paths[index].methods.append((route, guarded))

@@ -10,7 +10,7 @@ struct FileBudget: Sendable {
     /// The budget for the limit that is in force now.
     static var current: FileBudget {
         var limit = rlimit()
-        let isKnown: Bool = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0
+        let isKnown = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0
         return FileBudget(limit: isKnown ? Int(clamping: limit.rlim_cur) : .max)
     }
 

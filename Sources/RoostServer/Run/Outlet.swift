@@ -61,7 +61,7 @@ package final class Outlet: Sendable {
     /// - Returns: false if the bytes are known to be lost.
     @discardableResult
     package func write(_ line: [UInt8]) -> Bool {
-        var isFirst: Bool = false
+        var isFirst = false
         let isTaken: Bool = state.withLockedValue { state in
             guard let notice = state.notice else { return ProcessSetup.write(line, to: descriptor) }
             state.backlog.append(line)

@@ -39,7 +39,7 @@ extension NodeService {
     package func follow(_ identity: ProviderToken.Identity, in account: AccountRecord) async throws(Problem) {
         guard let name = identity.name, name != account.signOn.name else { return }
         var change = ProfileChange()
-        let isImported: Bool = account.createdAt == 0
+        let isImported = account.createdAt == 0
         if account.signOn.name != nil || account.profile.name == nil || isImported { change.name = name }
         if account.signOn.name == nil, account.profile.about == nil, AccountRecord.isExternal(account.username),
             let login = identity.loginName

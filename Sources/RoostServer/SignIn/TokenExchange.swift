@@ -37,9 +37,9 @@ package struct TokenExchange {
     /// A client is registered for one method, whatever the provider lists. So all are tried, the likeliest first.
     var methods: [Method] {
         guard let secret = login.clientSecret else { return [.body] }
-        let isPlain: Bool = PercentEncoding.encode(login.clientID + secret) == login.clientID + secret
+        let isPlain = PercentEncoding.encode(login.clientID + secret) == login.clientID + secret
         let listed: [String] = provider.authenticationMethods
-        let prefersBasic: Bool =
+        let prefersBasic =
             !listed.contains("client_secret_post") || isPlain && listed.contains("client_secret_basic")
         return (prefersBasic ? [.basic, .body] : [.body, .basic]) + (isPlain ? [] : [.unencodedBasic])
     }

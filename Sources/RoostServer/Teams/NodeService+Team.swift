@@ -11,7 +11,8 @@ extension NodeService {
     package func team() async throws(Problem) -> Team? {
         let current = await within(milliseconds: 1_000) { await gather(from: [0]) { _ in TeamRead() } }
         if let found = current.value.first { return found.answer }
-        let (stale, holders) = (TeamRead(mayBeStale: true), await partitionPlacement().holders.first ?? [])
+        let stale = TeamRead(mayBeStale: true)
+        let holders = await partitionPlacement().holders.first ?? []
         for holder in holders.filter({ $0 == nodeID }) + holders.filter({ $0 != nodeID }) {
             let answer = await within(milliseconds: 1_000) { await read(stale.request, at: holder) }
             if case .success(let team) = stale.result(answer) { return team }
@@ -64,7 +65,8 @@ extension NodeService {
     /// Returns the admins who are not disabled. It reads every account.
     package func admins() async throws -> [AccountRecord] {
         try await concurrently(PartitionSet(count: configuration.partitions).all) { partition in
-            var (admins, page): ([AccountRecord], [AccountRecord]) = ([], [])
+            var admins: [AccountRecord] = []
+            var page: [AccountRecord] = []
             repeat {
                 page = try await ask(
                     AccountsRead(after: page.last?.user, limit: UInt32(ReadLimits.accounts)), of: partition)

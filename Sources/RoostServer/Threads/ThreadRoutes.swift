@@ -53,7 +53,7 @@ struct ThreadRoutes: FeaturePart {
             }
             return place
         }
-        var read: ThreadsRead = try ThreadsRead(
+        var read = try ThreadsRead(
             user: request.caller().user, after: after, limit: request.query("limit", in: Self.pageSizes) ?? 20,
             onlyUnread: request.flag("unread"), withRoots: true)
         let partitions: [PartitionID] = try await request.footprint(at: node)
@@ -62,7 +62,8 @@ struct ThreadRoutes: FeaturePart {
             read.blocked = blocked
             found = await page(read, from: partitions)
         }
-        let (page, isIncomplete): (ThreadPage, Bool) = (found.value, try request.isIncomplete(found.failure))
+        let page: ThreadPage = found.value
+        let isIncomplete: Bool = try request.isIncomplete(found.failure)
         return .object {
             $0.objects("threads", page.threads) { $1.writeFields(to: &$0) }
             $0.field("next_cursor", page.hasMore ? page.threads.last?.place.base64URL : nil)
@@ -72,7 +73,7 @@ struct ThreadRoutes: FeaturePart {
 
     private func markAllRead(_ request: Request) async throws -> Response {
         let (user, partitions): (UserID, [PartitionID]) = try await (request.caller().user, request.footprint(at: node))
-        var read: ThreadsRead = ThreadsRead(
+        var read = ThreadsRead(
             user: user, after: nil, limit: ThreadsRead.maxThreads, onlyUnread: true, withRoots: false)
         while true {
             try Task.checkCancellation()

@@ -50,7 +50,9 @@ struct ScriptBundle: Sendable {
 
     /// Each entry takes in the modules that it imports, unless an earlier one has them.
     init?(_ paths: [String], apart: Set<String>, isShared: Bool, read: @escaping @Sendable (String) -> String?) {
-        (self.read, self.apart, self.isShared) = (read, apart.union(isShared ? paths : []), isShared)
+        self.read = read
+        self.apart = apart.union(isShared ? paths : [])
+        self.isShared = isShared
         for path in paths {
             guard let text = try? render(Script(path: path, isEntry: true)) else { return nil }
             entries[path] = text
@@ -59,7 +61,8 @@ struct ScriptBundle: Sendable {
 
     /// Returns any script in the form that goes with the entries, so that no module runs twice.
     func text(of path: String) -> String? {
-        var (bundle, script) = (self, Script(path: path, isEntry: false))
+        var bundle = self
+        var script = Script(path: path, isEntry: false)
         guard let module = modules[path] else { return entries[path] ?? (try? bundle.render(script)) }
         script.add(module.constant, from: module.entry)
         let names = (module.exports ?? []).joined(separator: ", ")

@@ -39,7 +39,9 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
     private var devices: [SimulationDevice] = []
 
     init(_ workload: Workload, seed: UInt64) {
-        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: seed))
+        cluster = workload.cluster
+        history = workload.history
+        generator = SeededGenerator(seed: seed)
         club = ConversationID(.version4(using: &generator))
     }
 

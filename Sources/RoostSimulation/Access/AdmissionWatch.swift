@@ -37,7 +37,9 @@ final class AdmissionWatch: StoryWatch, @unchecked Sendable {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: ~seed))
+        cluster = workload.cluster
+        history = workload.history
+        generator = SeededGenerator(seed: ~seed)
     }
 
     func act() {

@@ -19,7 +19,8 @@ private final class StoryCall<Watch, Answer>: @unchecked Sendable {
     var next: ((Watch, Answer) -> Void)?
 
     init(make: @escaping () -> @Sendable (Node) async -> Answer?, next: @escaping (Watch, Answer) -> Void) {
-        (self.make, self.next) = (make, next)
+        self.make = make
+        self.next = next
     }
 }
 

@@ -39,7 +39,8 @@ final class TeamWatch: StoryWatch, @unchecked Sendable {
     private var history = History()
 
     init(_ workload: Workload, seed: UInt64) {
-        (cluster, generator) = (workload.cluster, SeededGenerator(seed: seed ^ 0x7ea4))
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: seed ^ 0x7ea4)
     }
 
     func act() {
@@ -63,7 +64,8 @@ final class TeamWatch: StoryWatch, @unchecked Sendable {
 
     /// The account is made with its secrets, because a late repetition of a command would bring a used one back.
     private func raceForSecrets() {
-        let (user, secret) = (UserID(foldedUsername: "team-racer"), InviteID(.version4(using: &generator)))
+        let user = UserID(foldedUsername: "team-racer")
+        let secret = InviteID(.version4(using: &generator))
         var account = AccountRecord(
             user: user, username: "team-racer", passwordHash: "-", role: .user, createdAt: SimulationClock.begin)
         account.security.factor = SecondFactor(secret: ByteBuffer(), recoveryCodes: [secret], lastStep: 1)

@@ -33,7 +33,8 @@ final class AnswerWatch: StoryWatch, @unchecked Sendable {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (cluster, generator) = (workload.cluster, SeededGenerator(seed: StableHash.mix(seed)))
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: StableHash.mix(seed))
         room = ConversationID(.version4(using: &generator))
     }
 
@@ -58,7 +59,8 @@ final class AnswerWatch: StoryWatch, @unchecked Sendable {
     }
 
     private func step() {
-        let (writing, dying) = (bots[0], bots[1])
+        let writing = bots[0]
+        let dying = bots[1]
         if dying.seq != nil, dying.device.reconnects {
             dying.append("يموت ")
             dying.device.reconnects = dying.text.count < 20

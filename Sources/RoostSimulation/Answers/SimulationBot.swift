@@ -11,7 +11,8 @@ package final class SimulationBot {
     package private(set) var text = ""
 
     package init(_ device: SimulationDevice, in conversation: ConversationID) {
-        (self.device, self.conversation) = (device, conversation)
+        self.device = device
+        self.conversation = conversation
         let empty = ByteBuffer(string: "\"\"")
         let id = device.send(
             ClientSend(id: nil, conversation: conversation, content: empty, details: MessageDetails(stream: .open)))

@@ -24,7 +24,8 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     private var judged: Int = 0
 
     init(_ workload: Workload, seed: UInt64) {
-        (self.workload, cluster) = (workload, workload.cluster)
+        self.workload = workload
+        cluster = workload.cluster
         generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x6275))
     }
 
@@ -41,7 +42,8 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
         for _ in 0..<random(2...3) {
             guard let device = pick(workload.devices), device !== questions[last].asker, workload.mayChange(device)
             else { continue }
-            let (place, button): (Place, String) = (questions[last].place, random(0...1) == 0 ? "yes" : "no")
+            let place: Place = questions[last].place
+            let button: String = random(0...1) == 0 ? "yes" : "no"
             let id: MessageID = device.change(
                 place.conversation, place.seq, .extended(ExtensionChange(ButtonPress(button, revision: nil))))
             presses[id] = (last, Buttons.Pressed(button, by: device.user))
@@ -108,7 +110,9 @@ package struct PressRecord {
         var press: Buttons.Pressed
 
         package init(id: MessageID, seq: UInt64, press: Buttons.Pressed) {
-            (self.id, self.seq, self.press) = (id, seq, press)
+            self.id = id
+            self.seq = seq
+            self.press = press
         }
     }
 

@@ -41,7 +41,7 @@ struct LastWrites<Key: Hashable, Value: Equatable> {
             return [initial] + all.map(\.value)
         }
         return all.indices.filter { place in
-            let isOverridden: Bool = place < last && all[place].writer != nil && all[place].writer == all[last].writer
+            let isOverridden = place < last && all[place].writer != nil && all[place].writer == all[last].writer
             return !isOverridden && all[place].acceptedAt ?? .max >= all[last].beganAt
         }.map { all[$0].value }
     }

@@ -29,7 +29,8 @@ extension LogWatch {
         if replica.snapshot < replica.base {
             broke(.durable, "\(node), partition \(partition): a snapshot at \(replica.snapshot), below \(replica.base)")
         }
-        (replica.applied, replica.heldThrough) = (replica.snapshot, nil)
+        replica.applied = replica.snapshot
+        replica.heldThrough = nil
         snapshots += 1
     }
 

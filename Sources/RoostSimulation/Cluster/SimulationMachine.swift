@@ -31,7 +31,8 @@ struct SimulationMachine {
         var options = SQLiteStore.Options()
         options.wall = { SimulationClock.begin + Int64(executor.now / 1_000) }
         // So that the few rows of a simulation make many pieces and steps.
-        (options.pieceBytes, options.sweptRows) = (4_096, 100)
+        options.pieceBytes = 4_096
+        options.sweptRows = 100
         return try SQLiteStore(inMemory: options)
     }
 

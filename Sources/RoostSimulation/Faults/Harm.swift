@@ -17,7 +17,9 @@ struct Harm {
     private(set) var withBadLink: Set<NodeID> = []
 
     init(nodes: Set<NodeID>, tolerable: Int, changedAt: UInt64) {
-        (self.nodes, self.tolerable, self.changedAt) = (nodes, tolerable, changedAt)
+        self.nodes = nodes
+        self.tolerable = tolerable
+        self.changedAt = changedAt
     }
 
     mutating func add(_ kind: FaultPlan.Kind, on affected: [NodeID]) {

@@ -14,7 +14,9 @@ package final class Throttle: @unchecked Sendable {
     private var hasEnded: Bool = false
 
     package init(_ node: NodeID, in cluster: SimulationCluster, pauseMilliseconds: UInt64) {
-        (self.node, self.cluster, pause) = (node, cluster, pauseMilliseconds * 1_000_000)
+        self.node = node
+        self.cluster = cluster
+        pause = pauseMilliseconds * 1_000_000
         stop()
     }
 

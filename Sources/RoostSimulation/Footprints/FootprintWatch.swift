@@ -28,7 +28,9 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
     private var sent: [(id: MessageID, from: SimulationDevice, to: SimulationDevice)] = []
 
     init(_ workload: Workload, seed: UInt64) {
-        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: seed))
+        cluster = workload.cluster
+        history = workload.history
+        generator = SeededGenerator(seed: seed)
     }
 
     func act() {
@@ -54,7 +56,8 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
             guard let answer = sender.accepted[id] else {
                 return Breach(.available, "a visitor's send is not accepted: \(sender.summary)")
             }
-            let (conversation, seq) = (answer.conversation, answer.seq)
+            let conversation = answer.conversation
+            let seq = answer.seq
             guard receiver.message(seq, in: conversation) == nil,
                 !receiver.skipped.contains(where: { $0.conversation == conversation && $0.from <= seq && seq <= $0.to })
             else { return nil }

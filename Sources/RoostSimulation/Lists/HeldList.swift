@@ -30,7 +30,8 @@ struct HeldList: Sendable {
     /// The list of the same user on a device that has never asked.
     var blank: HeldList {
         var blank: HeldList = self
-        (blank.rows, blank.state) = ([:], nil)
+        blank.rows = [:]
+        blank.state = nil
         return blank
     }
 
@@ -44,7 +45,8 @@ struct HeldList: Sendable {
     /// Reads all pages. The new state is kept unless a later page is incomplete.
     mutating func update(at node: some NodeService) async -> News {
         let first: Gathered<ShownList> = await read(firstPage, since: state, at: node)
-        var (pages, page): ([Gathered<ShownList>], ConversationListRead) = ([first], firstPage)
+        var pages: [Gathered<ShownList>] = [first]
+        var page: ConversationListRead = firstPage
         while let places = pages.last?.value.list.places, places.count == Int(page.limit) {
             page.after = places.last
             pages.append(await read(page, since: first.value.list.isWhole ? nil : state, at: node))
@@ -77,12 +79,13 @@ struct HeldList: Sendable {
     /// Reads the whole list between two updates. What the second does not name was the same all along, so the first must
     /// have had it. `missed` is nil if the lists could not be compared.
     func compared(at node: some NodeService, withNames: Bool = false) async -> (updated: HeldList, missed: [String]?) {
-        var (held, whole): (HeldList, HeldList) = (self, blank)
+        var held: HeldList = self
+        var whole: HeldList = blank
         guard await held.update(at: node) != .incomplete, await whole.update(at: node) == .whole else {
             return (held, nil)
         }
         // Without a leader, names may come from a replica that is behind. Such a list has no usable state.
-        let withNames: Bool = withNames && whole.state != .unusable
+        let withNames = withNames && whole.state != .unusable
         let miscounted = await whole.miscounted(at: node)
         var later: HeldList = held.unpaged
         guard case .changes(let changed, let removed) = await later.update(at: node) else { return (held, nil) }

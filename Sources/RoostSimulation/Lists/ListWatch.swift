@@ -38,9 +38,9 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (cluster, history, generator) = (
-            workload.cluster, workload.history, SeededGenerator(seed: StableHash.mix(seed ^ 0x115))
-        )
+        cluster = workload.cluster
+        history = workload.history
+        generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x115))
         lists = [
             HeldList(of: users[0]), HeldList(of: users[1], pageSize: 2), HeldList(of: users[2], onlyPinned: true),
             HeldList(of: users[3]),
@@ -64,7 +64,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         guard let place = uncompared.first else { return [] }
         let owed: [Breach] = [Breach(.lists, "list \(place) cannot be compared after the faults")]
         guard !exchange(&isComparingLast, with: true) else { return owed }
-        let change: Command = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
+        let change = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
         ask { [users] node in
             _ = await node.propose(change)
             await node.touchConversations(of: users[0], cause: .profile)
@@ -121,17 +121,17 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
 
     private func someCommand() -> Command? {
         let pair: [UserID] = users.shuffled(using: &generator)
-        let (user, other): (UserID, UserID) = (pair[0], pair[1])
+        let user: UserID = pair[0]
+        let other: UserID = pair[1]
         if groups.count < 3 {
             groups.append(ConversationID(.version4(using: &generator)))
             return groups.last.map { .group($0, of: users) }
         }
-        let (group, direct): (ConversationID, ConversationID) = (
-            groups[random(0...2)], ConversationID(direct: user, other)
-        )
+        let group: ConversationID = groups[random(0...2)]
+        let direct = ConversationID(direct: user, other)
         let id: ConversationID = random(0...1) == 0 ? group : direct
         let seq: UInt64 = max(1, (lastSeqs[id] ?? 1) - UInt64(random(0...1)))
-        let isOn: Bool = random(0...2) == 0
+        let isOn = random(0...2) == 0
         switch random(0...13) {
         case 0:
             return Command(

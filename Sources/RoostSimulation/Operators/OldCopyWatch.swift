@@ -36,7 +36,8 @@ final class OldCopyWatch: FeatureWatch {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (cluster, generator) = (workload.cluster, SeededGenerator(seed: StableHash.mix(~seed)))
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: StableHash.mix(~seed))
     }
 
     /// Copies a disk at the first action, and perhaps at a later one.
@@ -116,7 +117,9 @@ final class OldCopyWatch: FeatureWatch {
     /// One node misses the first history, another the second, and all others forget the first.
     private func fork() throws -> [Breach] {
         let nodes: [NodeID] = cluster.nodeIDs.shuffled(using: &generator)
-        let (witness, laggard, forgetful) = (nodes[0], nodes[1], nodes.dropFirst(2))
+        let witness = nodes[0]
+        let laggard = nodes[1]
+        let forgetful = nodes.dropFirst(2)
         for node in Bool.random(using: &generator) ? nodes : [laggard] { cluster.kill(node) }
         let copies: [SQLiteStore] = try forgetful.compactMap { try cluster.copyOfDisk($0) }
         let first: [Written] = try makeHistory(without: laggard)

@@ -25,7 +25,8 @@ final class Operator: @unchecked Sendable {
     private var count: Int = 0
 
     init(cluster: SimulationCluster, seed: UInt64) {
-        (self.cluster, generator) = (cluster, SeededGenerator(seed: seed))
+        self.cluster = cluster
+        generator = SeededGenerator(seed: seed)
     }
 
     private var staying: [NodeID] {
@@ -115,7 +116,9 @@ final class Operator: @unchecked Sendable {
             return false
         }
         cluster.note("over: all commands")
-        (named, removed, cluster.isChanging) = ([], [], false)
+        named = []
+        removed = []
+        cluster.isChanging = false
         let copies: Int = min(cluster.wantedReplication, cluster.nodeIDs.count)
         cluster.replication = copies...copies
         return true

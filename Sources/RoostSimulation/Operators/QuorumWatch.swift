@@ -16,7 +16,10 @@ struct QuorumWatch {
     private var available: [PartitionID] = []
     private(set) var breaches: [Breach] = []
 
-    init(cluster: SimulationCluster, logs: LogWatch) { (self.cluster, self.logs) = (cluster, logs) }
+    init(cluster: SimulationCluster, logs: LogWatch) {
+        self.cluster = cluster
+        self.logs = logs
+    }
 
     /// - Parameter isFirst: no earlier command is still being carried out.
     mutating func commandGiven(isFirst: Bool) {

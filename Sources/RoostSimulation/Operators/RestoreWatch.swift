@@ -35,7 +35,9 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
     private var promised: (heads: [ConversationID: UInt64], deleted: [UserID]) = ([:], [])
 
     init(_ workload: Workload, seed: UInt64) {
-        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: ~seed))
+        cluster = workload.cluster
+        history = workload.history
+        generator = SeededGenerator(seed: ~seed)
     }
 
     // MARK: The backup
@@ -85,7 +87,7 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
         } then: { watch, part in
             watch.backup.parts.append(part)
             // One partition takes longer than it takes to clean up after an account.
-            let isLarge: Bool = Int(part.header.partition.value) == watch.cluster.configuration.partitions / 2 - 1
+            let isLarge = Int(part.header.partition.value) == watch.cluster.configuration.partitions / 2 - 1
             watch.wait(milliseconds: isLarge ? 20_000...30_000 : 0...300) { $0.copyNext() }
         }
     }

@@ -35,7 +35,8 @@ struct SimulationBackup {
 
     /// Returns nil if the deletions have to be asked for again.
     static func deletions(after header: SnapshotHeader, through node: Node) async -> [AccountRecord]? {
-        var (found, next): ([AccountRecord], DeletionsRead?) = ([], DeletionsRead(after: header.base.index))
+        var found: [AccountRecord] = []
+        var next: DeletionsRead? = DeletionsRead(after: header.base.index)
         while let read = next {
             guard case .success(let page) = await node.read(read, of: header.partition) else { return nil }
             (found, next) = (found + page.accounts, page.next)

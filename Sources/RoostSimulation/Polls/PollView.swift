@@ -27,7 +27,8 @@ struct PollViewReads: SteadyReads {
     var user: UserID
 
     func readOnce(at node: Node) async -> PollView? {
-        let (id, seq): (ConversationID, UInt64) = (place.conversation, place.seq)
+        let id: ConversationID = place.conversation
+        let seq: UInt64 = place.seq
         guard let snapshot = try? await node.read(ConversationRead(id, for: nil)).get(),
             let page = try? await node.read(HistoryRead(of: id, for: user, before: seq + 1, after: seq - 1, limit: 1))
                 .get()

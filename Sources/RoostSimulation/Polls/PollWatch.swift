@@ -51,9 +51,9 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (self.workload, cluster, generator) = (
-            workload, workload.cluster, SeededGenerator(seed: StableHash.mix(seed ^ 0x706f))
-        )
+        self.workload = workload
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x706f))
     }
 
     func begin() {
@@ -84,7 +84,7 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         guard let device = pick(workload.devices), let group = pick(workload.groups), device.outbox.count < 60 else {
             return
         }
-        var details: MessageDetails = MessageDetails()
+        var details = MessageDetails()
         details.poll = Poll(
             options: Array(["はい", "нет", "ربما"].prefix(random(2...3))), isMultiple: random(0...1) == 0)
         let id: MessageID = device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))
@@ -136,7 +136,7 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         switch outcome {
         case .accepted(let answer):
             if let poll = unaccepted.removeValue(forKey: id) {
-                let place: Place = Place(conversation: answer.conversation, seq: answer.seq)
+                let place = Place(conversation: answer.conversation, seq: answer.seq)
                 let sent: ByteBuffer? = device.sent.last { $0.id == id }?.send.content
                 polls.append(Asked(place: place, poll: poll, question: sent.map(Self.unquoted), device: device))
             }
@@ -219,7 +219,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     private func judge(_ asked: Asked, at device: SimulationDevice, against view: PollView) {
-        let (place, who): (Place, String) = (asked.place, "\(device.user) \(device.device)")
+        let place: Place = asked.place
+        let who = "\(device.user) \(device.device)"
         for event in device.sessions.lazy.flatMap(\.messages) where event.conversation == place.conversation {
             guard event.change?.target == place.seq, case .extended(let extended)? = event.change?.kind,
                 let change = extended.poll

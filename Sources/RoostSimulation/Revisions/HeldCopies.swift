@@ -36,7 +36,9 @@ package struct HeldCopies: Sendable {
         where seq > conversation.lastSeq && !row.hasLeft {
             row.last = seq
             if sender == user {
-                (row.totalUnread, row.unread, row.mentions) = (row.totalUnread - row.unread, 0, 0)
+                row.totalUnread = row.totalUnread - row.unread
+                row.unread = 0
+                row.mentions = 0
             } else {
                 (row.totalUnread, row.unread) = (row.totalUnread + 1, row.unread + 1)
             }

@@ -29,7 +29,8 @@ final class RevisionWatch: WorkloadWatch, @unchecked Sendable {
     private var unlisted: [Int: Set<ConversationID>] = [:]
 
     init(_ workload: Workload, seed: UInt64) {
-        (self.workload, cluster) = (workload, workload.cluster)
+        self.workload = workload
+        cluster = workload.cluster
         generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x7276))
     }
 
@@ -70,7 +71,9 @@ final class RevisionWatch: WorkloadWatch, @unchecked Sendable {
     /// Asks for a conversation, as a client does for its list, until a node answers or the session has ended.
     private func load(_ id: ConversationID, by client: Int, withPage: Bool) {
         let device: SimulationDevice = clients[client].device
-        let (user, sessions, reloaded): (UserID, Int, Int?) = (device.user, device.sessions.count, reloads[client]?[id])
+        let user: UserID = device.user
+        let sessions: Int = device.sessions.count
+        let reloaded: Int? = reloads[client]?[id]
         if !withPage {
             unlisted[client, default: []].insert(id)
             cluster.executor.schedule(after: 2_000_000_000) { [weak self] in

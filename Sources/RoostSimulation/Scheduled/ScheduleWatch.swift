@@ -44,7 +44,8 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
     private var verdict: [Breach]?
 
     init(_ workload: Workload, seed: UInt64) {
-        (cluster, generator) = (workload.cluster, SeededGenerator(seed: seed ^ 0x5c4e_d01e))
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: seed ^ 0x5c4e_d01e)
         group = ConversationID(.version4(using: &generator))
     }
 
@@ -65,7 +66,8 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
     private func scheduleNext() {
         guard histories.count < Self.maxMessages, !isHealed else { return }
         let key = ScheduledMessage.Key(sender: user, conversation: group, id: MessageID(.version4(using: &generator)))
-        let (began, delay) = (cluster.executor.now, UInt64.random(in: 0...1_000_000_000, using: &generator))
+        let began = cluster.executor.now
+        let delay = UInt64.random(in: 0...1_000_000_000, using: &generator)
         let time = SimulationClock.begin + Int64((began + delay) / 1_000)
         histories[key.id] = History(allowed: ["1"], dueAt: time)
         put("1", key, at: time) { watch, _ in

@@ -37,7 +37,7 @@ struct ThreadModel {
 
     /// The highest mark that the user has set for the thread, or for all threads.
     func askedMark(_ key: Key) -> UInt64 {
-        let all: Key = Key(user: key.user, conversation: key.conversation, root: ThreadFollow.allThreads)
+        let all = Key(user: key.user, conversation: key.conversation, root: ThreadFollow.allThreads)
         return max(askedMarks[key] ?? 0, askedMarks[all] ?? 0)
     }
 
@@ -56,11 +56,11 @@ struct ThreadModel {
         }
         // Once retention has removed a root, its followers may be forgotten.
         for root in view.history where root.details?.thread == nil {
-            let key: Key = Key(user: view.user, conversation: view.conversation, root: root.seq)
+            let key = Key(user: view.user, conversation: view.conversation, root: root.seq)
             if refused.contains(key), !root.isDeleted { found.append("a reply to \(root.seq) was refused") }
             guard let thread = view.thread(root.seq) else { continue }
-            let isNamed: Bool = root.sender == view.user || sent[root.id]?.mentions.contains(view.user) == true
-            let isFollowing: Bool = thread.isFollowing == true
+            let isNamed = root.sender == view.user || sent[root.id]?.mentions.contains(view.user) == true
+            let isFollowing = thread.isFollowing == true
             if !following.values(of: key, initially: isDirect || isNamed, since: time).contains(isFollowing) {
                 found.append("thread \(root.seq) is \(isFollowing ? "" : "not ")followed")
             }
@@ -81,7 +81,7 @@ struct ThreadModel {
         let own: UInt64 = replies.first { $0.sender == key.user }?.seq ?? 0
         if mark < own { return "the mark of thread \(key.root) is \(mark), below the user's reply \(own)" }
         // Whoever begins to follow because of a mention, or of any direct reply, has read all replies before it.
-        let followsAgain: Bool = isDirect && askedToUnfollow.contains(key)
+        let followsAgain = isDirect && askedToUnfollow.contains(key)
         let mention: UInt64 =
             replies.first {
                 followsAgain || sent[$0.id]?.mentions.contains { $0 == key.user || $0 == .everybody } == true

@@ -49,8 +49,9 @@ struct ThreadView: Sendable, Equatable {
             return message.seq > max(reading.readSeq, own?.seq ?? 0) && !message.isDeleted && message.sender != user
         }
         let unmarked: [Message] = unread.filter { $0.seq > $0.details?.thread.map { askedMark($0.root) } ?? 0 }
-        let (least, most): ((UInt64, UInt64), (UInt64, UInt64)) = (counts(of: unmarked), counts(of: unread))
-        let isRight: Bool = (least.0...most.0).contains(reading.unread) && (least.1...most.1).contains(reading.mentions)
+        let least: (UInt64, UInt64) = counts(of: unmarked)
+        let most: (UInt64, UInt64) = counts(of: unread)
+        let isRight = (least.0...most.0).contains(reading.unread) && (least.1...most.1).contains(reading.mentions)
         var found: [String] = []
         if mainLine.filter({ $0.seq >= start }) != main {
             found.append("the main line has \(mainLine.map(\.seq)), not \(main.map(\.seq))")
@@ -78,7 +79,7 @@ struct ThreadView: Sendable, Equatable {
         }
         for var thread in opened.compactMap(\.thread) {
             thread.root = nil
-            let isDue: Bool = thread.isFollowing == true && thread.replies != nil
+            let isDue = thread.isFollowing == true && thread.replies != nil
             if listed.first(where: { $0.seq == thread.seq }) != (isDue ? thread : nil) {
                 found.append("the list contradicts \(thread)")
             }
@@ -93,12 +94,12 @@ struct ThreadView: Sendable, Equatable {
                 found.append(
                     "thread \(item.root) has \(item.page.map(\.seq)), not \(replies(to: item.root).map(\.seq))")
             }
-            let exists: Bool = message(item.root)?.isDeleted == false || summary(of: item.root) != nil
+            let exists = message(item.root)?.isDeleted == false || summary(of: item.root) != nil
             if exists != (item.thread != nil) { found.append("thread \(item.root) \(exists ? "is missing" : "opens")") }
         }
         for thread in threads {
             let unread: [Message] = liveReplies(to: thread.seq).filter { reply in
-                let isReadInMain: Bool = reply.details?.thread?.isAlsoInMain == true && reply.seq <= reading.readSeq
+                let isReadInMain = reply.details?.thread?.isAlsoInMain == true && reply.seq <= reading.readSeq
                 return thread.isFollowing == true && reply.seq > thread.readSeq && !isReadInMain
             }
             if thread.replies != summary(of: thread.seq) || (thread.unread, thread.mentions) != counts(of: unread) {
@@ -134,7 +135,7 @@ struct ThreadViewReads: SteadyReads {
     var limit: UInt32
 
     func readOnce(at node: Node) async -> ThreadView? {
-        let page: HistoryRead = HistoryRead(of: conversation, for: user, before: .max, after: nil, limit: limit)
+        let page = HistoryRead(of: conversation, for: user, before: .max, after: nil, limit: limit)
         guard let snapshot = try? await node.read(ConversationRead(conversation, for: user)).get(),
             snapshot.members.contains(where: { $0.user == user && $0.current }), let reading = snapshot.reading,
             let history = try? await node.read(page).get(),
@@ -157,7 +158,7 @@ struct ThreadViewReads: SteadyReads {
 
     /// The first page is short, so that the cursor is used.
     private func list(at node: Node) async -> [MemberThread]? {
-        var read: ThreadsRead = ThreadsRead(user: user, after: nil, limit: 3, onlyUnread: false, withRoots: false)
+        var read = ThreadsRead(user: user, after: nil, limit: 3, onlyUnread: false, withRoots: false)
         var threads: [MemberThread] = []
         while let page = try? await node.read(read, of: partition).get() {
             threads += page.threads.filter { $0.conversation == conversation }

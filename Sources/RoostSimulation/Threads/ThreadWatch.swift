@@ -46,9 +46,9 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (self.workload, cluster, generator) = (
-            workload, workload.cluster, SeededGenerator(seed: StableHash.mix(seed ^ 0x7472))
-        )
+        self.workload = workload
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x7472))
     }
 
     func begin() {
@@ -86,7 +86,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         if random(0...2) == 0 { return send(nil, in: Place(conversation: group, seq: 0), by: device) }
         let id: ConversationID = random(0...3) > 0 ? group : ConversationID(direct: device.user, other)
         guard let message = pick((device.received[id] ?? []).suffix(5)) else { return }
-        let root: Place = Place(conversation: id, seq: message.details?.thread?.root ?? message.seq)
+        let root = Place(conversation: id, seq: message.details?.thread?.root ?? message.seq)
         if !roots.contains(root) { roots.append(root) }
         send(message.seq, in: root, by: device)
     }
@@ -99,18 +99,18 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
 
     /// - Parameter target: the root or a reply, or nil for a message of the main line.
     private func send(_ target: UInt64?, in root: Place, by device: SimulationDevice) {
-        var details: MessageDetails = MessageDetails()
+        var details = MessageDetails()
         if target == nil || random(0...3) == 0, let user = pick(workload.regulars + [.everybody]) {
             details.mentions = [user]
         }
-        let isAlsoInMain: Bool = random(0...4) == 0
+        let isAlsoInMain = random(0...4) == 0
         details.thread = target.map { ThreadReply(root: $0, isAlsoInMain: isAlsoInMain) }
         let id: MessageID = device.send(
             ClientSend(id: nil, conversation: root.conversation, content: text(), details: details))
         let reply: ThreadReply? = target.map { _ in ThreadReply(root: root.seq, isAlsoInMain: isAlsoInMain) }
         model.sent[id] = ThreadModel.Sent(reply: reply, mentions: details.mentions)
         guard reply != nil else { return }
-        let isForAll: Bool = details.mentions.contains(.everybody) || !workload.groups.contains(root.conversation)
+        let isForAll = details.mentions.contains(.everybody) || !workload.groups.contains(root.conversation)
         let others: [UserID] = isForAll ? workload.regulars : details.mentions
         for user in [device.user] + others.filter({ $0 != device.user }) {
             model.following.begin(id, writing: true, to: key(user, root), at: now)
@@ -120,7 +120,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     /// Edits, deletes or reacts to a root or a reply.
     private func changePost() {
         guard let post = pick(posts.suffix(10)), let other = pick(workload.devices) else { return }
-        let place: Place = Place(conversation: post.root.conversation, seq: post.seq)
+        let place = Place(conversation: post.root.conversation, seq: post.seq)
         let roll: Int = random(0...3)
         if roll == 0, workload.mayChange(other) {
             let emoji: [String] = random(0...2) > 0 ? ["👀"] : []
@@ -129,7 +129,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         guard roll > 0, workload.mayChange(post.device) else { return }
         workload.changes.begins(at: place, first: post.sent.send.content)
         let kind: ClientChange.Kind = roll == 1 ? .edit(type: "text", content: text()) : .delete
-        let isNewMention: Bool =
+        let isNewMention =
             roll == 1 && place != post.root && model.sent[post.sent.id]?.mentions.contains(other.user) == false
         let id: MessageID = post.device.change(
             place.conversation, place.seq, kind, mentions: isNewMention ? [other.user] : nil)
@@ -143,7 +143,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         case .accepted(let answer):
             model.following.accept(id, at: now)
             guard let details = model.sent[id], let sent = device.sent.last(where: { $0.id == id }) else { return }
-            let root: Place = Place(conversation: answer.conversation, seq: details.reply?.root ?? answer.seq)
+            let root = Place(conversation: answer.conversation, seq: details.reply?.root ?? answer.seq)
             posts.append(Post(device: device, sent: sent, seq: answer.seq, root: root))
             if !roots.contains(root) { roots.append(root) }
         case .refused(let code, let isCertain):
@@ -177,8 +177,9 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         let shown: Message? = workload.devices.lazy.compactMap { $0.message(root.seq, in: root.conversation) }.first
         let author: UserID? = random(0...1) == 0 ? shown?.sender : nil
         let user: UserID = author ?? anybody
-        let (key, id): (Key, MessageID) = (key(user, root), MessageID(.version4(using: &generator)))
-        let command: FollowThreadCommand = FollowThreadCommand(
+        let key: Key = key(user, root)
+        let id = MessageID(.version4(using: &generator))
+        let command = FollowThreadCommand(
             conversation: root.conversation, root: root.seq, user: user, isFollowing: author == nil && random(0...2) > 0
         )
         model.following.begin(id, writing: command.isFollowing, to: key, at: now)
@@ -213,7 +214,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     private func judge(_ view: ThreadView, since time: UInt64) {
-        let (user, id): (UserID, ConversationID) = (view.user, view.conversation)
+        let user: UserID = view.user
+        let id: ConversationID = view.conversation
         cluster.note("\(user) looks at \(view.threads.count) threads of \(id)")
         var flaws: [String] = view.contradictions { model.askedMark(Key(user: user, conversation: id, root: $0)) }
         if workload.regulars.contains(user) {
@@ -242,7 +244,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         var found: [Breach] = []
         for (id, places) in Dictionary(grouping: roots, by: \.conversation).sorted(by: { $0.key < $1.key }) {
             for user in workload.regulars where isMember(user, of: id) {
-                let whole: Key = Key(user: user, conversation: id, root: ThreadFollow.allThreads)
+                let whole = Key(user: user, conversation: id, root: ThreadFollow.allThreads)
                 guard !finished.contains(whole) else { continue }
                 let reads: ThreadViewReads = reads(of: id, for: user, opening: places.suffix(4).map(\.seq), limit: .max)
                 let beganAt: UInt64 = now
@@ -261,10 +263,10 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
 
     private func resendMarks(missingFrom view: ThreadView, by device: SimulationDevice?) -> [Breach] {
         view.listed.compactMap { thread in
-            let key: Key = Key(user: view.user, conversation: view.conversation, root: thread.seq)
+            let key = Key(user: view.user, conversation: view.conversation, root: thread.seq)
             let asked: UInt64 = model.askedMark(key)
             guard thread.readSeq < asked else { return nil }
-            let isForAll: Bool = model.askedMarks[key] != asked
+            let isForAll = model.askedMarks[key] != asked
             let marked: Key =
                 isForAll ? Key(user: key.user, conversation: key.conversation, root: ThreadFollow.allThreads) : key
             device?.session?.say(ClientRead(marked, seq: asked))

@@ -27,7 +27,8 @@ package final class SimulationPhone: @unchecked Sendable {
 
     /// Call it before the device connects.
     package init(_ device: SimulationDevice, in cluster: SimulationCluster) {
-        (self.device, executor) = (device, cluster.executor)
+        self.device = device
+        executor = cluster.executor
         device.features.append(ClientCall.feature)
         device.onUnknownFrame = { [weak self] text in
             try? JSONObject.read(text) { (json) throws(FrameError) in try self?.take(json) }
@@ -63,9 +64,9 @@ package final class SimulationPhone: @unchecked Sendable {
     private func showAlive() { for call in calls where call.state != .ended { say(.alive(call.key)) } }
 
     private func take(_ json: JSONObject) throws(FrameError) {
-        let key: VoiceCall.Key = try VoiceCall.Key(json)
+        let key = try VoiceCall.Key(json)
         if let data: ByteBuffer = try json.optional("data") { return signals.append((key, String(buffer: data))) }
-        var view: View = View(key: key, state: VoiceCall.State(name: try json.required("state")) ?? .ended)
+        var view = View(key: key, state: VoiceCall.State(name: try json.required("state")) ?? .ended)
         if let caller: UserID = try json.optional("caller_id") {
             view.caller = VoiceCall.Party(caller, on: try json.required("caller_device_id"))
             view.callee = try json.required("callee_id")

@@ -30,7 +30,8 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
 
     init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (cluster, generator) = (workload.cluster, SeededGenerator(seed: StableHash.mix(seed ^ 0x6361)))
+        cluster = workload.cluster
+        generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x6361))
     }
 
     func begin() { apply(Self.names.map(Command.account)[...]) { $0.connect() } }
@@ -41,7 +42,7 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
     private func connect() {
         for name in Self.names {
             for label in ["phone", "desk"] {
-                let device: SimulationDevice = SimulationDevice(
+                let device = SimulationDevice(
                     user: UserID(foldedUsername: name), device: DeviceID(validated: label), cluster: cluster)
                 phones.append(SimulationPhone(device, in: cluster))
                 device.connect()
@@ -60,7 +61,7 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
             if call.state == .active { phone.say(.signal(call.key, ByteBuffer(string: "\"\(call.key.id)\""))) }
         } else if let call = phone.ringing {
             for own in phones where own.device.user == phone.device.user {
-                let declines: Bool = roll < 2 && own === phone
+                let declines = roll < 2 && own === phone
                 own.say(declines ? .decline(call.key, isBusy: false) : .answer(call.key, id: nil))
             }
         } else if !isHealed, let other = phones.randomElement(using: &generator) {

@@ -12,7 +12,7 @@ extension TableStore {
     {
         let sql = Listing.table.select(
             "partition = ? AND (members, id) < (?, coalesce(?, x'')) ORDER BY members DESC, id DESC LIMIT ?")
-        let search: NameSearch = NameSearch(text)
+        let search = NameSearch(text)
         return try readState(of: partition) { reader in
             let members = after.map { Int64($0.memberCount) } ?? .max
             let rows = try reader.db.rows(sql, partition, members, after?.id, Self.maxListingsRead)

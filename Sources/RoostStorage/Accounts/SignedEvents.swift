@@ -23,7 +23,8 @@ struct SignedEvents {
         var bytes = 0
         while reached == nil, let row = try rows.next() {
             try row.check(.messages, of: partition)
-            let (seq, position) = (try row.bits(1), LogPosition(partition, try row.bits(2)))
+            let seq = try row.bits(1)
+            let position = LogPosition(partition, try row.bits(2))
             guard let entry = try? LogRow.read(row, position: position, first: Self.logColumn) else { continue }
             if let entry = Self.unsigned(entry, of: command.user) { unsigned.append((seq, entry)) }
             bytes += entry.payload.readableBytes

@@ -13,15 +13,15 @@ extension TableStore {
 
     package func deletions(for read: DeletionsRead, partition: PartitionID) throws(StoreError) -> Deletions {
         guard read.after < read.through else { return Deletions(accounts: [], next: nil) }
-        let (first, last): (LogPosition, LogPosition) = (
-            LogPosition(partition, read.after + 1), LogPosition(partition, read.through)
-        )
+        let first = LogPosition(partition, read.after + 1)
+        let last = LogPosition(partition, read.through)
         return try readState(of: partition) { reader in
             let rows: RowCursor = try reader.db.rows(LogRow.selectIndexed + " DESC", first, last)
-            var found: Deletions = Deletions(accounts: [], next: nil)
-            var (count, bytes): (Int, Int) = (0, 0)
+            var found = Deletions(accounts: [], next: nil)
+            var count = 0
+            var bytes = 0
             while found.next == nil, let row = try rows.next() {
-                let position: LogPosition = LogPosition(rowID: try row.integer(LogRow.columnCount))
+                let position = LogPosition(rowID: try row.integer(LogRow.columnCount))
                 if let account = try Self.account(deletedBy: row, at: position, reader) {
                     found.accounts.append(account)
                 }

@@ -41,7 +41,7 @@ extension TableStore {
                 guard let account = try reader.account(UserID(row.uuid(2))), account.isFound(by: viewer) else {
                     continue
                 }
-                let key: String = String(try row.text(1).unicodeScalars.dropFirst())
+                let key = String(try row.text(1).unicodeScalars.dropFirst())
                 found.append(ListedPerson(key: key, person: Person(account)))
             }
             return found

@@ -30,7 +30,7 @@ extension LogReplay {
         }
         // A backup of version 1.1 does not say what a finished deletion asked for. If the account is newer than the
         // snapshot, and not an imported one, the backup promises none of its messages, so they are removed.
-        let isShortLived: Bool =
+        let isShortLived =
             known == nil && account.isDeleted && account.createdAt > state.lastStamp - Self.registrationMargin
         if known?.isDeleted != true, let cleanup = account.cleanup ?? (isShortLived ? .removeMessages : nil) {
             commands.append(Command(ChangeAccountCommand(account.user, .deleted(cleanup))))

@@ -10,13 +10,15 @@ package struct SnapshotRestore {
 
     /// Nil if no log can end like that.
     package init?(_ header: SnapshotHeader, into database: SQLiteStore, voter: RaftPeer) throws(StoreError) {
-        let (index, term) = (header.base.index, header.base.term)
+        let index = header.base.index
+        let term = header.base.term
         guard (1..<LogPosition.maxIndex / 2).contains(index), term < 1 << 62, (0..<1 << 62).contains(header.lastStamp)
         else { return nil }
         var header = header
         header.base.configuration = RaftEntry(
             index: index, term: term, kind: .configuration, payload: RaftConfiguration(voters: [voter]).encoded)
-        (self.database, self.header) = (database, header)
+        self.database = database
+        self.header = header
         try database.commit([
             PartitionWrite(partition: header.partition, hardState: RaftHardState(term: term), install: .begin(header))
         ])

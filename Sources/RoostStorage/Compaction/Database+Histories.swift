@@ -8,7 +8,7 @@ extension Database {
     /// A base without terms leaves the stored ones, which still fit it unless a new term has begun.
     func writeTerms(of base: RaftBase, _ partition: PartitionID) throws {
         guard !base.terms.isEmpty else { return }
-        var blob: ByteBuffer = ByteBuffer()
+        var blob = ByteBuffer()
         blob.writeArray(base.terms)
         blob.writeInteger(Self.checksum(of: base.terms))
         try run("INSERT OR REPLACE INTO base_terms VALUES (?, ?)", partition, blob)
@@ -28,7 +28,7 @@ extension Database {
     }
 
     private static func checksum(of terms: [RaftTermRun]) -> UInt32 {
-        var crc: CRC32C = CRC32C()
+        var crc = CRC32C()
         for run in terms {
             crc.add(run.firstIndex)
             crc.add(run.term)

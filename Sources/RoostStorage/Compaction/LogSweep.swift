@@ -49,7 +49,8 @@ struct LogSweep {
         var left = (rows: rows, bytes: bytes)
         while left.rows > 0, left.bytes > 0, let range = try firstRange(through: end) {
             var reached = min(range.upperBound, end)
-            var (dead, remnants) = ([UInt64](), [RaftEntry]())
+            var dead = [UInt64]()
+            var remnants = [RaftEntry]()
             left.rows -= 1
             try LogRow.scanIndexed(range.lowerBound...reached, of: partition, db) { position, row in
                 do {

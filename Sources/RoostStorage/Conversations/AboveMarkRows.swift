@@ -24,7 +24,7 @@ struct AboveMarkRows: StoredExtension {
     func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool { try uncounted(in: seq...seq, for: user) == 0 }
 
     func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
-        let sql: String =
+        let sql =
             "SELECT seq, sender, counts_for_others FROM messages_above_marks WHERE conversation = ? AND seq BETWEEN ? AND ?"
         let rows: RowCursor = try db.rows(sql, key, range.lowerBound, range.upperBound)
         var count: UInt64 = 0

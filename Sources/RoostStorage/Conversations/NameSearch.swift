@@ -4,7 +4,10 @@ struct NameSearch {
     private let text: String
     private let pattern: SearchPattern
 
-    init(_ text: String) { (self.text, pattern) = (text, SearchPattern(text)) }
+    init(_ text: String) {
+        self.text = text
+        pattern = SearchPattern(text)
+    }
 
     func matches(_ name: String) -> Bool {
         // Punctuation alone is no word.

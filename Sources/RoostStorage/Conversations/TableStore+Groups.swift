@@ -15,7 +15,7 @@ extension TableStore {
         throws(StoreError) -> [GroupPlace]
     {
         let sql: String = CheckedTable.conversationKeys.select("partition = ? AND \(Self.isGroup)")
-        let search: NameSearch = NameSearch(text)
+        let search = NameSearch(text)
         return try readState(of: partition) { reader in
             var first: Lowest<GroupPlace> = Lowest(limit)
             let keys = try reader.db.rows(sql, partition)
@@ -25,11 +25,11 @@ extension TableStore {
                 for name in try reader.all(.conversations, rows, { try $0.optionalText(2) ?? "" }) {
                     guard search.matches(name) else { continue }
                     // A deleted group has no name, and a ban on everybody.
-                    let ban: String = "SELECT 1 FROM restraints WHERE conversation = ? AND user = ?"
+                    let ban = "SELECT 1 FROM restraints WHERE conversation = ? AND user = ?"
                     if name.isEmpty, try reader.db.firstInteger(ban, key.integer(0), UserID.everybody) != nil {
                         continue
                     }
-                    let place: GroupPlace = GroupPlace(sortKey: Self.sortKey(name), id: ConversationID(try key.uuid(2)))
+                    let place = GroupPlace(sortKey: Self.sortKey(name), id: ConversationID(try key.uuid(2)))
                     if after.map({ $0 < place }) ?? true { first.insert(place) }
                 }
             }

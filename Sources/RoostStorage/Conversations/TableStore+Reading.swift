@@ -49,7 +49,7 @@ extension TableStore {
         -> Value?
     {
         try readState(of: query.partition) { reader in
-            let id: ConversationKey = ConversationKey(partition: query.partition, id: query.conversation)
+            let id = ConversationKey(partition: query.partition, id: query.conversation)
             guard query.after < query.before, let key = try ConversationKeys.select(id, reader.db) else { return nil }
             return try body(MessageReader(reader.db, query.partition, query.conversation, key))
         }
@@ -62,7 +62,8 @@ extension MessageReader {
     private static let maxExpiredReads: Int = 64
 
     fileprivate func lastMessage(_ whole: MessageQuery, isConcerning: Bool) throws -> Message? {
-        var (query, expired): (MessageQuery, Int) = (whole, 0)
+        var query: MessageQuery = whole
+        var expired = 0
         while let message = try isConcerning ? lastConcerning(query) : page(query).messages.first?.message {
             guard message.expiresAt ?? .max <= query.time else { return message }
             (query.before, expired) = (message.seq, expired + 1)

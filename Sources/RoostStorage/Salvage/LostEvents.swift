@@ -18,8 +18,12 @@ struct LostEvents {
         var lastMessageAt: Int64
 
         init(seq: UInt64, index: UInt64, sentAt: Int64, number: UInt64, target: UInt64, lastMessageAt: Int64) {
-            (self.seq, self.index, self.sentAt, self.number) = (seq, index, sentAt, number)
-            (self.target, self.lastMessageAt) = (target, lastMessageAt)
+            self.seq = seq
+            self.index = index
+            self.sentAt = sentAt
+            self.number = number
+            self.target = target
+            self.lastMessageAt = lastMessageAt
         }
 
         init(_ row: Row) throws {
@@ -37,7 +41,10 @@ struct LostEvents {
     private(set) var losses: [String] = []
 
     init(_ db: Database, _ partition: PartitionID, _ log: LogWriter, keys: ConversationKeys, at time: Int64) throws {
-        (self.db, self.partition, self.log, self.time) = (db, partition, log, time)
+        self.db = db
+        self.partition = partition
+        self.log = log
+        self.time = time
         rows = try StateRowWriter(db, keys: keys, log: log)
     }
 
@@ -82,7 +89,9 @@ struct LostEvents {
         // Nobody knows when these were to expire, so they do now.
         let expired = claims.filter { $0.table == .expiring }.compactMap { $0.stored.integer(1) }
         let reader = try MessageReader(db, partition, id, key)
-        var (lost, previous, hasGap) = ([Event](), Event?.none, false)
+        var lost = [Event]()
+        var previous = Event?.none
+        var hasGap = false
         let all = try db.rows(LogRow.selectMessages + " ORDER BY m.seq", LogPosition(partition, 0), key)
         while let row = try all.next() {
             try row.check(.messages, of: partition)
@@ -128,7 +137,8 @@ struct LostEvents {
         let last = try next.map { $0.index - 1 } ?? StateReader(db, partition).applied().index
         guard previous.index < last else { return [] }
         let count = Int(clamping: next.map { $0.seq - previous.seq - 1 } ?? 1)
-        var (own, taken) = ([UInt64](), Set<UInt64>())
+        var own = [UInt64]()
+        var taken = Set<UInt64>()
         try LogRow.scanIndexed(previous.index + 1...last, of: partition, db) { position, row in
             taken.insert(position.index)
             let entry = try? LogRow.read(row, position: position)

@@ -42,7 +42,10 @@ struct LostRows {
     private(set) var changed: [PartitionID] = []
 
     init(_ db: Database, _ partition: PartitionID, of partitions: Int, at time: Int64) {
-        (self.db, self.partition, self.partitions, self.time) = (db, partition, partitions, time)
+        self.db = db
+        self.partition = partition
+        self.partitions = partitions
+        self.time = time
     }
 
     mutating func note(_ loss: String) { losses.append(loss) }

@@ -28,14 +28,18 @@ struct Salvage: SalvagePlan {
     var abandonedRows: Int { givesUp ? lostCount : 0 }
 
     init(_ partition: PartitionID, of partitions: Int, mayGiveUp: Bool, _ db: Database) throws {
-        (self.partition, self.partitions) = (partition, partitions)
+        self.partition = partition
+        self.partitions = partitions
         let rows = try DamagedRow.all(in: CheckedTable.all, limit: Self.limit, db)
-        var (lostRows, others) = ([DamagedRow](), Set<PartitionID>())
+        var lostRows = [DamagedRow]()
+        var others = Set<PartitionID>()
         for row in rows where !CheckedTable.ofNode.contains(row.table) {
             let owner = try row.partition(among: partitions, db) ?? partition
             if owner != partition { others.insert(owner) } else if row.corrected == nil { lostRows.append(row) }
         }
-        (correctable, self.lostRows, self.others) = (rows.filter { $0.corrected != nil }, lostRows, others.sorted())
+        correctable = rows.filter { $0.corrected != nil }
+        self.lostRows = lostRows
+        self.others = others.sorted()
         let base = try db.base(of: partition).index
         let applied = try? StateReader(db, partition).applied().index
         log = try LogInspection(partition, base: base, applied: applied ?? 0, limit: Self.limit, db)

@@ -122,7 +122,8 @@ struct StoredRow: Sendable, Equatable {
     /// Returns false if the row is no longer there. A row with a damaged key lies where no search finds it, so this reads
     /// the whole table.
     func delete(from table: CheckedTable, _ db: Database) throws -> Bool {
-        var (conditions, arguments) = (["1"], [Value]())
+        var conditions = ["1"]
+        var arguments = [Value]()
         for (column, value) in zip(table.columns + ["crc"], values + [crc]) {
             switch value {
             case .integer:

@@ -101,7 +101,8 @@ struct ConversationIndex {
         }
         if place.looseBytes >= Self.blockBytes, place.seq < Self.maxSeq {
             changed.insert(Block(after: place.filed, last: place.seq))
-            (place.filed, place.looseBytes) = (place.seq, 0)
+            place.filed = place.seq
+            place.looseBytes = 0
         }
         for block in changed.sorted(by: { $0.last < $1.last }) { try file(block) }
         try db.run(
@@ -135,7 +136,8 @@ struct ConversationIndex {
         let row = try rows(above: seq - 1, through: last).next().map { try ($0.bits(0) & Self.maxSeq, $0.buffer(1)) }
         let (end, former) = row ?? (last, ByteBuffer())
         if row != nil { try db.run("DELETE FROM texts WHERE id = ?", id(end)) }
-        var (list, replaced) = (WordList(), replaced)
+        var list = WordList()
+        var replaced = replaced
         /// Returns whether `seq` itself was among them.
         func takeReplaced(through seq: UInt64) throws -> Bool {
             var taken: UInt64?
@@ -198,7 +200,8 @@ struct ConversationIndex {
     /// - Parameter words: the rarest first.
     func seqs(_ words: [WordForms], in ranges: [SeqRange], through last: UInt64, limit: Int) throws -> [UInt64] {
         let patterns: [WordList.Pattern] = words.map(WordList.Pattern.init)
-        let (first, last) = (ranges.first?.after ?? .max, min(last, ranges.last?.through ?? .max, Self.maxSeq))
+        let first = ranges.first?.after ?? .max
+        let last = min(last, ranges.last?.through ?? .max, Self.maxSeq)
         var seqs: [UInt64] = []
         func search(_ block: Block) throws {
             let rows = try db.rows(

@@ -151,7 +151,8 @@ private struct IndexingStep {
         while bytes < maxBytes {
             guard let row = try rows.next() else { return true }
             try row.check(.messages, of: partition)
-            let (seq, target) = (try row.bits(1), try row.bits(6))
+            let seq = try row.bits(1)
+            let target = try row.bits(6)
             (update.place.seq, update.place.sentAt) = (seq, try row.integer(3))
             bytes += WordList.entryBytes
             if target == 0 {

@@ -30,7 +30,8 @@ struct WordDigest {
     /// - Parameter words: each after a space.
     mutating func insert(_ words: UnsafeRawBufferPointer) {
         let lengths = Self.lengths
-        var (hash, ahead) = (Self.seed, lengths)
+        var hash = Self.seed
+        var ahead = lengths
         for byte in words {
             if byte == UInt8(ascii: " ") {
                 (hash, ahead) = (Self.seed, lengths)

@@ -41,7 +41,8 @@ extension TableStore {
             let id = ConversationKey(partition: partition, id: conversation)
             guard let key = try ConversationKeys.select(id, reader.db) else { return [:] }
             let rows: RowCursor = try reader.db.rows(table.select("conversation = ? ORDER BY target DESC"), key)
-            var (found, room): ([UserID: [UInt64]], Int) = ([:], limit)
+            var found: [UserID: [UInt64]] = [:]
+            var room: Int = limit
             while room > 0, let row = try rows.next() {
                 try row.check(table, of: partition)
                 let user = UserID(try row.uuid(2))
@@ -58,9 +59,8 @@ extension TableStore {
         limit: Int
     ) throws(StoreError) -> [Choice] {
         try readState(of: partition) { reader in
-            let (id, db): (ConversationKey, Database) = (
-                ConversationKey(partition: partition, id: conversation), reader.db
-            )
+            let id = ConversationKey(partition: partition, id: conversation)
+            let db: Database = reader.db
             guard let key = try ConversationKeys.select(id, db) else { return [] }
             let sql: String = table.select(
                 "conversation = ? AND target = ? AND user > coalesce(?, x'') ORDER BY user LIMIT ?")

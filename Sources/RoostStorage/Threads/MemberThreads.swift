@@ -18,7 +18,9 @@ struct MemberThreads {
     private let floor: UInt64
 
     init(_ reader: ConversationReader, _ replies: ReplyRows) throws {
-        (self.reader, self.replies, query) = (reader, replies, reader.newest(in: reader.received))
+        self.reader = reader
+        self.replies = replies
+        query = reader.newest(in: reader.received)
         allRead = try Self.follow(ThreadFollow.allThreads, reader, replies)?.read ?? 0
         floor = max(reader.received.after, allRead)
     }
@@ -41,7 +43,7 @@ struct MemberThreads {
 
     /// The roots of the threads that the member follows.
     func followed() throws -> [UInt64] {
-        let few: String = "SELECT root FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following"
+        let few = "SELECT root FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following"
         let many: String = """
             SELECT r.root FROM \(Self.newestReplies) GROUP BY r.root ORDER BY max(r.seq) DESC LIMIT \(Self.maxFollowed)
             """
@@ -167,7 +169,9 @@ struct MemberThreads {
         let rows: RowCursor = try replies.db.rows(
             root == nil ? Self.selectAllBehind : Self.selectOneBehind, replies.key, reader.user, floor,
             reader.received.through ?? 0, reader.time, root ?? 0)
-        var (asides, total, start): ([UInt64: UInt64], UInt64, UInt64) = ([:], 0, .max)
+        var asides: [UInt64: UInt64] = [:]
+        var total: UInt64 = 0
+        var start: UInt64 = .max
         while total < ReplyRows.maxCounted, let row = try rows.next() {
             let count = try row.bits(2)
             asides[try row.bits(0)] = count
@@ -191,7 +195,8 @@ struct MemberThreads {
         let rows: RowCursor = try replies.db.rows(
             sql, replies.key, reader.user, start, reader.received.through ?? 0, reader.time, UserID.everybody, root ?? 0
         )
-        var (counts, member): ([UInt64: ThreadCounts], Attention.Member) = ([:], .init(reader, blocked: blocked))
+        var counts: [UInt64: ThreadCounts] = [:]
+        var member: Attention.Member = .init(reader, blocked: blocked)
         while let row = try rows.next() {
             var reply = try Attention.Subject(seq: row.bits(1), sender: UserID(row.uuid(2)))
             (reply.isInMainLine, reply.mentionsMember) = try (row.integer(3) == 0, row.integer(5) != 0)

@@ -8,25 +8,29 @@ extension MessageReader {
     private static let eventsPerScan: UInt64 = 1_024
 
     func page(_ query: MessageQuery, ofThread root: UInt64) throws -> MessagePage {
-        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        var page = MessagePage()
+        var bytes = 0
         try read(query, query.after + 1, query.before - 1, &bytes, into: &page, kind: .thread, root: root)
         return page
     }
 
     /// Its cost does not grow with the runs of replies that it passes over.
     func mainLine(_ query: MessageQuery, _ replies: ReplyRows) throws -> MessagePage {
-        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
-        let search: SeqSearch = SeqSearch(db, partition, key)
+        var page = MessagePage()
+        var bytes = 0
+        let search = SeqSearch(db, partition, key)
         guard let stored = try bounds() else { return page }
         let start: UInt64 = max(query.after &+ 1, stored.lowerBound)
-        var (low, high): (UInt64, UInt64) = (start, min(query.before - 1, stored.upperBound))
+        var low: UInt64 = start
+        var high: UInt64 = min(query.before - 1, stored.upperBound)
         /// It rises by one with each message of the main line.
         func rank(_ seq: UInt64) throws -> UInt64 {
             try search.row(seq).number &- replies.asides(in: start...seq)
         }
         /// The first seq from `low` on that has this rank, or `high + 1`.
         func first(ranked wanted: UInt64) throws -> UInt64 {
-            var (below, above): (UInt64, UInt64) = (low, high + 1)
+            var below: UInt64 = low
+            var above: UInt64 = high + 1
             while below < above {
                 let middle: UInt64 = below + (above - below) / 2
                 if try rank(middle) >= wanted { above = middle } else { below = middle + 1 }
@@ -62,7 +66,8 @@ extension MessageReader {
             """
         let seqs: RowCursor = try db.rows(
             sql, key, query.wanted.reader, main?.seq ?? query.after, query.before, ReplyRows.maxCounted)
-        var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
+        var page = MessagePage()
+        var bytes = 0
         while page.messages.isEmpty, let seq = try seqs.next()?.bits(0) {
             try read(query, seq, seq, &bytes, into: &page)
         }

@@ -58,7 +58,7 @@ struct ReplyRows: StoredExtension {
 
     /// The seq of the last reply, or 0 if there is none.
     func lastSeq() throws -> UInt64 {
-        let sql: String = "SELECT seq FROM thread_replies WHERE conversation = ? ORDER BY seq DESC LIMIT 1"
+        let sql = "SELECT seq FROM thread_replies WHERE conversation = ? ORDER BY seq DESC LIMIT 1"
         return UInt64(clamping: try db.firstInteger(sql, key) ?? 0)
     }
 
@@ -175,7 +175,7 @@ struct ReplyRows: StoredExtension {
         }
         guard shared > 0 else { return 0 }
         guard let user = query.wanted.reader, !query.hidden.isEmpty else { return UInt64(clamping: shared) }
-        let own: String = "SELECT hid_at FROM thread_sightings WHERE conversation = ? AND user = ? AND root = ?"
+        let own = "SELECT hid_at FROM thread_sightings WHERE conversation = ? AND user = ? AND root = ?"
         return UInt64(clamping: max(shared, try db.firstInteger(own, key, user, root) ?? 0))
     }
 
@@ -213,7 +213,8 @@ struct ReplyRows: StoredExtension {
             FROM thread_replies r INDEXED BY thread_replies_in_main
             WHERE r.conversation = ?1 AND r.seq BETWEEN ?3 AND ?4 AND NOT r.is_aside ORDER BY r.seq DESC LIMIT ?5
             """
-        var (count, member): (UInt64, Attention.Member) = (try asides(in: range), Attention.Member(user))
+        var count: UInt64 = try asides(in: range)
+        var member = Attention.Member(user)
         let rows: RowCursor = try db.rows(sql, key, user, range.lowerBound, range.upperBound, Self.maxCounted)
         while let row = try rows.next() {
             member.thread.seen = try row.bits(2)

@@ -98,7 +98,7 @@ extension TableStore {
     package func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage {
         guard query.limit > 0, query.after < query.before else { return MessagePage() }
         return try withRows(of: query.conversation, query.partition) { replies in
-            let reader: MessageReader = try MessageReader(replies.db, query.partition, query.conversation, replies.key)
+            let reader = try MessageReader(replies.db, query.partition, query.conversation, replies.key)
             if let root { return try reader.page(query, ofThread: root) }
             guard reader.hasReplies else { return try reader.page(query) }
             guard let selection = query.selection else { return try reader.mainLine(query, replies) }

@@ -105,7 +105,8 @@ package struct SearchPattern: Sendable {
         let start = words[words.startIndex].range.lowerBound
         guard !term[0].isGlyph else { return start..<last.upperBound }
         // Folding changes lengths, so the end of a beginning is found by folding scalar after scalar.
-        var (end, missing) = (start, forms[number].match(words[words.startIndex].folded)?.unicodeScalars.count ?? 0)
+        var end = start
+        var missing = forms[number].match(words[words.startIndex].folded)?.unicodeScalars.count ?? 0
         while missing > 0, end < last.upperBound {
             missing -= SearchFolding.parts(of: text.unicodeScalars[end]).count
             end = text.unicodeScalars.index(after: end)

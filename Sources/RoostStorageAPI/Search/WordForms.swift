@@ -23,7 +23,8 @@ package struct WordForms: Sendable, Hashable {
 
     /// - Parameter word: folded by `SearchWords`.
     package init(_ word: String) {
-        (forms, core) = ([Form(text: word, isWhole: false)], word)
+        forms = [Form(text: word, isWhole: false)]
+        core = word
         switch word.unicodeScalars.first?.value ?? 0 {
         case Arabic.letters: addArabic(word)
         case Hebrew.letters: addHebrew(word)
@@ -33,7 +34,8 @@ package struct WordForms: Sendable, Hashable {
 
     /// Stands for any of these beginnings, which all contain `core`.
     package init(anyOf beginnings: [String], core: String) {
-        (forms, self.core) = (beginnings.map { Form(text: $0, isWhole: false) }, core)
+        forms = beginnings.map { Form(text: $0, isWhole: false) }
+        self.core = core
     }
 
     /// The form with which a folded word of a text begins, if any.
@@ -60,7 +62,8 @@ package struct WordForms: Sendable, Hashable {
     private mutating func add(_ stem: String, after clitics: [String]) {
         guard stem.count > 1 else { return }
         if stem.count < core.count { core = stem }
-        let (word, isShort): (String, Bool) = (forms[0].text, stem.count < Self.minLetters)
+        let word: String = forms[0].text
+        let isShort = stem.count < Self.minLetters
         forms += clitics.map { Form(text: $0 + stem, isWhole: isShort) }.filter { $0.text != word }
     }
 
@@ -87,7 +90,7 @@ package struct WordForms: Sendable, Hashable {
         if word.count >= Self.minLetters, word.first.map(Arabic.persons.contains) == true {
             add(word, after: Arabic.future)
         }
-        let stem: String = String(word.dropFirst(Arabic.definite.first(where: word.hasPrefix)?.count ?? 0))
+        let stem = String(word.dropFirst(Arabic.definite.first(where: word.hasPrefix)?.count ?? 0))
         // What looks like the article before two letters is often part of a word, as in الله and الآن.
         let clitics: [String] = stem.count < Self.minLetters ? Arabic.definite : Arabic.indefinite + Arabic.definite
         if stem != word { add(stem, after: clitics) }

@@ -7,7 +7,10 @@ package struct Footprint: Sendable, Equatable {
     package var user: UserID
     package var partitions: PartitionSet
 
-    package init(of user: UserID, _ partitions: PartitionSet) { (self.user, self.partitions) = (user, partitions) }
+    package init(of user: UserID, _ partitions: PartitionSet) {
+        self.user = user
+        self.partitions = partitions
+    }
 }
 
 extension Footprint: PartitionRow {
@@ -24,7 +27,10 @@ package struct NoteFootprintsCommand: Sendable, Equatable, StoredCommand, WireRe
     package var partition: PartitionID
     package var users: [UserID]
 
-    package init(_ partition: PartitionID, for users: [UserID]) { (self.partition, self.users) = (partition, users) }
+    package init(_ partition: PartitionID, for users: [UserID]) {
+        self.partition = partition
+        self.users = users
+    }
 
     /// One for each home of these users, among `count` partitions. An entry is applied within one turn, so a very long
     /// one is split.

@@ -11,7 +11,10 @@ package struct FootprintNews: FrameItem, Sendable, Equatable {
     package var footprints: [Footprint]
 
     package init(partition: PartitionID, term: UInt64, position: UInt64, footprints: [Footprint]) {
-        (self.partition, self.term, self.position, self.footprints) = (partition, term, position, footprints)
+        self.partition = partition
+        self.term = term
+        self.position = position
+        self.footprints = footprints
     }
 
     static var tag: UInt8 { 0x4c }

@@ -24,7 +24,10 @@ package struct FootprintProgress: Sendable, Equatable, StoredCommand, WireRecord
     /// It counts only under this id. A restore or a recovery may lose notes, and gives the cluster a new one.
     package var cluster: UUID128
 
-    package init(_ stage: FootprintStage, in cluster: UUID128) { (self.stage, self.cluster) = (stage, cluster) }
+    package init(_ stage: FootprintStage, in cluster: UUID128) {
+        self.stage = stage
+        self.cluster = cluster
+    }
 
     package static let tag = CommandTag(71, "raiseFootprintStage")
     package var home: HomePartition { .given }

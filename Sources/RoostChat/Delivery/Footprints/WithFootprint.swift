@@ -41,7 +41,10 @@ package struct HomeAnswer<Value: Sendable & WireValue>: Sendable, WireValue {
     package var value: Value
     package var footprint: PartitionSet
 
-    package init(_ value: Value, footprint: PartitionSet) { (self.value, self.footprint) = (value, footprint) }
+    package init(_ value: Value, footprint: PartitionSet) {
+        self.value = value
+        self.footprint = footprint
+    }
 
     package func encode(into buffer: inout ByteBuffer) {
         value.encode(into: &buffer)

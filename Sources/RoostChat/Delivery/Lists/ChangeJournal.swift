@@ -12,7 +12,8 @@ package struct ListMark: Sendable, Equatable {
     var termHash: UInt32
 
     package init(index: UInt64, term: UInt64) {
-        (self.index, termHash) = (index, UInt32(truncatingIfNeeded: StableHash.mix(term) >> 43))
+        self.index = index
+        termHash = UInt32(truncatingIfNeeded: StableHash.mix(term) >> 43)
     }
 }
 
@@ -23,7 +24,8 @@ extension ListMark: WireValue {
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        (index, termHash) = (try buffer.readVarint(), try buffer.readVarint(as: UInt32.self, "term"))
+        index = try buffer.readVarint()
+        termHash = try buffer.readVarint(as: UInt32.self, "term")
     }
 }
 
@@ -69,7 +71,11 @@ final class ChangeJournal {
 
     init(after index: UInt64, at stamp: Int64 = 0, capacity: Int) {
         renamedAt = stamp
-        (self.capacity, self.index, oldEnd, floor, latest) = (capacity, index, index, index, index)
+        self.capacity = capacity
+        self.index = index
+        oldEnd = index
+        floor = index
+        latest = index
     }
 
     // MARK: Storing

@@ -11,7 +11,8 @@ package struct ConversationNamesRead: Sendable, Equatable, DeclaredRead, WireRec
     package static var fields: some WireFields<Self> { FieldList({ $0.list }, Self.init(_:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ListedConversations> {
-        let (state, user) = (replica.state, list.user)
+        let state = replica.state
+        let user = list.user
         let places = state.conversations(of: user, after: list.after, limit: list.pageSize, isPinned: list.isPinned)
         let bare = places.compactMap { state.viewing($0.conversation, as: user) { $0.snapshot([]) } }
         return .load(.conversations(bare.filter { $0.name == nil }.map(\.id), for: user)) { replica in

@@ -20,7 +20,9 @@ struct ConversationSummary: Sendable, Equatable {
 
     /// Takes what a lookup has found, or knows nothing yet.
     init(lastSeq: UInt64, plainAfter: UInt64? = nil, last: Message? = nil) {
-        (self.lastSeq, self.plainAfter, self.last) = (lastSeq, plainAfter ?? lastSeq, last.flatMap(Self.kept))
+        self.lastSeq = lastSeq
+        self.plainAfter = plainAfter ?? lastSeq
+        self.last = last.flatMap(Self.kept)
     }
 
     var heapBytes: Int { 192 + (last.map(Self.heapBytes(of:)) ?? 0) + (members?.heapBytes ?? 0) }

@@ -12,7 +12,8 @@ package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRec
     package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init(_:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ConversationSnapshot]> {
-        let (state, viewer) = (replica.state, read.viewer)
+        let state = replica.state
+        let viewer = read.viewer
         let rows: [ConversationSnapshot] = read.conversations.prefix(ReadLimits.conversations).compactMap { id in
             guard state.isMember(viewer, of: id), let position = state.position(of: id) else { return nil }
             return state.conversations.reading(position) {

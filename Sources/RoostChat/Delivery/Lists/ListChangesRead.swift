@@ -13,7 +13,10 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     package var isLean: Bool
 
     package init(_ page: ConversationPageRead, after mark: ListMark, wantsRemoved: Bool, isLean: Bool = false) {
-        (self.page, self.mark, self.wantsRemoved, self.isLean) = (page, mark, wantsRemoved, isLean)
+        self.page = page
+        self.mark = mark
+        self.wantsRemoved = wantsRemoved
+        self.isLean = isLean
     }
 
     static var tag: UInt8 { 181 }
@@ -66,7 +69,8 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
         -> ReadStep<ListChanges>
     {
         let list = page.list
-        var (places, removed): (Lowest<ConversationPlace>, [ConversationID]) = (Lowest(list.pageSize), [])
+        var places: Lowest<ConversationPlace> = Lowest(list.pageSize)
+        var removed: [ConversationID] = []
         var withNewProfiles: [ConversationID] = []
         replica.state.forEachConversation(of: list.user, where: { !kinds($0).isEmpty }) { conversation in
             let changed = kinds(conversation.id)
@@ -85,7 +89,7 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
         guard removed.count <= ReadLimits.members, withNewProfiles.count <= ReadLimits.conversations else {
             return .answer(ListChanges(mark: nil))
         }
-        let hasNewNames: Bool = replica.time - replica.state.journal.renamedAt < ListChanges.newNameMicroseconds
+        let hasNewNames = replica.time - replica.state.journal.renamedAt < ListChanges.newNameMicroseconds
         return page.describe(places.take(), isLean: isLean, in: replica).then {
             [removed, withNewProfiles] listed in
             let changes = ListChanges(mark: now, listed: listed, removed: removed, hasNewNames: hasNewNames)
@@ -117,7 +121,10 @@ package struct ListChanges: Sendable, Equatable {
         mark: ListMark?, listed: ListedConversations = ListedConversations(places: []), removed: [ConversationID] = [],
         hasNewNames: Bool = false
     ) {
-        (self.mark, self.listed, self.removed, self.hasNewNames) = (mark, listed, removed, hasNewNames)
+        self.mark = mark
+        self.listed = listed
+        self.removed = removed
+        self.hasNewNames = hasNewNames
     }
 }
 
@@ -140,7 +147,7 @@ extension ListChangesRead: WireValue {
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        let list: ConversationListRead = try ConversationListRead(
+        let list = try ConversationListRead(
             of: buffer.read(), after: buffer.read(), limit: buffer.read(), isPinned: buffer.read())
         let (page, mark) = try (ConversationPageRead(list, describing: buffer.read()), buffer.read() as ListMark)
         let bits = try buffer.readBits("flag", below: 4)
@@ -160,6 +167,7 @@ extension ListChanges: WireValue {
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         try self.init(mark: buffer.read(), listed: buffer.read(), removed: buffer.read())
         let more: WidenedFlag<[UserID]> = try buffer.read()
-        (hasNewNames, people) = (more.first, more.second)
+        hasNewNames = more.first
+        people = more.second
     }
 }

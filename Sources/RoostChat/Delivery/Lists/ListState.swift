@@ -59,7 +59,8 @@ extension ListState: BinaryCodable {
         else { throw .invalid("checksum") }
         // The state of another version is no garbage, but it is usable for no list.
         guard body.readInteger() == Self.version else { return }
-        (scope, listedAt) = (try body.readFixed(), try body.readFixed())
+        scope = try body.readFixed()
+        listedAt = try body.readFixed()
         for _ in 0..<(try body.readCount()) {
             let partition: PartitionID = try body.read()
             marks[partition] = try ListMark(reading: &body)

@@ -29,7 +29,9 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
     package var cause: Cause
 
     package init(of user: UserID, in partition: PartitionID, cause: Cause) {
-        (self.user, self.partition, self.cause) = (user, partition, cause)
+        self.user = user
+        self.partition = partition
+        self.cause = cause
     }
 
     package static let tag: CommandTag = CommandTag(181, "touchConversations")

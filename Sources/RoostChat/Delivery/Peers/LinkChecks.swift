@@ -5,7 +5,10 @@ package struct LinkCheck: FrameBody, Sendable, Equatable, WireRecord {
     package var lane: PeerLane
     package var isAnswer: Bool
 
-    package init(of lane: PeerLane, isAnswer: Bool) { (self.lane, self.isAnswer) = (lane, isAnswer) }
+    package init(of lane: PeerLane, isAnswer: Bool) {
+        self.lane = lane
+        self.isAnswer = isAnswer
+    }
 
     static var tag: UInt8 { 0x1a }
     var frame: PeerFrame { .linkCheck(self) }

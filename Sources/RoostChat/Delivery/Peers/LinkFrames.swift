@@ -72,7 +72,9 @@ package struct RelayedFrame: Sendable, Equatable {
     /// Type and body of the frame, without its length.
     package var payload: ByteBuffer
     package init(origin: NodeID, target: NodeID, payload: ByteBuffer) {
-        (self.origin, self.target, self.payload) = (origin, target, payload)
+        self.origin = origin
+        self.target = target
+        self.payload = payload
     }
 }
 

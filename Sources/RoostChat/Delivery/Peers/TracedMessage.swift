@@ -9,7 +9,9 @@ package struct TracedMessage: FrameBody, Sendable, Equatable, WireRecord {
     package var sender: UserID
     package var id: MessageID
     package init(_ parent: TraceParent, sender: UserID, id: MessageID) {
-        (self.parent, self.sender, self.id) = (parent, sender, id)
+        self.parent = parent
+        self.sender = sender
+        self.id = id
     }
 
     static var tag: UInt8 { 0x88 }

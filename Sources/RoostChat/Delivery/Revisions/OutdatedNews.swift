@@ -22,7 +22,7 @@ extension StreamOutput {
             guard let end = range.through, end == conversation.retention.floor, !conversation.members.isLarge else {
                 continue
             }
-            let mayChangeAll: Bool = end >= conversation.lastSeq || conversation.lastReplySeq > range.after
+            let mayChangeAll = end >= conversation.lastSeq || conversation.lastReplySeq > range.after
             let users: [UserID] = conversation.members.receivers.filter {
                 mayChangeAll || conversation.readMark(of: $0) < end
             }

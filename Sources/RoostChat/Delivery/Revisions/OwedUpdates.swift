@@ -56,11 +56,12 @@ package struct OwedUpdates: Sendable {
     ///   - mayBeRewritten: the application's server may have replaced what the device has sent.
     package mutating func note(_ event: Message, for user: UserID, isPassedOver: Bool, mayBeRewritten: Bool) -> Bool {
         var owed = Owed()
-        let (seq, root): (UInt64, UInt64) = (event.change?.target ?? event.seq, event.details?.thread?.root ?? 0)
+        let seq: UInt64 = event.change?.target ?? event.seq
+        let root: UInt64 = event.details?.thread?.root ?? 0
         let touch = UpdateRequest.Touch(seq: seq, root: root, isInMainLine: event.isInMainLine)
         switch event.change?.kind {
         case nil:
-            let isAltered: Bool = event.details != nil || event.state != nil
+            let isAltered = event.details != nil || event.state != nil
             if isPassedOver, isAltered || mayBeRewritten { owed.add(seq, cause: event.seq) }
             if root > 0 {
                 owed.add(root, cause: event.seq)

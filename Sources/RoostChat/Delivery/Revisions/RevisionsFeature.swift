@@ -56,7 +56,8 @@ package struct LeftConversationRead: Sendable, Equatable, DeclaredRead, WireReco
         package var revision: UInt64
 
         package init(settings: MemberSettings, revision: UInt64) {
-            (self.settings, self.revision) = (settings, revision)
+            self.settings = settings
+            self.revision = revision
         }
 
         package static var fields: some WireFields<Self> { FieldList({ ($0.settings, $0.revision) }, Self.init) }

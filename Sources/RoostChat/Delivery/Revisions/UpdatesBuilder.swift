@@ -27,7 +27,8 @@ struct UpdateLookup: Sendable {
 
     init(_ request: UpdateRequest, of state: ConversationState, in replica: ReplicaView) {
         let snapshot: ConversationSnapshot = state.snapshot([], for: request.user)
-        (self.request, isMember) = (request, state.members.isCurrent(request.user))
+        self.request = request
+        isMember = state.members.isCurrent(request.user)
         reading = ReadingLookup(snapshot, of: state, for: request.user, in: replica)
         known = reading.reading(in: state) ?? reading.remembered(in: state)
     }
@@ -80,7 +81,10 @@ struct UpdatesBuilder {
         return builder.updates
     }
 
-    private init(lookups: [UpdateLookup], store: any ChatStore) { (self.lookups, self.store) = (lookups, store) }
+    private init(lookups: [UpdateLookup], store: any ChatStore) {
+        self.lookups = lookups
+        self.store = store
+    }
 
     private var unansweredReaders: [ConversationReader] { lookups.filter { $0.answer == nil }.map(\.reader) }
 
@@ -159,7 +163,7 @@ struct UpdatesBuilder {
     private mutating func reading(for lookup: UpdateLookup) throws -> ReadingState {
         if let known = lookup.known { return known }
         let reader: ConversationReader = lookup.reader
-        let isOrdinary: Bool =
+        let isOrdinary =
             try lookups.count > 1 && !reader.isDirect && reader.hidden.isEmpty && !hasOwnCounts(reader.user)
         // It is the same for those who can read its last message.
         func fits(_ reading: ReadingState) -> Bool {

@@ -77,7 +77,8 @@ package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var requests: [UpdateRequest]
 
     package init(of conversation: ConversationID, _ requests: [UpdateRequest]) {
-        (self.conversation, self.requests) = (conversation, requests)
+        self.conversation = conversation
+        self.requests = requests
     }
 
     static var tag: UInt8 { 240 }

@@ -8,7 +8,11 @@ package struct WithheldChange: Sendable, Equatable, WireRecord {
     /// The root of the target's thread, or 0.
     package var root: UInt64
 
-    package init(seq: UInt64, target: UInt64, root: UInt64) { (self.seq, self.target, self.root) = (seq, target, root) }
+    package init(seq: UInt64, target: UInt64, root: UInt64) {
+        self.seq = seq
+        self.target = target
+        self.root = root
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.seq, $0.target, $0.root) }, Self.init) }
 }
@@ -21,7 +25,8 @@ package struct UpdatingBacklogRead: Sendable, Equatable, DeclaredRead, WireRecor
         package var withheld: [WithheldChange]
 
         package init(_ backlog: Backlog, withheld: [WithheldChange]) {
-            (self.backlog, self.withheld) = (backlog, withheld)
+            self.backlog = backlog
+            self.withheld = withheld
         }
 
         package static var fields: some WireFields<Self> {

@@ -65,7 +65,9 @@ struct Broadcast: Sendable {
             }
         case .seekingListener:
             guard size.sessions > 0 else { break }
-            (stage, last, isStale) = (.counting(ReceiptTally()), nil, false)
+            stage = .counting(ReceiptTally())
+            last = nil
+            isStale = false
             return true
         case .counting(var tally):
             let count = tally.step(in: conversation, state)

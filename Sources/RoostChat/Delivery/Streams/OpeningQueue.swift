@@ -95,7 +95,8 @@ package struct OpeningQueue: Sendable {
         while output.budget > 0, unread.count + news.count < Self.replyUnread, slots.count < Self.replySessions,
             let session = opening.sessions.popFirst()
         {
-            let (user, rowsRead) = (session.user, state.rowsRead)
+            let user = session.user
+            let rowsRead = state.rowsRead
             defer { output.budget -= 1 + (state.rowsRead - rowsRead) * Self.conversationsARow }
             guard opening.hasWaited || state.loadFewMemberships(of: user) else {
                 if cold[user] == nil { output.coldUsers.append(user) }

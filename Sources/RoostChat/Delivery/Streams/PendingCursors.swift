@@ -7,7 +7,9 @@ package struct CursorKey: Hashable, Sendable {
     package var conversation: ConversationID
 
     package init(user: UserID, device: DeviceID, conversation: ConversationID) {
-        (self.user, self.device, self.conversation) = (user, device, conversation)
+        self.user = user
+        self.device = device
+        self.conversation = conversation
     }
 
     /// See `TableHash`.
@@ -75,7 +77,8 @@ package struct PendingCursors: Sendable {
         of user: UserID, _ subscriber: SubscriptionTable.Subscriber, _ item: CommittedMessage, committed: CursorTable,
         _ state: PartitionState
     ) -> UInt64 {
-        let (device, conversation) = (subscriber.device, item.message.conversation)
+        let device = subscriber.device
+        let conversation = item.message.conversation
         let waiting = self[user, device, conversation]
         if let seq: UInt64 = committed.seq(user: user, device: device) { return max(seq, waiting ?? 0) }
         if let waiting { return waiting }
@@ -127,7 +130,8 @@ package struct PendingCursors: Sendable {
         }
         self.deferred = deferred
         let parts = advances.chunks(of: Self.cursorsTogether)
-        (entries, isHurried) = (entries + parts.count, false)
+        entries = entries + parts.count
+        isHurried = false
         return parts
     }
 

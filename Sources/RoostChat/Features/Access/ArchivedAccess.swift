@@ -13,7 +13,10 @@ package struct ArchivedAccess: Sendable, Equatable, StoredCommand, WireRecord {
         of conversation: ConversationID, rules: ConversationRules = .init(), invites: [Invite] = [],
         restrictions: [Restraint] = []
     ) {
-        (self.conversation, self.rules, self.invites, self.restrictions) = (conversation, rules, invites, restrictions)
+        self.conversation = conversation
+        self.rules = rules
+        self.invites = invites
+        self.restrictions = restrictions
     }
 
     package static let tag = CommandTag(144, "importAccess")

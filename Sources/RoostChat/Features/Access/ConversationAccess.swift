@@ -108,7 +108,9 @@ package struct RulesChange: Sendable, Equatable, WireRecord {
         slowSeconds: UInt32? = nil, membersAdd: Bool? = nil
     ) {
         self.membersAdd = membersAdd
-        (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)
+        self.visibility = visibility
+        self.history = history
+        self.slowSeconds = slowSeconds
     }
 
     package static var fields: some WireFields<Self> {

@@ -84,7 +84,10 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var limit: UInt32
 
     package init(named text: String, for viewer: UserID, after: DirectoryPlace?, limit: UInt32) {
-        (self.text, self.viewer, self.after, self.limit) = (text, viewer, after, limit)
+        self.text = text
+        self.viewer = viewer
+        self.after = after
+        self.limit = limit
     }
 
     static var tag: UInt8 { 142 }
@@ -93,7 +96,8 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Listing]> {
-        let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.conversations))
+        let partition = replica.partition
+        let limit = min(Int(limit), ReadLimits.conversations)
         return .lookUp(for: viewer, .messages(in: [])) {
             try $0.listings(partition: partition, named: text, after: after, limit: limit)
         }
@@ -106,7 +110,8 @@ package struct ListingRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
 
     package init(of conversation: ConversationID, for viewer: UserID) {
-        (self.conversation, self.viewer) = (conversation, viewer)
+        self.conversation = conversation
+        self.viewer = viewer
     }
 
     static var tag: UInt8 { 248 }

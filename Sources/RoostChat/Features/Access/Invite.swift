@@ -37,8 +37,12 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
         id: InviteID, creator: UserID? = nil, createdAt: Int64, expiresAt: Int64? = nil, maxUses: UInt32? = nil,
         uses: UInt32 = 0
     ) {
-        (self.id, self.creator, self.createdAt) = (id, creator, createdAt)
-        (self.expiresAt, self.maxUses, self.uses) = (expiresAt, maxUses, uses)
+        self.id = id
+        self.creator = creator
+        self.createdAt = createdAt
+        self.expiresAt = expiresAt
+        self.maxUses = maxUses
+        self.uses = uses
     }
 
     package static var fields: some WireFields<Self> {

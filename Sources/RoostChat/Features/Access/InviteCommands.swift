@@ -14,7 +14,9 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
     package var step: Step
 
     package init(of conversation: ConversationID?, by actor: UserID, _ step: Step) {
-        (self.conversation, self.actor, self.step) = (conversation, actor, step)
+        self.conversation = conversation
+        self.actor = actor
+        self.step = step
     }
 
     package static let tag = CommandTag(140, "changeInvites")
@@ -88,7 +90,9 @@ package struct JoinCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var revision: UInt16 = 3
 
     package init(_ conversation: ConversationID, as user: UserID, by invite: InviteID? = nil) {
-        (self.conversation, self.user, self.invite) = (conversation, user, invite)
+        self.conversation = conversation
+        self.user = user
+        self.invite = invite
     }
 
     package static let tag = CommandTag(141, "join")
@@ -138,7 +142,10 @@ package struct UseSignUpInviteCommand: Sendable, Equatable, StoredCommand, WireR
     package var invite: InviteID
     package var user: UserID
 
-    package init(_ invite: InviteID, for user: UserID) { (self.invite, self.user) = (invite, user) }
+    package init(_ invite: InviteID, for user: UserID) {
+        self.invite = invite
+        self.user = user
+    }
 
     package static let tag = CommandTag(142, "useSignUpInvite")
     package static var needsIdentity: Bool { true }

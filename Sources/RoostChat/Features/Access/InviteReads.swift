@@ -7,7 +7,8 @@ package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
 
     package init(of conversation: ConversationID?, for viewer: UserID) {
-        (self.conversation, self.viewer) = (conversation, viewer)
+        self.conversation = conversation
+        self.viewer = viewer
     }
 
     static var tag: UInt8 { 140 }
@@ -38,7 +39,9 @@ package struct InviteRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID?
 
     package init(_ invite: InviteID, to conversation: ConversationID?, for user: UserID? = nil) {
-        (self.invite, self.conversation, self.user) = (invite, conversation, user)
+        self.invite = invite
+        self.conversation = conversation
+        self.user = user
     }
 
     static var tag: UInt8 { 141 }

@@ -62,7 +62,8 @@ package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRec
     package var conversation: ConversationID
 
     package init(_ user: UserID, to conversation: ConversationID) {
-        (self.user, self.conversation) = (user, conversation)
+        self.user = user
+        self.conversation = conversation
     }
 
     /// Whether the group has decided. One that is gone or full, or has banned the user, is not asked again.

@@ -15,7 +15,10 @@ package struct Restraint: Sendable, Equatable, WireRecord, BinaryCodable {
     package var wroteAt: Int64?
 
     package init(of user: UserID, isBanned: Bool = false, silencedUntil: Int64? = nil, wroteAt: Int64? = nil) {
-        (self.user, self.isBanned, self.silencedUntil, self.wroteAt) = (user, isBanned, silencedUntil, wroteAt)
+        self.user = user
+        self.isBanned = isBanned
+        self.silencedUntil = silencedUntil
+        self.wroteAt = wroteAt
     }
 
     package static var fields: some WireFields<Self> {

@@ -17,8 +17,11 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
         conversation: ConversationID, actor: UserID, users: [UserID], _ restriction: Restriction,
         until: Int64 = Restraint.indefinitely
     ) {
-        (self.conversation, self.actor, self.users) = (conversation, actor, users)
-        (self.restriction, self.until) = (restriction, until)
+        self.conversation = conversation
+        self.actor = actor
+        self.users = users
+        self.restriction = restriction
+        self.until = until
     }
 
     package static let tag = CommandTag(143, "restrict")
@@ -97,7 +100,10 @@ package struct RestrictionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var limit: UInt32
 
     package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32) {
-        (self.conversation, self.viewer, self.after, self.limit) = (conversation, viewer, after, limit)
+        self.conversation = conversation
+        self.viewer = viewer
+        self.after = after
+        self.limit = limit
     }
 
     static var tag: UInt8 { 143 }

@@ -89,7 +89,8 @@ package struct AnswerProgress: Sendable {
 extension ServerError {
     package init(ofPiece id: AnswerID, _ code: ErrorCode, _ detail: String, retryAfter: UInt32 = 1_000) {
         self.init(code: code, detail: detail, retryAfterMilliseconds: code.retryable ? retryAfter : nil)
-        (conversation, seq) = (id.conversation, id.seq)
+        conversation = id.conversation
+        seq = id.seq
     }
 
     package init(ofPiece id: AnswerID, beyond limit: Int) {

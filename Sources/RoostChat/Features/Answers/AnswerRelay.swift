@@ -62,7 +62,8 @@ struct AnswerRelay: Sendable {
     ) -> Bool {
         var draft = drafts.removeValue(forKey: answer.id) ?? Draft(deadline: 0)
         defer { drafts[answer.id] = draft }
-        (draft.deadline, draft.isEnding) = (now + Self.patience, false)
+        draft.deadline = now + Self.patience
+        draft.isEnding = false
         guard let text = piece.text(after: draft.length) else {
             draft.isBehind = true
             Self.askForText(&draft, of: answer, now: now, into: &output)
@@ -122,7 +123,8 @@ struct AnswerRelay: Sendable {
             Self.askForText(&draft, of: answer, now: now, into: &output)
             if now >= draft.deadline || Self.isCutOff(answer, draft, state) {
                 output.interruptions.append(Self.interruption(of: answer, with: draft.text, now: now))
-                (draft.deadline, draft.isEnding) = (now + 10 * Self.retryInterval, true)
+                draft.deadline = now + 10 * Self.retryInterval
+                draft.isEnding = true
             }
             bytes += draft.storedBytes - 2
             drafts[answer.id] = draft
@@ -131,7 +133,8 @@ struct AnswerRelay: Sendable {
     }
 
     private static func interruption(of answer: OpenAnswer, with text: String, now: UInt64) -> SendCommand {
-        let (conversation, seq) = (answer.id.conversation, answer.id.seq)
+        let conversation = answer.id.conversation
+        let seq = answer.id.seq
         let id = MessageID(.version5(namespace: conversation.uuid, name: "\(seq) interrupted at \(now)".utf8))
         var edit = SendCommand(.edit, of: seq, in: conversation, by: answer.sender, id: id)
         edit.content = JSONText { $0.value(text) }.bytes

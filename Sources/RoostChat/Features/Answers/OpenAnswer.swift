@@ -4,7 +4,10 @@ package import RoostModel
 package struct AnswerID: Sendable, Hashable, Comparable {
     package var conversation: ConversationID
     package var seq: UInt64
-    package init(_ conversation: ConversationID, _ seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+    package init(_ conversation: ConversationID, _ seq: UInt64) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     package static func < (a: Self, b: Self) -> Bool { (a.conversation, a.seq) < (b.conversation, b.seq) }
 }
@@ -17,7 +20,10 @@ package struct OpenAnswer: Sendable, Hashable {
 
     package var id: AnswerID
     package var sender: UserID
-    package init(id: AnswerID, sender: UserID) { (self.id, self.sender) = (id, sender) }
+    package init(id: AnswerID, sender: UserID) {
+        self.id = id
+        self.sender = sender
+    }
 }
 
 extension OpenAnswer: SortedRow {
@@ -89,7 +95,10 @@ extension SendCommand {
 package struct ForgetAnswerCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
-    package init(_ conversation: ConversationID, _ seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+    package init(_ conversation: ConversationID, _ seq: UInt64) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     package static let tag = CommandTag(170, "forgetAnswer")
     package var home: HomePartition { .of(conversation) }

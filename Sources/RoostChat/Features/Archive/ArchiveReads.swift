@@ -13,9 +13,12 @@ package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<LogPage> {
         guard after <= replica.state.appliedIndex else { return .refuse(.invalid) }
-        let (partition, proven) = (replica.partition, replica.state.appliedIndex)
+        let partition = replica.partition
+        let proven = replica.state.appliedIndex
         return .fromArchive(.everything) { store in
-            var (page, last, room) = (LogPage(), after, archivePageBytes)
+            var page = LogPage()
+            var last = after
+            var room = archivePageBytes
             while room > 0 {
                 // Looked up again after each read, because entries applied meanwhile may have stripped what was read.
                 let end = max(proven, try store.appliedIndex(partition))
@@ -37,7 +40,10 @@ package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package var entries: [RaftEntry]
     /// The log may be cut after this page: for every entry that was stripped so far, it has the one that stripped it.
     package var isLast: Bool
-    package init(entries: [RaftEntry] = [], isLast: Bool = false) { (self.entries, self.isLast) = (entries, isLast) }
+    package init(entries: [RaftEntry] = [], isLast: Bool = false) {
+        self.entries = entries
+        self.isLast = isLast
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.entries, $0.isLast) }, Self.init) }
 }
@@ -68,7 +74,10 @@ package struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, Wir
     package var user: UserID
     package var first: ConversationID?
     package static let limit = 1_000
-    package init(of user: UserID, from first: ConversationID?) { (self.user, self.first) = (user, first) }
+    package init(of user: UserID, from first: ConversationID?) {
+        self.user = user
+        self.first = first
+    }
 
     static var tag: UInt8 { 129 }
     static var isExport: Bool { true }
@@ -86,7 +95,8 @@ package struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, Wire
     package var after: UserID?
     package static let limit = 500
     package init(_ conversation: ConversationID, after: UserID?) {
-        (self.conversation, self.after) = (conversation, after)
+        self.conversation = conversation
+        self.after = after
     }
 
     static var tag: UInt8 { 130 }
@@ -121,7 +131,10 @@ package struct ConversationEndRead: Sendable, Equatable, DeclaredRead, WireRecor
 package struct ConversationEnd: Sendable, Equatable, WireRecord {
     package var lastEvent: Int64
     package var lastMessage: Int64
-    package init(lastEvent: Int64, lastMessage: Int64) { (self.lastEvent, self.lastMessage) = (lastEvent, lastMessage) }
+    package init(lastEvent: Int64, lastMessage: Int64) {
+        self.lastEvent = lastEvent
+        self.lastMessage = lastMessage
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.lastEvent, $0.lastMessage) }, Self.init) }
 }
@@ -133,7 +146,9 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
     package var reader: UserID?
     package var after: UInt64
     package init(of conversation: ConversationID, for reader: UserID?, after: UInt64) {
-        (self.conversation, self.reader, self.after) = (conversation, reader, after)
+        self.conversation = conversation
+        self.reader = reader
+        self.after = after
     }
 
     static var tag: UInt8 { 131 }
@@ -161,7 +176,8 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
             return query
         }
         return .fromArchive(.messages(in: [conversation])) { store in
-            var (found, room) = ([ArchivedMessage](), archivePageBytes)
+            var found = [ArchivedMessage]()
+            var room = archivePageBytes
             for query in queries where found.isEmpty {
                 for message in try store.page(query).messages.map(\.message) where room > 0 {
                     var item = ArchivedMessage(message, reactions: [])
@@ -183,7 +199,8 @@ package struct ArchivedMessage: Sendable, Equatable, WireRecord {
     package var message: Message
     package var reactions: [UserReactions]
     package init(_ message: Message, reactions: [UserReactions]) {
-        (self.message, self.reactions) = (message, reactions)
+        self.message = message
+        self.reactions = reactions
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.reactions) }, Self.init) }

@@ -8,7 +8,8 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
     package var removed: [UserID]
 
     package init(_ conversation: ConversationID, removing removed: [UserID]) {
-        (self.conversation, self.removed) = (conversation, removed)
+        self.conversation = conversation
+        self.removed = removed
     }
 
     package static let tag: CommandTag = CommandTag(171, "restrictImport")
@@ -42,7 +43,8 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
     private func close(at position: Int, in state: inout PartitionState, into output: inout ApplyOutput) {
         var rules = state.conversations[position].access.rules
         guard rules.visibility == .open else { return }
-        (rules.visibility, rules.history) = (.private, .joined)
+        rules.visibility = .private
+        rules.history = .joined
         state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
         // Strangers may have come in. Only writing to them from now on makes them contacts.
         for user in state.conversations[position].members.forgetWriting() {

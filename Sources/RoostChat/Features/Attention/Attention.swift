@@ -19,7 +19,10 @@ package enum Attention: Sendable, Comparable {
         package var isVoid: Bool = false
         package var isReminder: Bool = false
 
-        package init(seq: UInt64, sender: UserID) { (self.seq, self.sender) = (seq, sender) }
+        package init(seq: UInt64, sender: UserID) {
+            self.seq = seq
+            self.sender = sender
+        }
 
         package init(_ message: Message, for member: UserID) {
             self.init(seq: message.seq, sender: message.sender)
@@ -40,7 +43,9 @@ package enum Attention: Sendable, Comparable {
         package var seen: UInt64
 
         package init(isFollowing: Bool = false, read: UInt64 = 0, seen: UInt64 = 0) {
-            (self.isFollowing, self.read, self.seen) = (isFollowing, read, seen)
+            self.isFollowing = isFollowing
+            self.read = read
+            self.seen = seen
         }
 
         /// Whether the thread's own count has this reply, if it asks for attention at all.
@@ -64,7 +69,10 @@ package enum Attention: Sendable, Comparable {
 
         package init(_ reader: ConversationReader, blocked: [UserID] = []) {
             self.init(reader.user)
-            (start, read, hidden, self.blocked) = (reader.received.after, reader.read, reader.hidden, blocked)
+            start = reader.received.after
+            read = reader.read
+            hidden = reader.hidden
+            self.blocked = blocked
         }
 
         /// Whether such a message can be the conversation's line in their list, and lifts it there.

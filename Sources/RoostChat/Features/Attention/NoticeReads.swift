@@ -12,7 +12,9 @@ package struct NotifyPreferences: Sendable, Equatable, WireRecord {
     var isQuiet: Bool
 
     package init(level: NotifyLevel, blocked: [UserID], isQuiet: Bool = false) {
-        (self.level, self.blocked, self.isQuiet) = (level, blocked, isQuiet)
+        self.level = level
+        self.blocked = blocked
+        self.isQuiet = isQuiet
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.level, $0.blocked, $0.isQuiet) }, Self.init) }
@@ -23,7 +25,10 @@ package struct NotifyPreferencesRead: Sendable, Equatable, DeclaredRead, WireRec
     package var users: [UserID]
     var senders: [UserID]
 
-    package init(of users: [UserID], about senders: [UserID]) { (self.users, self.senders) = (users, senders) }
+    package init(of users: [UserID], about senders: [UserID]) {
+        self.users = users
+        self.senders = senders
+    }
 
     static var tag: UInt8 { 63 }
     var needs: StateNeeds { .accounts(users) }
@@ -51,7 +56,9 @@ package struct NoticeRequest: Sendable, Equatable, WireRecord {
 
     package init(of user: UserID, preferences: NotifyPreferences = .standard, candidates: [NotificationCandidate] = [])
     {
-        (self.user, self.preferences, self.candidates) = (user, preferences, candidates)
+        self.user = user
+        self.preferences = preferences
+        self.candidates = candidates
     }
 
     package static var fields: some WireFields<Self> {
@@ -78,7 +85,8 @@ package struct NoticesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var requests: [NoticeRequest]
 
     package init(of conversation: ConversationID, _ requests: [NoticeRequest]) {
-        (self.conversation, self.requests) = (conversation, requests)
+        self.conversation = conversation
+        self.requests = requests
     }
 
     static var tag: UInt8 { 64 }
@@ -102,7 +110,8 @@ package struct NoticesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     /// Nil if nothing notifies the user.
     private func rule(for request: NoticeRequest, in replica: ReplicaView) -> NotificationRule? {
-        let (user, preferences) = (request.user, request.preferences)
+        let user = request.user
+        let preferences = request.preferences
         return replica.state.viewing(conversation, as: nil) { state in
             guard state.members.isCurrent(user), !preferences.isQuiet else { return nil }
             return NotificationRule(

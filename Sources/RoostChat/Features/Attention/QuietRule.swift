@@ -17,7 +17,9 @@ package struct QuietRule: Sendable, Equatable, WireRecord {
     package var level: NotifyLevel
 
     package init(until: Int64? = nil, hours: QuietHours? = nil, level: NotifyLevel = .all) {
-        (self.until, self.hours, self.level) = (until, hours, level)
+        self.until = until
+        self.hours = hours
+        self.level = level
     }
 
     public static var fields: some WireFields<Self> {

@@ -14,7 +14,9 @@ package struct SetNotifyCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package var level: NotifyLevel?
 
     package init(_ conversation: ConversationID, of user: UserID, to level: NotifyLevel?) {
-        (self.conversation, self.user, self.level) = (conversation, user, level)
+        self.conversation = conversation
+        self.user = user
+        self.level = level
     }
 
     package static let tag: CommandTag = CommandTag(117, "setNotify")

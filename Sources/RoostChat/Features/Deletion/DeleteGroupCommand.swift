@@ -14,7 +14,8 @@ package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var actor: UserID
 
     package init(_ conversation: ConversationID, by actor: UserID) {
-        (self.conversation, self.actor) = (conversation, actor)
+        self.conversation = conversation
+        self.actor = actor
     }
 
     package static let tag = CommandTag(115, "deleteGroup")
@@ -35,7 +36,8 @@ package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecor
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let answer = earlyAnswer(in: state, at: stamp) { return answer }
         guard let position = state.position(of: conversation) else { return .rejected(.unknownConversation) }
-        let (members, end) = (Array(state.conversations[position].members.users), state.conversations[position].lastSeq)
+        let members = Array(state.conversations[position].members.users)
+        let end = state.conversations[position].lastSeq
         state.conversations[position].name = nil
         state.conversations[position].avatar = nil
         state.setDescription(nil, at: position, into: &output)

@@ -64,7 +64,8 @@ package struct FileDuty: Duty {
             last = records.last?.id
             filesSinceRest += records.count
             if records.isEmpty || filesSinceRest >= Self.filesBetweenRests {
-                (restsUntil, filesSinceRest) = (now.monotonic + rest, 0)
+                restsUntil = now.monotonic + rest
+                filesSinceRest = 0
             }
             review(records, isOfSweep: true, state, now: now, into: &effects)
         case .answered(.records(let records)): review(records, isOfSweep: false, state, now: now, into: &effects)

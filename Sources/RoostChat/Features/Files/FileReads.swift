@@ -6,7 +6,10 @@ package import RoostModel
 package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var file: FileID
     package var reader: UserID
-    package init(_ file: FileID, for reader: UserID) { (self.file, self.reader) = (file, reader) }
+    package init(_ file: FileID, for reader: UserID) {
+        self.file = file
+        self.reader = reader
+    }
 
     static var tag: UInt8 { 112 }
     var home: HomePartition { .of(file) }
@@ -64,7 +67,10 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// If not empty, only these files.
     package var among: [FileID]
     package static let limit = 256
-    package init(after: FileID? = nil, among: [FileID] = []) { (self.after, self.among) = (after, among) }
+    package init(after: FileID? = nil, among: [FileID] = []) {
+        self.after = after
+        self.among = among
+    }
 
     static var tag: UInt8 { 113 }
     static var isExport: Bool { true }
@@ -95,7 +101,9 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// Nil asks whether the messages exist for anybody.
     package var reader: UserID?
     package init(_ file: FileID, _ uses: [FileUse], for reader: UserID?) {
-        (self.file, self.uses, self.reader) = (file, uses, reader)
+        self.file = file
+        self.uses = uses
+        self.reader = reader
     }
 
     static var tag: UInt8 { 114 }
@@ -105,7 +113,9 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Standing]> {
         // A file is removed because of what the log says, never because of a clock.
-        let (state, partition, time) = (replica.state, replica.partition, reader == nil ? 0 : replica.time)
+        let state = replica.state
+        let partition = replica.partition
+        let time = reader == nil ? 0 : replica.time
         let wanted = uses.prefix(FileRecord.maxUses).map { use in
             (
                 use: use,
@@ -152,7 +162,10 @@ package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
 
     package var record: FileRecord
     package var source: NodeID
-    package init(_ record: FileRecord, from source: NodeID) { (self.record, self.source) = (record, source) }
+    package init(_ record: FileRecord, from source: NodeID) {
+        self.record = record
+        self.source = source
+    }
 
     package typealias Answer = Progress
     static var tag: UInt8 { 115 }
@@ -164,7 +177,10 @@ package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
 package struct FileBlockRead: Sendable, Equatable, NodeRead, WireRecord {
     package var file: FileID
     package var block: UInt32
-    package init(_ file: FileID, block: UInt32) { (self.file, self.block) = (file, block) }
+    package init(_ file: FileID, block: UInt32) {
+        self.file = file
+        self.block = block
+    }
 
     package typealias Answer = ByteBuffer?
     static var tag: UInt8 { 116 }

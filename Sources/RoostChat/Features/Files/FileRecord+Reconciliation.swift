@@ -30,7 +30,7 @@ extension FileRecord {
                 let ended: [FileUse] = inquiry.found.filter {
                     $0.standing == .gone || $0.standing == .unsent && $0.use.sender == owner
                 }.map(\.use)
-                let isNeeded: Bool = uses.isEmpty || !ended.isEmpty
+                let isNeeded = uses.isEmpty || !ended.isEmpty
                 return .answer(isNeeded ? [.apply([Command(FileCommand(id, .release(ended)))])] : [])
             }
         }

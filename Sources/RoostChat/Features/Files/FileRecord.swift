@@ -54,7 +54,10 @@ package struct FileUse: Sendable, Equatable, WireRecord {
     package var claimedAt: Int64
 
     package init(conversation: ConversationID, sender: UserID, message: MessageID, claimedAt: Int64 = 0) {
-        (self.conversation, self.sender, self.message, self.claimedAt) = (conversation, sender, message, claimedAt)
+        self.conversation = conversation
+        self.sender = sender
+        self.message = message
+        self.claimedAt = claimedAt
     }
 
     package static var fields: some WireFields<Self> {

@@ -21,9 +21,11 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     package var createdAt: Int64
 
     package init(in conversation: ConversationID, id: InviteID, user: UserID, creator: UserID, createdAt: Int64) {
-        (self.conversation, self.id, self.user, self.creator, self.createdAt) = (
-            conversation, id, user, creator, createdAt
-        )
+        self.conversation = conversation
+        self.id = id
+        self.user = user
+        self.creator = creator
+        self.createdAt = createdAt
     }
 
     /// The username of the bot that is made for a new hook.
@@ -88,7 +90,9 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var actor: UserID
 
     package init(_ id: InviteID, in conversation: ConversationID, by actor: UserID) {
-        (self.id, self.conversation, self.actor) = (id, conversation, actor)
+        self.id = id
+        self.conversation = conversation
+        self.actor = actor
     }
 
     package static let tag = CommandTag(247, "endIncomingHook")
@@ -115,7 +119,8 @@ package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package var viewer: UserID
 
     package init(of conversation: ConversationID?, for viewer: UserID) {
-        (self.conversation, self.viewer) = (conversation, viewer)
+        self.conversation = conversation
+        self.viewer = viewer
     }
 
     static var tag: UInt8 { 250 }

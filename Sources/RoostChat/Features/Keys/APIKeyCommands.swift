@@ -50,7 +50,9 @@ package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRec
     package var graceSeconds: UInt32
 
     package init(add added: APIKey? = nil, end ended: UUID128? = nil, graceSeconds: UInt32 = 0) {
-        (self.added, self.ended, self.graceSeconds) = (added, ended, graceSeconds)
+        self.added = added
+        self.ended = ended
+        self.graceSeconds = graceSeconds
     }
 
     package static let tag = CommandTag(30, "changeAPIKeys")

@@ -10,7 +10,10 @@ package struct ArchivedVotesRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package var after: UserID?
 
     package init(of seq: UInt64, in conversation: ConversationID, for reader: UserID?, after: UserID?) {
-        (self.seq, self.conversation, self.reader, self.after) = (seq, conversation, reader, after)
+        self.seq = seq
+        self.conversation = conversation
+        self.reader = reader
+        self.after = after
     }
 
     static var tag: UInt8 { 211 }

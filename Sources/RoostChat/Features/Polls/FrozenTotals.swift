@@ -25,7 +25,11 @@ package struct FrozenTotals: MergedRow {
         guard let end = users.map(members.changesEnd).filter({ $0 >= row.target && $0 < row.seq }).max() else {
             return nil
         }
-        (conversation, target, leftAt, seq, self.counts) = (row.conversation, row.target, end, row.seq, counts)
+        conversation = row.conversation
+        target = row.target
+        leftAt = end
+        seq = row.seq
+        self.counts = counts
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {

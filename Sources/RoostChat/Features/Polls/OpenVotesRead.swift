@@ -10,7 +10,8 @@ package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
 
     package init(of users: [UserID], in conversation: ConversationID) {
-        (self.users, self.conversation) = (users, conversation)
+        self.users = users
+        self.conversation = conversation
     }
 
     static var tag: UInt8 { 247 }
@@ -19,7 +20,8 @@ package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     /// Returns the seqs of each user's polls, in the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[[UInt64]]> {
-        let (partition, time): (PartitionID, Int64) = (replica.partition, replica.time)
+        let partition: PartitionID = replica.partition
+        let time: Int64 = replica.time
         return .lookUp(for: users.first, .messages(in: [conversation])) { store in
             let voted: [UserID: [UInt64]] = try store.targets(
                 in: PollChange.table, partition: partition, conversation: conversation, of: Set(users),

@@ -45,7 +45,7 @@ extension UserVotes: WireRecord {
 extension Poll: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.options, $0.isMultiple, $0.isClosed, $0.totals, $0.ownVotes.map { UInt32(clamping: $0) }) }) {
-            var poll: Poll = Poll(options: $0, isMultiple: $1)
+            var poll = Poll(options: $0, isMultiple: $1)
             (poll.isClosed, poll.totals, poll.ownVotes) = ($2, $3, $4.map(Int.init))
             return poll
         }

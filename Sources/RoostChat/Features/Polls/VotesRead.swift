@@ -11,7 +11,10 @@ package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UserID?
 
     package init(of seq: UInt64, in conversation: ConversationID, for user: UserID, after: UserID? = nil) {
-        (self.conversation, self.seq, self.user, self.after) = (conversation, seq, user, after)
+        self.conversation = conversation
+        self.seq = seq
+        self.user = user
+        self.after = after
     }
 
     static var tag: UInt8 { 204 }
@@ -25,7 +28,8 @@ package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
         // Former members must not learn who is still active.
         guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
-        let (partition, time): (PartitionID, Int64) = (replica.partition, replica.time)
+        let partition: PartitionID = replica.partition
+        let time: Int64 = replica.time
         return .lookUp(for: user, .messages(in: [conversation])) { store -> ReadStep<[UserVotes]> in
             let found: Message? = try store.messages(
                 partition: partition, conversation: conversation, at: time, after: seq - 1, before: seq + 1,

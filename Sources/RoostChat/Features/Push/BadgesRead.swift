@@ -46,7 +46,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> { answer(in: replica, preferences: []) }
 
     fileprivate func answer(in replica: ReplicaView, preferences: [NotifyPreferences]) -> ReadStep<[UInt64]> {
-        var (known, lookups): ([UInt64], [Lookup]) = (users.map { _ in 0 }, [])
+        var known: [UInt64] = users.map { _ in 0 }
+        var lookups: [Lookup] = []
         for (place, user) in users.enumerated() {
             let account = preferences.dropFirst(place).first ?? .standard
             func own(in conversation: ConversationState) -> NotifyPreferences {
@@ -72,7 +73,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
             }
         }
         guard !lookups.isEmpty else { return .answer(known) }
-        let (readers, chosen) = (lookups.map(\.reader), lookups.map(\.preferences))
+        let readers = lookups.map(\.reader)
+        let chosen = lookups.map(\.preferences)
         return .lookUp(for: users.first, .messages(in: readers.map(\.conversation).sortedOnce)) {
             try Self.counts(for: readers, with: chosen, in: $0)
         } then: { [known, lookups] counts, replica in
@@ -106,7 +108,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         // Members who follow no thread, and have read equally far, lack the same messages.
         var shared: [ConversationID: [UInt64: (messages: UInt64, mentions: UInt64)]] = [:]
         return try zip(readers, preferences).map { reader, own in
-            let (id, range) = (reader.conversation, SeqRange(after: reader.read, through: reader.received.through))
+            let id = reader.conversation
+            let range = SeqRange(after: reader.read, through: reader.received.through)
             let isOrdinary = reader.hidden.isEmpty && particular[id]?.contains(reader.user) == false
             let known = isOrdinary ? shared[id]?[reader.read] : nil
             let main =
@@ -131,7 +134,8 @@ package struct PriorityBadgesRead: Sendable, Equatable, DeclaredRead, WireRecord
     var preferences: [NotifyPreferences]
 
     package init(of users: [UserID], preferences: [NotifyPreferences]) {
-        (self.users, self.preferences) = (users, preferences)
+        self.users = users
+        self.preferences = preferences
     }
 
     static var tag: UInt8 { 65 }

@@ -23,7 +23,10 @@ package struct LineMarks: Sendable, Equatable, WireRecord {
     /// The latest comes first.
     package var lines: [LineMark]
 
-    package init(_ target: PushTarget, _ lines: [LineMark]) { (self.target, self.lines) = (target, lines) }
+    package init(_ target: PushTarget, _ lines: [LineMark]) {
+        self.target = target
+        self.lines = lines
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.target, $0.lines) }, Self.init) }
 

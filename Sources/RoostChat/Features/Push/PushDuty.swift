@@ -31,7 +31,8 @@ package struct PushDuty: Duty {
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { state.isPushOn }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
-        let (partition, since) = (state.partition, now.cluster - PushRules.lifetime)
+        let partition = state.partition
+        let since = now.cluster - PushRules.lifetime
         func readPage(after place: ConversationID?) -> Effects.Element {
             .lookUp(.asTheyAre, failed: .failed(after: place)) { store in
                 let page = try store.conversationsToPush(

@@ -18,7 +18,11 @@ package struct PushAttempt: Sendable, Equatable, WireRecord {
     package var outcome: Outcome
     package var reason: String
     package init(_ target: PushTarget, seq: UInt64, at: Int64, outcome: Outcome, reason: String) {
-        (self.target, self.seq, self.at, self.outcome, self.reason) = (target, seq, at, outcome, reason)
+        self.target = target
+        self.seq = seq
+        self.at = at
+        self.outcome = outcome
+        self.reason = reason
     }
 
     package static var fields: some WireFields<Self> {
@@ -32,7 +36,9 @@ package struct PushAttemptsRead: Sendable, Equatable, NodeRead, WireRecord {
     package var conversation: ConversationID?
     package var seq: UInt64
     package init(of users: [UserID], in conversation: ConversationID?, seq: UInt64) {
-        (self.users, self.conversation, self.seq) = (users, conversation, seq)
+        self.users = users
+        self.conversation = conversation
+        self.seq = seq
     }
 
     package typealias Answer = [PushAttempt]
@@ -50,7 +56,9 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package var seq: UInt64
     package var recipients: [PushRecipient]
     package init(in conversation: ConversationID, seq: UInt64, for recipients: [PushRecipient]) {
-        (self.conversation, self.seq, self.recipients) = (conversation, seq, recipients)
+        self.conversation = conversation
+        self.seq = seq
+        self.recipients = recipients
     }
 
     static var tag: UInt8 { 109 }

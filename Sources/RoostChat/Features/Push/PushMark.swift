@@ -9,7 +9,9 @@ package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     package var device: DeviceID
 
     package init(conversation: ConversationID, user: UserID, device: DeviceID) {
-        (self.conversation, self.user, self.device) = (conversation, user, device)
+        self.conversation = conversation
+        self.user = user
+        self.device = device
     }
 
     package static func < (a: Self, b: Self) -> Bool {
@@ -31,7 +33,10 @@ package struct PushMark: Sendable, Equatable {
     /// What a decision records of a thread besides. It has a command and a row of its own.
     package var line: LineMark?
     package init(_ target: PushTarget, settled: UInt64 = 0, shown: UInt64 = 0, cleared: UInt64 = 0) {
-        (self.target, self.settled, self.shown, self.cleared) = (target, settled, shown, cleared)
+        self.target = target
+        self.settled = settled
+        self.shown = shown
+        self.cleared = cleared
     }
 
     /// Whether the device shows a notification of the conversation, or counts its messages in the badge.
@@ -73,7 +78,8 @@ extension PushMark: DeviceRow {
     package var valueCells: [Cell] { [.bits(settled), .bits(shown), .bits(cleared)] }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
-        let (user, device) = (UserID(try row.uuid(1)), DeviceID(validated: try row.text(2)))
+        let user = UserID(try row.uuid(1))
+        let device = DeviceID(validated: try row.text(2))
         try self.init(
             PushTarget(conversation: conversation, user: user, device: device), settled: row.bits(3),
             shown: row.bits(4), cleared: row.bits(5))

@@ -30,7 +30,8 @@ package struct PushRecipient: Sendable, Equatable {
         package var id: DeviceID
         package var subscription: PushSubscription
         package init(_ id: DeviceID, _ subscription: PushSubscription) {
-            (self.id, self.subscription) = (id, subscription)
+            self.id = id
+            self.subscription = subscription
         }
     }
 

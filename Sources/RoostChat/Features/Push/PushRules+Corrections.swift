@@ -12,7 +12,9 @@ extension PushRules {
         /// Whether it, or any message before it, is unread.
         package var leavesUnread: Bool
         package init(at place: UInt64, _ message: Message?, leavesUnread: Bool) {
-            (self.place, self.message, self.leavesUnread) = (place, message, leavesUnread)
+            self.place = place
+            self.message = message
+            self.leavesUnread = leavesUnread
         }
     }
 

@@ -19,12 +19,12 @@ extension PushRules {
         for shown in shownLines {
             guard let line = tail.lines[shown.id], let isAlive = line.isAlive[shown.shown] else { continue }
             let read: UInt64? = line.read(by: mark.target.user)
-            let isRead: Bool = read ?? 0 >= shown.shown
+            let isRead = read ?? 0 >= shown.shown
             guard isRead || read == nil || !isAlive || shown.shown <= joinedAfter || deleted.contains(shown.shown)
             else {
                 continue
             }
-            var cleared: PushMark = PushMark(mark.target)
+            var cleared = PushMark(mark.target)
             cleared.line = LineMark(id: shown.id, shown: shown.shown, cleared: shown.shown)
             return tell(isRead ? .read(shown.shown) : .withdrawn(shown.shown), then: cleared)
         }

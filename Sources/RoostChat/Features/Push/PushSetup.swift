@@ -9,7 +9,9 @@ package struct PushSetup: Sendable, Equatable, StoredCommand, WireRecord {
     /// Whether anybody has ever subscribed. Until then push costs a message nothing.
     package var isOn: Bool
     package init(in partition: PartitionID, key: ByteBuffer, isOn: Bool) {
-        (self.partition, self.key, self.isOn) = (partition, key, isOn)
+        self.partition = partition
+        self.key = key
+        self.isOn = isOn
     }
 
     package static let tag = CommandTag(40, "setUpPush")

@@ -28,7 +28,11 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
 
     package init(_ provider: Provider, token: String, keys: ByteBuffer = .init(), clears: Bool = true, since: Int64 = 0)
     {
-        (self.provider, self.token, self.keys, self.clears, self.since) = (provider, token, keys, clears, since)
+        self.provider = provider
+        self.token = token
+        self.keys = keys
+        self.clears = clears
+        self.since = since
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -43,7 +47,9 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         try self.init(buffer.read(), token: buffer.read(), keys: buffer.read())
         let more: WidenedFlag<NotifyLevel> = try buffer.read()
-        (clears, level, since) = (more.first, more.second ?? .all, try buffer.read())
+        clears = more.first
+        level = more.second ?? .all
+        since = try buffer.read()
     }
 }
 
@@ -52,7 +58,8 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
     package var registration: RegisterDeviceCommand
     package var subscription: PushSubscription
     package init(_ registration: RegisterDeviceCommand, _ subscription: PushSubscription) {
-        (self.registration, self.subscription) = (registration, subscription)
+        self.registration = registration
+        self.subscription = subscription
     }
 
     package static let tag = CommandTag(41, "subscribePush")
@@ -62,7 +69,8 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
     package static var fields: some WireFields<Self> { FieldList({ ($0.registration, $0.subscription) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        let (user, device) = (registration.user, registration.device)
+        let user = registration.user
+        let device = registration.device
         let result = registration.apply(to: &state, stamp: stamp, into: &output)
         guard result == .done, let place = state.place(of: device, of: user) else { return result }
         var subscription = subscription
@@ -86,7 +94,9 @@ package struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireR
     /// Only if the subscription still has this token: a rejection of an old one must not end its successor.
     package var token: String?
     package init(user: UserID, device: DeviceID, token: String? = nil) {
-        (self.user, self.device, self.token) = (user, device, token)
+        self.user = user
+        self.device = device
+        self.token = token
     }
 
     package static let tag = CommandTag(42, "unsubscribePush")

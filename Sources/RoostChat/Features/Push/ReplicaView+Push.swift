@@ -13,10 +13,11 @@ extension ReplicaView {
         let empty = PushRules.Tail([], after: head, head: head)
         let shownLines: [LineMark] = rules.flatMap(\.shownLines)
         guard floor < head || !showing.isEmpty || !shownLines.isEmpty else { return .answer(empty) }
-        var asked: MessageQuery = MessageQuery(
+        var asked = MessageQuery(
             partition: partition, conversation: conversation, wanted: .messages(for: nil), at: time, after: floor,
             before: head + 1, descending: true, limit: Self.tailMessages, maxBytes: Self.tailBytes)
-        (asked.asksExtensions, asked.maxRevision) = (false, .max)
+        asked.asksExtensions = false
+        asked.maxRevision = .max
         return .lookUp(for: nil, .messages(in: [conversation])) { [query = asked] store in
             var tail = floor < head ? try store.pushTail(query) : empty
             tail.lines = try store.lines(of: tail.messages, shown: shownLines, query)
@@ -58,7 +59,8 @@ extension ChatStore {
         var hasUnread: [[UInt64]: Bool] = [:]
         var found: [PushTarget: PushRules.ShownMessage] = [:]
         for rules in showing {
-            let (target, place) = (rules.mark.target, rules.mark.shown)
+            let target = rules.mark.target
+            let place = rules.mark.shown
             let message = try messages[place] ?? pushedMessage(at: place, query)
             messages.updateValue(message, forKey: place)
             if let message, let root = message.details?.thread?.root, lines[root] == nil {

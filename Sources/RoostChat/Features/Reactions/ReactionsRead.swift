@@ -7,7 +7,9 @@ package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var seq: UInt64
     package var user: UserID
     package init(to seq: UInt64, in conversation: ConversationID, for user: UserID) {
-        (self.conversation, self.seq, self.user) = (conversation, seq, user)
+        self.conversation = conversation
+        self.seq = seq
+        self.user = user
     }
 
     static var tag: UInt8 { 32 }

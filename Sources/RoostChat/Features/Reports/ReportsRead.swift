@@ -16,7 +16,10 @@ package struct ReportedMessageRead: Sendable, Equatable, DeclaredRead, WireRecor
     package var conversation: ConversationID
     package var seq: UInt64
 
-    package init(_ seq: UInt64, of conversation: ConversationID) { (self.conversation, self.seq) = (conversation, seq) }
+    package init(_ seq: UInt64, of conversation: ConversationID) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     static var tag: UInt8 { 185 }
     var home: HomePartition { .of(conversation) }

@@ -40,7 +40,8 @@ struct RetentionSchedule: Sendable {
     /// Moves on to the next stretch that is due. `tried` is as for `RetentionSurvey`.
     /// - Parameter index: the last entry that is applied.
     mutating func next(at now: Int64, index: UInt64) -> (stretch: Stretch, tried: Int64)? {
-        let (rest, wait) = (rest, min(retention, Self.longestWait))
+        let rest = rest
+        let wait = min(retention, Self.longestWait)
         for _ in visits.indices {
             let last = visits[place]
             // The clock was set back.

@@ -88,7 +88,8 @@ package struct RetentionSurvey: Sendable {
 
     /// Takes the ids that are due, and the times of what is not.
     mutating func noteTimes(of age: ConversationAge, by cutoffs: RetentionCutoffs) {
-        let (row, retention) = (age.row, age.row.retention)
+        let row = age.row
+        let retention = age.row.retention
         if let time = age.nextSentAt { expect(in: time - cutoffs.sent) }
         if let time = age.nextRemovedAt { expect(in: time - cutoffs.removed) }
         // Only the mark knows of what version 1.0 has removed.
@@ -102,7 +103,8 @@ package struct RetentionSurvey: Sendable {
 
     /// Takes the ids of up to `limit` messages.
     mutating func takeIDs(limit: UInt64) -> (raises: [FloorRaise], messages: UInt64) {
-        var (raises, left) = ([FloorRaise](), limit)
+        var raises = [FloorRaise]()
+        var left = limit
         while left > 0, let first = ids.first {
             let seq = min(first.through, first.after + left)
             raises.append(FloorRaise(conversation: first.conversation, seq: seq))

@@ -10,7 +10,10 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     /// From revision 6 on, a new message is refused if its id is in use.
     var revision: UInt16 = News.since
 
-    package init(_ message: ScheduledMessage, replaces: Bool) { (self.message, self.replaces) = (message, replaces) }
+    package init(_ message: ScheduledMessage, replaces: Bool) {
+        self.message = message
+        self.replaces = replaces
+    }
 
     package static let tag: CommandTag = CommandTag(118, "schedule")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(124, "schedule6"))]
@@ -25,12 +28,14 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.replaces) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        let (key, former) = (message.key, state.scheduledMessage(message.key))
+        let key = message.key
+        let former = state.scheduledMessage(message.key)
         guard let position = state.position(of: key.conversation), !state.conversations[position].isDeleted,
             state.conversations[position].members.isCurrentOrFormer(key.sender)
         else { return .rejected(.noConversation(key.conversation)) }
         guard replaces == (former != nil) else { return .rejected(.conflict) }
-        let (own, growth) = (state.scheduledMessages(of: key.sender), message.bytes - (former?.bytes ?? 0))
+        let own = state.scheduledMessages(of: key.sender)
+        let growth = message.bytes - (former?.bytes ?? 0)
         guard replaces || own.count < ScheduledMessage.maxOfUser,
             own.reduce(growth, { $0 + $1.bytes }) <= ScheduledMessage.maxBytesOfUser,
             state.scheduledMessages.reduce(growth, { $0 + $1.bytes }) <= ScheduledMessage.maxBytes

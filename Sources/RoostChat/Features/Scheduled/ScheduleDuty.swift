@@ -17,7 +17,10 @@ package struct ScheduleDuty: Duty {
         var sender: UserID
         var conversation: ConversationID
 
-        init(_ message: ScheduledMessage) { (sender, conversation) = (message.send.sender, message.send.conversation) }
+        init(_ message: ScheduledMessage) {
+            sender = message.send.sender
+            conversation = message.send.conversation
+        }
     }
 
     /// The most queues that are started in one second.
@@ -47,7 +50,8 @@ package struct ScheduleDuty: Duty {
         _ messages: ArraySlice<ScheduledMessage>, _ state: PartitionState, now: DutyTime, into effects: inout Effects
     ) {
         guard let time = now.removal, !messages.isEmpty else { return }
-        let (cluster, limit) = (state.limits.cluster, busy.count + Self.queuesPerTick)
+        let cluster = state.limits.cluster
+        let limit = busy.count + Self.queuesPerTick
         let ready = messages.filter { $0.failure == nil && ($0.dueAt <= time || $0.cluster != cluster) }
         for message in ready.sorted(by: { $0.isDue(before: $1) }) where busy.count < limit {
             guard busy.insert(Queue(message)).inserted else { continue }
@@ -79,7 +83,8 @@ package struct ScheduleDuty: Duty {
     }
 
     private mutating func send(_ message: ScheduledMessage, in thread: ThreadReply?) -> Effects.Element {
-        var (send, details) = (message.send, message.send.details ?? MessageDetails())
+        var send = message.send
+        var details = message.send.details ?? MessageDetails()
         if let thread { details.complete(thread) }
         details.extensions[ScheduledLabel.self] = ScheduledLabel(version: message.changedAt)
         send.details = details

@@ -53,7 +53,9 @@ package struct ScheduledRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var after: ScheduledMessage.Key?
 
     package init(of user: UserID?, in conversation: ConversationID? = nil, after: ScheduledMessage.Key? = nil) {
-        (self.user, self.conversation, self.after) = (user, conversation, after)
+        self.user = user
+        self.conversation = conversation
+        self.after = after
     }
 
     static var tag: UInt8 { 66 }
@@ -62,7 +64,8 @@ package struct ScheduledRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation, $0.after) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ScheduledMessage]> {
-        var (page, room) = ([ScheduledMessage](), ScheduledMessage.maxBytesOfUser)
+        var page = [ScheduledMessage]()
+        var room = ScheduledMessage.maxBytesOfUser
         for row in user.map(replica.state.scheduledMessages(of:)) ?? replica.state.scheduledMessages[...] {
             if let after, row.key <= after { continue }
             if let conversation, row.send.conversation != conversation { continue }

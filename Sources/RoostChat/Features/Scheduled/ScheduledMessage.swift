@@ -10,7 +10,9 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
         package var id: MessageID
 
         package init(sender: UserID, conversation: ConversationID, id: MessageID) {
-            (self.sender, self.conversation, self.id) = (sender, conversation, id)
+            self.sender = sender
+            self.conversation = conversation
+            self.id = id
         }
 
         package static var fields: some WireFields<Self> {
@@ -42,7 +44,9 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
         send = SendCommand(
             conversation: given.conversation, peer: nil, sender: given.sender, device: .server, id: given.id,
             type: given.type, content: ByteBuffer(buffer: given.content), order: .none, details: given.details)
-        (send.yieldsToTimer, self.dueAt, self.cluster) = (given.yieldsToTimer, dueAt, cluster)
+        send.yieldsToTimer = given.yieldsToTimer
+        self.dueAt = dueAt
+        self.cluster = cluster
     }
 
     package var key: Key { send.scheduleKey }

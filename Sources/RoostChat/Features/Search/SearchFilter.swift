@@ -17,7 +17,10 @@ package struct SearchFilter: Sendable, Equatable, WireRecord {
     package var after: Int64
 
     package init(sender: UserID? = nil, part: Part? = nil, mentioned: UserID? = nil, after: Int64 = 0) {
-        (self.sender, self.part, self.mentioned, self.after) = (sender, part, mentioned, after)
+        self.sender = sender
+        self.part = part
+        self.mentioned = mentioned
+        self.after = after
     }
 
     package static var fields: some WireFields<Self> {

@@ -13,7 +13,11 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// With a filter, `text` may be empty.
     package var filter: SearchFilter?
     package init(for text: String, by user: UserID, in conversation: ConversationID?, before: Int64, limit: UInt32) {
-        (self.text, self.user, self.conversation, self.before, self.limit) = (text, user, conversation, before, limit)
+        self.text = text
+        self.user = user
+        self.conversation = conversation
+        self.before = before
+        self.limit = limit
     }
 
     static var tag: UInt8 { 40 }
@@ -65,7 +69,8 @@ package struct SearchPage: Sendable, Equatable, WireRecord {
     /// The search is complete back to this time. Nil if there are no older results.
     package var reached: Int64?
     package init(messages: [Message] = [], reached: Int64? = nil) {
-        (self.messages, self.reached) = (messages, reached)
+        self.messages = messages
+        self.reached = reached
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.reached) }, Self.init) }
@@ -86,6 +91,10 @@ package struct SearchQuery: Sendable {
         filter: SearchFilter? = nil
     ) {
         self.filter = filter
-        (self.partition, self.text, self.readers, self.before, self.limit) = (partition, text, readers, before, limit)
+        self.partition = partition
+        self.text = text
+        self.readers = readers
+        self.before = before
+        self.limit = limit
     }
 }

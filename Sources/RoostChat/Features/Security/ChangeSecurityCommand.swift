@@ -23,7 +23,10 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
     /// From revision 6 on, becoming a guest or a member writes an `OwedTouch`, and earlier reset links are kept.
     package var revision: UInt16 = News.since
 
-    package init(_ user: UserID, _ change: Change) { (self.user, self.change) = (user, change) }
+    package init(_ user: UserID, _ change: Change) {
+        self.user = user
+        self.change = change
+    }
 
     package static let tag = CommandTag(113, "changeSecurity")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(123, "changeSecurity6"))]
@@ -67,7 +70,9 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         case .beginFactor(let secret): record.security.pendingSecret = secret
         case .confirmFactor(let factor, let spared):
             guard record.security.pendingSecret == factor.secret else { return .conflict }
-            (record.security.factor, record.security.pendingSecret, record.agentTokens) = (factor, nil, [])
+            record.security.factor = factor
+            record.security.pendingSecret = nil
+            record.agentTokens = []
             record.security.triesWithoutPassword = WrongTries()
             record.revocations.revokeAll(sparing: spared)
         case .removeFactor: (record.security.factor, record.security.pendingSecret) = (nil, nil)
@@ -77,7 +82,8 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         case .resetPassword(let id, let hash):
             guard record.resetLink(validAt: time)?.id == id else { return .unknownInvite }
             record.security.resetLink?.isUsed = true
-            (record.passwordHash, record.security.pendingSecret) = (hash, nil)
+            record.passwordHash = hash
+            record.security.pendingSecret = nil
             record.dateRevocations(time)
             record.revocations.revokeAll()
         }

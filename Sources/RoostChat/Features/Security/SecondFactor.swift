@@ -74,7 +74,9 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var hash: InviteID
 
     package init(of user: UserID, step: UInt64, hash: InviteID) {
-        (self.user, self.step, self.hash) = (user, step, hash)
+        self.user = user
+        self.step = step
+        self.hash = hash
     }
 
     package static let tag = CommandTag(112, "useCode")

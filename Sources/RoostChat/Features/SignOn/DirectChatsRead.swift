@@ -7,7 +7,10 @@ package struct DirectChatsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var areClosed: Bool
 
-    package init(of user: UserID, closed: Bool) { (self.user, areClosed) = (user, closed) }
+    package init(of user: UserID, closed: Bool) {
+        self.user = user
+        areClosed = closed
+    }
 
     /// A full answer means that there may be more.
     package static let limit: Int = 128

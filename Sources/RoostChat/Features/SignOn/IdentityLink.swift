@@ -16,7 +16,10 @@ package struct IdentityLink: Sendable, Equatable, StoredCommand, WireRecord {
     package var identity: UserID
     package var user: UserID
 
-    package init(from identity: UserID, to user: UserID) { (self.identity, self.user) = (identity, user) }
+    package init(from identity: UserID, to user: UserID) {
+        self.identity = identity
+        self.user = user
+    }
 
     package static let tag = CommandTag(243, "linkIdentity")
     package static var needsIdentity: Bool { true }

@@ -15,7 +15,10 @@ package struct SignOn: Sendable, Equatable, WireRecord {
     package var wasGuest: Bool = false
 
     package init(linkedTo: String? = nil, subject: String? = nil, name: String? = nil, isReplaced: Bool = false) {
-        (self.linkedTo, self.subject, self.name, self.isReplaced) = (linkedTo, subject, name, isReplaced)
+        self.linkedTo = linkedTo
+        self.subject = subject
+        self.name = name
+        self.isReplaced = isReplaced
     }
 
     package static var fields: some WireFields<Self> {
@@ -38,7 +41,8 @@ package struct SignInPolicy: Sendable {
     private let allowsPasswords: Bool
 
     package init(issuersWithLogin: [String] = [], allowsPasswords: Bool = true) {
-        (self.issuersWithLogin, self.allowsPasswords) = (issuersWithLogin, allowsPasswords)
+        self.issuersWithLogin = issuersWithLogin
+        self.allowsPasswords = allowsPasswords
     }
 
     /// - Parameter time: microseconds since 1970.

@@ -7,7 +7,10 @@ package struct FellowMembersRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package var guest: UserID
     package var among: [UserID]
 
-    package init(of guest: UserID, among: [UserID]) { (self.guest, self.among) = (guest, among) }
+    package init(of guest: UserID, among: [UserID]) {
+        self.guest = guest
+        self.among = among
+    }
 
     static var tag: UInt8 { 62 }
     var needs: StateNeeds { .lists([guest]) }

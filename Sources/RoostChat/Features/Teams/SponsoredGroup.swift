@@ -7,7 +7,10 @@ package struct SponsoredGroup: Sendable, Equatable, WireRecord {
     package var id: ConversationID
     package var sponsor: UserID
 
-    package init(_ id: ConversationID, by sponsor: UserID) { (self.id, self.sponsor) = (id, sponsor) }
+    package init(_ id: ConversationID, by sponsor: UserID) {
+        self.id = id
+        self.sponsor = sponsor
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.sponsor) }, Self.init) }
 }
@@ -24,7 +27,9 @@ package struct SponsoredGroupRead: Sendable, Equatable, DeclaredRead, WireRecord
     package static var fields: some WireFields<Self> { FieldList({ $0.group }, Self.init(_:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Listing?> {
-        let (state, id, sponsor) = (replica.state, group.id, group.sponsor)
+        let state = replica.state
+        let id = group.id
+        let sponsor = group.sponsor
         guard let found = state.position(of: id).map({ state.conversations[$0] }), found.canBeJoined,
             !found.access[sponsor].isBanned
         else { return .answer(nil) }

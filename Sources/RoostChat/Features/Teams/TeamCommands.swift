@@ -7,7 +7,10 @@ package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord 
     /// The new setup link, unless an existing account becomes the admin.
     package var link: Invite?
 
-    package init(name: String, link: Invite?) { (self.name, self.link) = (name, link) }
+    package init(name: String, link: Invite?) {
+        self.name = name
+        self.link = link
+    }
 
     package static let tag = CommandTag(110, "setUpTeam")
     package static var needsIdentity: Bool { true }
@@ -20,7 +23,8 @@ package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord 
         }
         if let link { state.write(link, to: nil, into: &output) }
         var team = state.team ?? Team(name: name)
-        (team.name, team.isRegistrationOpen) = (name, false)
+        team.name = name
+        team.isRegistrationOpen = false
         state.resident[Team.self].write(team, into: &output)
         state.news.note(.team, at: state.appliedIndex)
         return .done

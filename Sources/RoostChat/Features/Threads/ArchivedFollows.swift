@@ -10,7 +10,10 @@ package struct ArchivedFollow: Sendable, Equatable, WireRecord {
     package var read: UInt64
 
     package init(user: UserID, root: UInt64, isFollowing: Bool, read: UInt64) {
-        (self.user, self.root, self.isFollowing, self.read) = (user, root, isFollowing, read)
+        self.user = user
+        self.root = root
+        self.isFollowing = isFollowing
+        self.read = read
     }
 
     package init(ofAllThreads user: UserID, read: UInt64) {
@@ -32,7 +35,9 @@ package struct ArchivedFollowsRead: Sendable, Equatable, DeclaredRead, WireRecor
     package var after: ArchivedFollow?
 
     package init(of conversation: ConversationID, for user: UserID?, after: ArchivedFollow?) {
-        (self.conversation, self.user, self.after) = (conversation, user, after)
+        self.conversation = conversation
+        self.user = user
+        self.after = after
     }
 
     static var tag: UInt8 { 210 }
@@ -55,7 +60,8 @@ package struct ImportFollowsCommand: Sendable, Equatable, StoredCommand, WireRec
     package var conversation: ConversationID
 
     package init(_ follows: [ArchivedFollow], in conversation: ConversationID) {
-        (self.follows, self.conversation) = (follows, conversation)
+        self.follows = follows
+        self.conversation = conversation
     }
 
     package static let tag: CommandTag = CommandTag(210, "importFollows")

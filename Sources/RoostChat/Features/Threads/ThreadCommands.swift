@@ -10,7 +10,10 @@ package struct ThreadMark: Sendable, Equatable, WireRecord {
     package var seq: UInt64
 
     package init(user: UserID, conversation: ConversationID, root: UInt64, seq: UInt64) {
-        (self.user, self.conversation, self.root, self.seq) = (user, conversation, root, seq)
+        self.user = user
+        self.conversation = conversation
+        self.root = root
+        self.seq = seq
     }
 
     package static var fields: some WireFields<Self> {
@@ -65,7 +68,10 @@ package struct FollowThreadCommand: Sendable, Equatable, StoredCommand, WireReco
     package var isFollowing: Bool
 
     package init(conversation: ConversationID, root: UInt64, user: UserID, isFollowing: Bool) {
-        (self.conversation, self.root, self.user, self.isFollowing) = (conversation, root, user, isFollowing)
+        self.conversation = conversation
+        self.root = root
+        self.user = user
+        self.isFollowing = isFollowing
     }
 
     package static let tag: CommandTag = CommandTag(201, "followThread")

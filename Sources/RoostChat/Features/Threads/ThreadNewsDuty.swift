@@ -48,7 +48,8 @@ package struct ThreadNewsDuty: Duty {
         case .answered(.rested): isBusy = false
         }
         guard !isBusy, !waiting.isEmpty else { return }
-        let (next, partition): ([Changed], PartitionID) = (Array(waiting.prefix(Self.threadsAtOnce)), state.partition)
+        let next: [Changed] = Array(waiting.prefix(Self.threadsAtOnce))
+        let partition: PartitionID = state.partition
         waiting.removeFirst(next.count)
         isBusy = true
         effects.append(

@@ -8,7 +8,9 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
 
     package init(conversation: ConversationID, seq: UInt64, user: UserID) {
-        (self.conversation, self.seq, self.user) = (conversation, seq, user)
+        self.conversation = conversation
+        self.seq = seq
+        self.user = user
     }
 
     static var tag: UInt8 { 200 }
@@ -19,7 +21,7 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// The answer has `root` and `rootFollowers`.
     package func answer(in replica: ReplicaView) -> ReadStep<ThreadReply> {
         withRoot(in: replica) { _, _, root, message in
-            var reply: ThreadReply = ThreadReply(root: root)
+            var reply = ThreadReply(root: root)
             reply.rootFollowers = message?.firstFollowers ?? []
             return reply
         }
@@ -35,13 +37,13 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
         let state: ConversationState = replica.state.conversations[position]
         guard state.members.isCurrent(user) else { return .refuse(.notMember) }
-        let reader: ConversationReader = ConversationReader(of: state, for: user, in: replica)
+        let reader = ConversationReader(of: state, for: user, in: replica)
         return .lookUp(for: user, .messages(in: [conversation])) { store -> Found? in
             let message: Message? = try store.message(seq, for: reader, isWhole: false)
             if let root = message?.details?.thread?.root {
                 return try body(store, reader, root, store.message(root, for: reader, isWhole: false))
             }
-            let isAlive: Bool = message != nil && message?.state?.isDeleted != true
+            let isAlive = message != nil && message?.state?.isDeleted != true
             return try isAlive || store.hasReplies(to: seq, for: reader) ? body(store, reader, seq, message) : nil
         } then: { found, _ in
             found.map { .answer($0) } ?? .refuse(.unknownMessage)
@@ -54,7 +56,10 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var root: ThreadRootRead
     package var blocked: [UserID]
 
-    package init(_ root: ThreadRootRead, blocked: [UserID] = []) { (self.root, self.blocked) = (root, blocked) }
+    package init(_ root: ThreadRootRead, blocked: [UserID] = []) {
+        self.root = root
+        self.blocked = blocked
+    }
 
     static var tag: UInt8 { 201 }
     var home: HomePartition { root.home }
@@ -67,7 +72,7 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
             var thread: MemberThread = try store.thread(seq, for: reader, blocked: blocked)
             thread.root = try message.flatMap { _ in try store.message(seq, for: reader) }
             // These users get their row with the next reply. Until then, lists and counts leave out the replies so far.
-            let willFollow: Bool = isDirect || message?.firstFollowers.contains(reader.user) == true
+            let willFollow = isDirect || message?.firstFollowers.contains(reader.user) == true
             thread.isFollowing = thread.isFollowing ?? (willFollow && thread.replies == nil)
             return thread
         }
@@ -90,8 +95,12 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(
         user: UserID, after: ThreadPlace?, limit: UInt32, onlyUnread: Bool, withRoots: Bool, blocked: [UserID] = []
     ) {
-        (self.user, self.after, self.limit) = (user, after, limit)
-        (self.onlyUnread, self.withRoots, self.blocked) = (onlyUnread, withRoots, blocked)
+        self.user = user
+        self.after = after
+        self.limit = limit
+        self.onlyUnread = onlyUnread
+        self.withRoots = withRoots
+        self.blocked = blocked
     }
 
     static var tag: UInt8 { 202 }
@@ -112,7 +121,8 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let all: [(place: ThreadPlace, reader: ConversationReader)] = try readers.flatMap { reader in
             try store.followedThreads(of: reader, onlyUnread: onlyUnread).map { ($0, reader) }
         }
-        var (page, bytes): (ThreadPage, Int) = (ThreadPage(), 0)
+        var page = ThreadPage()
+        var bytes = 0
         for (place, reader) in all.filter({ item in after.map { $0 < item.place } ?? true }).sorted(by: {
             $0.place < $1.place
         }) {
@@ -150,7 +160,10 @@ package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord 
     /// Nil stands for the main line.
     package var root: UInt64?
 
-    package init(_ history: HistoryRead, root: UInt64?) { (self.history, self.root) = (history, root) }
+    package init(_ history: HistoryRead, root: UInt64?) {
+        self.history = history
+        self.root = root
+    }
 
     static var tag: UInt8 { 203 }
     var home: HomePartition { history.home }

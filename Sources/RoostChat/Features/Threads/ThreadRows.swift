@@ -20,11 +20,19 @@ package struct ThreadReplyRow: MergedRow {
     private var asides: Int64 = 0
 
     init(_ row: MessageRow, _ reply: ThreadReply) {
-        (conversation, seq, root, sender, sentAt) = (row.conversation, row.seq, reply.root, row.sender, row.sentAt)
-        (goneAt, isAside) = (row.expiresAt > 0 ? row.expiresAt : .max, !reply.isAlsoInMain)
+        conversation = row.conversation
+        seq = row.seq
+        root = reply.root
+        sender = row.sender
+        sentAt = row.sentAt
+        goneAt = row.expiresAt > 0 ? row.expiresAt : .max
+        isAside = !reply.isAlsoInMain
     }
 
-    init(deleting seq: UInt64, in conversation: ConversationID) { (self.conversation, self.seq) = (conversation, seq) }
+    init(deleting seq: UInt64, in conversation: ConversationID) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
         (self.conversation, seq, root, sender) = try (conversation, row.bits(1), row.bits(2), UserID(row.uuid(3)))
@@ -75,7 +83,10 @@ package struct ThreadFollow: MergedRow {
     private var effect: Effect?
 
     init(_ effect: Effect, of user: UserID, root: UInt64, in conversation: ConversationID) {
-        (self.effect, self.user, self.root, self.conversation) = (effect, user, root, conversation)
+        self.effect = effect
+        self.user = user
+        self.root = root
+        self.conversation = conversation
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {

@@ -23,7 +23,9 @@ package struct ThreadSighting: MergedRow {
     private var hidAt: UInt64 = 0
 
     init(_ kind: Kind, of user: UserID, root: UInt64, in conversation: ConversationID) {
-        (self.user, self.root, self.conversation) = (user, root, conversation)
+        self.user = user
+        self.root = root
+        self.conversation = conversation
         switch kind {
         case .seen(let seq): seen = seq
         case .hid(let seq): hidAt = seq

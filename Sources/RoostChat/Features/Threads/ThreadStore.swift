@@ -15,7 +15,10 @@ package struct MemberThread: Sendable, Equatable {
     /// Nil if they cannot read it, or it was not asked for.
     package var root: Message?
 
-    package init(conversation: ConversationID, seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+    package init(conversation: ConversationID, seq: UInt64) {
+        self.conversation = conversation
+        self.seq = seq
+    }
 
     package var place: ThreadPlace { ThreadPlace(lastAt: replies?.lastAt ?? 0, conversation: conversation, root: seq) }
 }
@@ -24,7 +27,7 @@ extension MemberThread: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.seq, $0.replies, $0.isFollowing, $0.readSeq, $0.unread, $0.mentions, $0.root) }
         ) {
-            var thread: MemberThread = MemberThread(conversation: $0, seq: $1)
+            var thread = MemberThread(conversation: $0, seq: $1)
             (thread.replies, thread.isFollowing, thread.readSeq) = ($2, $3, $4)
             (thread.unread, thread.mentions, thread.root) = ($5, $6, $7)
             return thread
@@ -39,7 +42,9 @@ package struct ThreadPlace: Sendable, Comparable, WireRecord, BinaryCodable {
     var root: UInt64
 
     package init(lastAt: Int64, conversation: ConversationID, root: UInt64) {
-        (self.lastAt, self.conversation, self.root) = (lastAt, conversation, root)
+        self.lastAt = lastAt
+        self.conversation = conversation
+        self.root = root
     }
 
     package static func < (a: Self, b: Self) -> Bool {

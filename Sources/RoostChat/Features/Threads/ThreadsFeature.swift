@@ -54,16 +54,16 @@ private enum ThreadsExtension: MessageExtension {
                 .merge(ThreadSighting(sighting, of: send.sender, root: reply.root, in: send.conversation)))
         }
         // A row for each member of a large conversation would make one message far too dear.
-        let mentionsAll: Bool = reply.isRevised && reply.mentioned.contains(.everybody) && !members.isLarge
+        let mentionsAll = reply.isRevised && reply.mentioned.contains(.everybody) && !members.isLarge
         switch send.change?.kind {
         case nil:
             output.changes.append(.merge(ThreadReplyRow(row, reply)))
             state.conversations[position].lastReplySeq = row.seq
-            let isDirect: Bool = state.conversations[position].isDirect
+            let isDirect = state.conversations[position].isDirect
             note(.followUnlessDecided, for: isDirect ? Array(members.users) : [])
             let forgets: Bool = state.limits.planted.contains(.unfollowForgotten)
             note(forgets ? .follow(after: 0) : .followUnlessDecided, for: reply.rootFollowers ?? [])
-            let isForAll: Bool = mentionsAll || isDirect && reply.isRevised
+            let isForAll = mentionsAll || isDirect && reply.isRevised
             let mark: UInt64 = send.readMark(at: row.seq, from: 0)
             if send.readSeq != nil { note(.follow(after: mark), for: [send.sender]) }
             note(.follow(after: row.seq - 1), for: isForAll ? Array(members.users) : reply.mentioned)
@@ -92,7 +92,7 @@ extension MessageDetails {
 extension ThreadReply: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.root, $0.isAlsoInMain, Widened($0.rootFollowers, $0.isRevised ? true : nil), $0.mentioned) }) {
-            var reply: ThreadReply = ThreadReply(root: $0, isAlsoInMain: $1)
+            var reply = ThreadReply(root: $0, isAlsoInMain: $1)
             (reply.rootFollowers, reply.isRevised, reply.mentioned) = ($2.first, $2.second == true, $3)
             return reply
         }

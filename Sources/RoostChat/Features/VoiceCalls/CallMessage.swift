@@ -6,7 +6,7 @@ internal import RoostProtocol
 extension VoiceCall {
     /// The message that the server writes in the caller's name.
     func message(_ summary: CallSummary, order: SendOrder) -> SendCommand {
-        var details: MessageDetails = MessageDetails(isSilent: !summary.isMissed)
+        var details = MessageDetails(isSilent: !summary.isMissed)
         details.call = summary
         return SendCommand(
             conversation: key.conversation, peer: callee, sender: caller.user, device: .server, id: key.id,
@@ -39,7 +39,7 @@ extension CallSummary.Outcome: WireTag {}
 extension CallSummary: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.outcome, $0.isVideo, $0.duration, WidenedFlag($0.isErased, $0.hasFailed, unless: false)) }) {
-            var summary: CallSummary = CallSummary($0, isVideo: $1, duration: $2)
+            var summary = CallSummary($0, isVideo: $1, duration: $2)
             (summary.isErased, summary.hasFailed) = ($3.first, $3.second == true)
             return summary
         }

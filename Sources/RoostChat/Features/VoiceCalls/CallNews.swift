@@ -14,7 +14,9 @@ package struct CallNews: FrameItem, Sendable, Equatable, WireRecord {
     package var isConnected: Bool = false
 
     package init(_ call: VoiceCall, from party: VoiceCall.Party? = nil, signal: ByteBuffer? = nil) {
-        (self.call, self.party, self.signal) = (call, party, signal)
+        self.call = call
+        self.party = party
+        self.signal = signal
     }
 
     static var tag: UInt8 { 0x5a }

@@ -44,7 +44,8 @@ package struct KnownCalls: Sendable {
 
     /// Returns whether the call has moved on, so that its users must be told.
     package mutating func take(_ news: CallNews, now: UInt64) -> Bool {
-        let (call, known): (VoiceCall, VoiceCall?) = (news.call, self[news.call.key])
+        let call: VoiceCall = news.call
+        let known: VoiceCall? = self[news.call.key]
         // Only a leader makes devices ring: another node's copy may be of a call that ended long ago.
         guard known != nil || news.party == nil || call.state != .ringing else { return false }
         // A client may use an id again once its call is forgotten.
@@ -88,11 +89,11 @@ package struct KnownCalls: Sendable {
     package func timeOut(of call: VoiceCall, now: UInt64, time: Int64) -> TimeOutCallCommand? {
         guard call.state != .ended, let entry = entries[call.key] else { return nil }
         let lastHeard: UInt64 = call.parties.map { entry.heardAt[$0] ?? entry.changedAt }.min() ?? now
-        let isSilent: Bool = now >= lastHeard + Self.silence
+        let isSilent = now >= lastHeard + Self.silence
         guard let answer = call.answer else {
             // The node's own clock counts too, because the cluster's may be set back.
             let rung: Int64 = max(time - call.startedAt, Int64((now - entry.changedAt) / 1_000))
-            let isOver: Bool = isSilent || rung >= Int64(Self.ringingSeconds) * 1_000_000
+            let isOver = isSilent || rung >= Int64(Self.ringingSeconds) * 1_000_000
             return isOver ? TimeOutCallCommand(call.key, duration: nil) : nil
         }
         guard isSilent else { return nil }

@@ -17,7 +17,7 @@ extension VoiceCall {
     package func after(
         _ action: Action, by party: Party, answerID: MessageID? = nil, at time: Int64, planted: PlantedFaults = []
     ) -> VoiceCall? {
-        let isCalled: Bool = party.user == callee && !isHidden
+        let isCalled = party.user == callee && !isHidden
         switch (state, action) {
         case (.ringing, .answer) where isCalled,
             (.active, .answer) where isCalled && planted.contains(.lastAnswerWins):

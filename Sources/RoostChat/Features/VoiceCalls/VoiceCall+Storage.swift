@@ -33,7 +33,7 @@ extension PartitionState {
 extension VoiceCall: WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.key, $0.caller, $0.callee, $0.isVideo, $0.isHidden, $0.startedAt, $0.answer, $0.end) }) {
-            var call: VoiceCall = VoiceCall($0, from: $1, to: $2, isVideo: $3, at: $5)
+            var call = VoiceCall($0, from: $1, to: $2, isVideo: $3, at: $5)
             (call.isHidden, call.answer, call.end) = ($4, $6, $7)
             return call
         }

@@ -19,8 +19,11 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package init(
         _ key: VoiceCall.Key, from caller: VoiceCall.Party, to callee: UserID, isVideo: Bool, isCalleeBusy: Bool
     ) {
-        (self.key, self.caller, self.callee) = (key, caller, callee)
-        (self.isVideo, self.isCalleeBusy) = (isVideo, isCalleeBusy)
+        self.key = key
+        self.caller = caller
+        self.callee = callee
+        self.isVideo = isVideo
+        self.isCalleeBusy = isCalleeBusy
     }
 
     package static let tag: CommandTag = CommandTag(230, "startCall")
@@ -42,7 +45,7 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
         let others: ArraySlice<VoiceCall> = state.voiceCalls(in: key.conversation)
         if others.contains(where: { $0.goesBy(key.id) }) { return .done }
         let now = state.time(at: stamp)
-        var call: VoiceCall = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: now)
+        var call = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: now)
         // A call leaves a message, so it is refused if that message would be.
         let message: SendCommand = call.message(CallSummary(.missed, isVideo: isVideo), order: .none)
         if let refusal = state.refusal(of: message, at: now) { return refusal }
@@ -81,7 +84,10 @@ package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package init(
         _ action: VoiceCall.Action, _ key: VoiceCall.Key, by party: VoiceCall.Party, answerID: MessageID? = nil
     ) {
-        (self.action, self.key, self.party, self.answerID) = (action, key, party, answerID)
+        self.action = action
+        self.key = key
+        self.party = party
+        self.answerID = answerID
     }
 
     package static let tag: CommandTag = CommandTag(231, "actOnCall")
@@ -112,7 +118,10 @@ package struct TimeOutCallCommand: Sendable, Equatable, StoredCommand, WireRecor
     /// does nothing if an answer overtakes it.
     package var duration: UInt32?
 
-    package init(_ key: VoiceCall.Key, duration: UInt32?) { (self.key, self.duration) = (key, duration) }
+    package init(_ key: VoiceCall.Key, duration: UInt32?) {
+        self.key = key
+        self.duration = duration
+    }
 
     package static let tag: CommandTag = CommandTag(232, "timeOutCall")
     package var home: HomePartition { .of(key.conversation) }

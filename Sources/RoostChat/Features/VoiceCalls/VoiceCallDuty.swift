@@ -91,8 +91,8 @@ package struct VoiceCallDuty: Duty {
         if writing == nil {
             ended[key] = (since, .underWay)
             // Each attempt is the first send of a session of its own.
-            let session: SessionID = SessionID(StableHash.mix(StableHash.of(key.id.uuid) ^ now.monotonic))
-            let order: SendOrder = SendOrder(session: session, run: 0, counter: 1, base: 1)
+            let session = SessionID(StableHash.mix(StableHash.of(key.id.uuid) ^ now.monotonic))
+            let order = SendOrder(session: session, run: 0, counter: 1, base: 1)
             effects.append(.decide(.send(call.message(summary, order: order))) { .written(key, $0) })
         } else if writing == .done, ticks >= since + Self.ticksAfterEnd {
             effects.append(.propose(Command(ForgetCallCommand(key))))

@@ -17,7 +17,10 @@ package struct VoiceCallRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var key: VoiceCall.Key
     package var user: UserID
 
-    package init(_ key: VoiceCall.Key, for user: UserID) { (self.key, self.user) = (key, user) }
+    package init(_ key: VoiceCall.Key, for user: UserID) {
+        self.key = key
+        self.user = user
+    }
 
     static var tag: UInt8 { 230 }
     var home: HomePartition { .of(key.conversation) }

@@ -7,7 +7,9 @@ package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var index: UInt64?
     package var partition: PartitionID
     package init(_ name: String, to index: UInt64?, in partition: PartitionID) {
-        (self.name, self.index, self.partition) = (name, index, partition)
+        self.name = name
+        self.index = index
+        self.partition = partition
     }
 
     package static let tag = CommandTag(35, "advanceFeed")
@@ -30,7 +32,9 @@ package struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package var reason: String?
     package var partition: PartitionID
     package init(_ name: String, because reason: String?, in partition: PartitionID) {
-        (self.name, self.reason, self.partition) = (name, reason, partition)
+        self.name = name
+        self.reason = reason
+        self.partition = partition
     }
 
     package static let tag = CommandTag(36, "pauseFeed")

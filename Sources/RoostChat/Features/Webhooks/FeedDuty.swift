@@ -37,7 +37,8 @@ package struct FeedDuty: Duty {
     }
 
     package func status(in state: PartitionState) -> FeedStatus {
-        let (cursor, last) = (state.feed(name), state.lastEventIndex)
+        let cursor = state.feed(name)
+        let last = state.lastEventIndex
         let position = max(cursor?.index ?? last, progress.position)
         return FeedStatus(
             name: name, lag: last - min(position, last), pauseReason: cursor?.pauseReason, error: progress.error)
@@ -58,7 +59,8 @@ package struct FeedDuty: Duty {
             }
             beginBatch(state, now: now, into: &effects)
         case .answered(.proven(let range)):
-            let (partition, last) = (state.partition, min(range.upperBound, state.appliedIndex))
+            let partition = state.partition
+            let last = min(range.upperBound, state.appliedIndex)
             let read = ReadStep<Answer>.lookUp(for: nil, .everything) {
                 try $0.events(
                     partition: partition, after: range.lowerBound - 1, through: last, limit: .max, at: now.cluster)

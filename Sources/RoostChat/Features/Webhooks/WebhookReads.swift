@@ -9,13 +9,18 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64?
     /// The caller will ask again soon, so "nothing new" needs no proof of leadership, which would wake an idle group.
     package var isPolling: Bool
-    package init(after: UInt64?, isPolling: Bool = false) { (self.after, self.isPolling) = (after, isPolling) }
+    package init(after: UInt64?, isPolling: Bool = false) {
+        self.after = after
+        self.isPolling = isPolling
+    }
 
     static var tag: UInt8 { 96 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<EventsAnswer> {
-        let (partition, time, applied) = (replica.partition, replica.time, replica.state.appliedIndex)
+        let partition = replica.partition
+        let time = replica.time
+        let applied = replica.state.appliedIndex
         let after = after ?? applied
         guard after <= applied else { return .refuse(.invalid) }
         guard after < replica.state.lastEventIndex else { return .answer(EventsAnswer(through: after)) }
@@ -63,7 +68,10 @@ package struct WebhookEvent: Sendable, Equatable, WireRecord {
     /// One JSON value.
     package var data: ByteBuffer
     package init(id: String, type: String, time: Int64, data: ByteBuffer) {
-        (self.id, self.type, self.time, self.data) = (id, type, time, data)
+        self.id = id
+        self.type = type
+        self.time = time
+        self.data = data
     }
 
     package var json: ByteBuffer {

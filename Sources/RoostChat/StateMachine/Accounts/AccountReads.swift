@@ -25,14 +25,18 @@ package struct AccountRead: Sendable, Equatable, DeclaredRead {
 package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UserID?
     package var limit: UInt32
-    package init(after: UserID?, limit: UInt32) { (self.after, self.limit) = (after, limit) }
+    package init(after: UserID?, limit: UInt32) {
+        self.after = after
+        self.limit = limit
+    }
 
     static var tag: UInt8 { 2 }
     static var isExport: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[AccountRecord]> {
-        let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.accounts))
+        let partition = replica.partition
+        let limit = min(Int(limit), ReadLimits.accounts)
         return .lookUp(for: nil, .messages(in: [])) { store in
             var accounts = try store.accounts(partition: partition, after: after, limit: limit)
             // Without their revocations and tokens, so that a thousand fit a frame.
@@ -48,7 +52,10 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct WelcomesRead: Sendable, Equatable, DeclaredRead {
     package var users: [UserID]
     package var guest: UserID
-    package init(by users: [UserID], of guest: UserID) { (self.users, self.guest) = (users, guest) }
+    package init(by users: [UserID], of guest: UserID) {
+        self.users = users
+        self.guest = guest
+    }
 
     static var tag: UInt8 { 25 }
     var needs: StateNeeds { StateNeeds(rows: StateRequest(accounts: users), user: guest) }
@@ -76,7 +83,9 @@ package struct Welcome: Sendable, Equatable, WireValue {
     /// `user` has a guest's account, and so cannot write to anybody first.
     package var isGuestAccount: Bool = false
     package init(user: UserID, reachability: Reachability, isBlocked: Bool = false) {
-        (self.user, self.reachability, self.isBlocked) = (user, reachability, isBlocked)
+        self.user = user
+        self.reachability = reachability
+        self.isBlocked = isBlocked
     }
     package init(_ account: AccountRecord, of guest: UserID) {
         self.init(
@@ -96,7 +105,8 @@ package struct Welcome: Sendable, Equatable, WireValue {
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         try self.init(user: buffer.read(), reachability: buffer.read())
         let bits: UInt8 = try buffer.readBits("flag", below: 4)
-        (isBlocked, isGuestAccount) = (bits & 1 != 0, bits & 2 != 0)
+        isBlocked = bits & 1 != 0
+        isGuestAccount = bits & 2 != 0
     }
 }
 
@@ -147,14 +157,17 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var limit: UInt32
     package init(named beginning: String, for viewer: UserID, limit: UInt32) {
-        (self.beginning, self.viewer, self.limit) = (beginning, viewer, limit)
+        self.beginning = beginning
+        self.viewer = viewer
+        self.limit = limit
     }
 
     static var tag: UInt8 { 30 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.viewer, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
-        let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.members))
+        let partition = replica.partition
+        let limit = min(Int(limit), ReadLimits.members)
         return .lookUp(for: viewer, .messages(in: [])) {
             try $0.users(partition: partition, named: beginning, disabled: false, limit: limit)
         } then: { users, _ in
@@ -173,7 +186,10 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct ContactsRead: Sendable, Equatable, DeclaredRead {
     package var user: UserID
     package var among: [UserID]
-    package init(of user: UserID, among: [UserID]) { (self.user, self.among) = (user, among) }
+    package init(of user: UserID, among: [UserID]) {
+        self.user = user
+        self.among = among
+    }
 
     static var tag: UInt8 { 16 }
     var needs: StateNeeds { .lists([user]) }
@@ -189,7 +205,8 @@ package struct ContactsRead: Sendable, Equatable, DeclaredRead {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
-        let (partition, known) = (replica.partition, replica.state.contacts(of: user, among: among))
+        let partition = replica.partition
+        let known = replica.state.contacts(of: user, among: among)
         let cold = known.count < among.count ? replica.state.uncachedConversations(of: user) : []
         guard !cold.isEmpty else { return .answer(known) }
         return .lookUp(for: user, .asTheyAre) { store in
@@ -213,8 +230,11 @@ extension Person: WireValue {
         self.init(
             user: account.user, username: username, name: account.profile.name, avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
-        (about, isBot, revision) = (account.profile.about, account.profile.isBot, account.profile.revision)
-        (isDisabled, status) = (account.disabled && !account.isDeleted, account.profile.status)
+        about = account.profile.about
+        isBot = account.profile.isBot
+        revision = account.profile.revision
+        isDisabled = account.disabled && !account.isDeleted
+        status = account.profile.status
         isGuest = account.isGuest
     }
 
@@ -235,11 +255,15 @@ extension Person: WireValue {
         try self.init(user: buffer.read(), username: buffer.read())
         let nameAndAbout: Widened<String, String> = try buffer.read()
         let avatarAndBot: Widened<String, Bool> = try buffer.read()
-        (name, about) = (nameAndAbout.first, nameAndAbout.second)
-        (avatar, isBot) = (avatarAndBot.first, avatarAndBot.second == true)
+        name = nameAndAbout.first
+        about = nameAndAbout.second
+        avatar = avatarAndBot.first
+        isBot = avatarAndBot.second == true
         let bits: UInt8 = try buffer.readBits("flag", below: 32)
         if bits & 8 != 0 { status = try UserStatus(reading: &buffer) }
-        (isDisabled, isGuest) = (bits & 4 != 0, bits & 16 != 0)
-        (isDeleted, revision) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : 0)
+        isDisabled = bits & 4 != 0
+        isGuest = bits & 16 != 0
+        isDeleted = bits & 1 != 0
+        revision = bits & 2 != 0 ? try buffer.readVarint() : 0
     }
 }

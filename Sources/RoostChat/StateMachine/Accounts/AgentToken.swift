@@ -30,8 +30,12 @@ package struct AgentToken: Sendable, Equatable, WireRecord {
         id: InviteID, name: String, mayWrite: Bool, conversations: [ConversationID]?, createdAt: Int64,
         stamp: TokenStamp
     ) {
-        (self.id, self.name, self.mayWrite, self.conversations) = (id, name, mayWrite, conversations)
-        (self.createdAt, self.stamp) = (createdAt, stamp)
+        self.id = id
+        self.name = name
+        self.mayWrite = mayWrite
+        self.conversations = conversations
+        self.createdAt = createdAt
+        self.stamp = stamp
     }
 
     package static var fields: some WireFields<Self> {

@@ -8,15 +8,19 @@ package struct DeletionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64
     package var through: UInt64
 
-    package init(after: UInt64, through: UInt64 = .max) { (self.after, self.through) = (after, through) }
+    package init(after: UInt64, through: UInt64 = .max) {
+        self.after = after
+        self.through = through
+    }
 
     static var tag: UInt8 { 82 }
     static var isExport: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.through) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Deletions> {
-        let (partition, applied): (PartitionID, UInt64) = (replica.partition, replica.state.appliedIndex)
-        let read: DeletionsRead = DeletionsRead(after: after, through: min(through, applied))
+        let partition: PartitionID = replica.partition
+        let applied: UInt64 = replica.state.appliedIndex
+        let read = DeletionsRead(after: after, through: min(through, applied))
         return .lookUp(for: .everybody, .everything) { store in
             try store.deletions(for: read, partition: partition)
         } then: { found, replica in
@@ -32,7 +36,10 @@ package struct Deletions: Sendable, Equatable, WireRecord {
     /// The read for the older entries. Nil if the whole range was searched.
     package var next: DeletionsRead?
 
-    package init(accounts: [AccountRecord], next: DeletionsRead?) { (self.accounts, self.next) = (accounts, next) }
+    package init(accounts: [AccountRecord], next: DeletionsRead?) {
+        self.accounts = accounts
+        self.next = next
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.accounts, $0.next) }, Self.init) }
 }

@@ -5,7 +5,10 @@ package import RoostModel
 package struct EraseAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var partition: PartitionID
-    package init(_ user: UserID, in partition: PartitionID) { (self.user, self.partition) = (user, partition) }
+    package init(_ user: UserID, in partition: PartitionID) {
+        self.user = user
+        self.partition = partition
+    }
 
     package static let tag = CommandTag(80, "eraseAccount")
     package var home: HomePartition { .at(partition) }
@@ -26,7 +29,10 @@ package struct UnsignCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var after: UInt64
     package var through: UInt64
     package init(_ user: UserID, in conversation: ConversationID, after: UInt64, through: UInt64) {
-        (self.user, self.conversation, self.after, self.through) = (user, conversation, after, through)
+        self.user = user
+        self.conversation = conversation
+        self.after = after
+        self.through = through
     }
 
     package static let tag = CommandTag(81, "unsign")

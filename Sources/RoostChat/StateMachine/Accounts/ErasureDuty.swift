@@ -68,7 +68,8 @@ package struct ErasureDuty: Duty {
 
     private mutating func look(_ state: PartitionState, into effects: inout Effects) {
         guard mustLook, !isLooking, jobs.count < Self.concurrentJobs, state.accountCount > 0 else { return }
-        (mustLook, isLooking) = (false, true)
+        mustLook = false
+        isLooking = true
         effects.append(
             .lookUp(.everything, failed: .accounts(nil)) { [partition = state.partition] in
                 .accounts(try $0.accountsToErase(partition: partition, limit: Self.concurrentJobs))

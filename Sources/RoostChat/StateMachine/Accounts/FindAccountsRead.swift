@@ -7,13 +7,17 @@ package struct FindAccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package var beginning: String
     package var limit: UInt32
-    package init(named beginning: String, limit: UInt32) { (self.beginning, self.limit) = (beginning, limit) }
+    package init(named beginning: String, limit: UInt32) {
+        self.beginning = beginning
+        self.limit = limit
+    }
 
     static var tag: UInt8 { 150 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[AccountRecord]> {
-        let (partition, limit) = (replica.partition, Int(min(limit, Self.maxFound)))
+        let partition = replica.partition
+        let limit = Int(min(limit, Self.maxFound))
         return .lookUp(for: nil, .messages(in: [])) { store in
             let enabled = try store.users(partition: partition, named: beginning, disabled: false, limit: limit)
             return try enabled

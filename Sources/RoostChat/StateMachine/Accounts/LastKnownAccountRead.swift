@@ -24,7 +24,8 @@ package struct AccountTestimony: Sendable, Equatable, WireRecord {
     package var generation: UInt64
 
     package init(account: AccountRecord?, generation: UInt64) {
-        (self.account, self.generation) = (account, generation)
+        self.account = account
+        self.generation = generation
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.account, $0.generation) }, Self.init) }

@@ -8,7 +8,9 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// Conversations are visited in the order of their ids; everything up to this place is done.
     package var after: SyncRequest.Place?
     package init(of user: UserID, _ cleanup: AccountCleanup, after: SyncRequest.Place?) {
-        (self.user, self.cleanup, self.after) = (user, cleanup, after)
+        self.user = user
+        self.cleanup = cleanup
+        self.after = after
     }
 
     static var tag: UInt8 { 80 }

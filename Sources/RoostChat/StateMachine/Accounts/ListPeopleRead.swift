@@ -8,7 +8,10 @@ package struct PeoplePlace: Sendable, Equatable, Comparable, WireRecord, BinaryC
     package var key: String
     package var user: UserID
 
-    package init(key: String, user: UserID) { (self.key, self.user) = (key, user) }
+    package init(key: String, user: UserID) {
+        self.key = key
+        self.user = user
+    }
 
     /// Keys are compared by their bytes, as the database does. `String` would normalise them first.
     package static func < (a: Self, b: Self) -> Bool {
@@ -23,7 +26,10 @@ package struct ListedPerson: Sendable, Equatable, WireRecord {
     package var key: String
     package var person: Person
 
-    package init(key: String, person: Person) { (self.key, self.person) = (key, person) }
+    package init(key: String, person: Person) {
+        self.key = key
+        self.person = person
+    }
 
     package var place: PeoplePlace { PeoplePlace(key: key, user: person.user) }
 
@@ -43,14 +49,17 @@ package struct ListPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var limit: UInt32
 
     package init(for viewer: UserID, after: PeoplePlace?, limit: UInt32) {
-        (self.viewer, self.after, self.limit) = (viewer, after, limit)
+        self.viewer = viewer
+        self.after = after
+        self.limit = limit
     }
 
     static var tag: UInt8 { 212 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.viewer, $0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ListedPerson]> {
-        let (partition, limit): (PartitionID, Int) = (replica.partition, min(Int(limit), ReadLimits.accounts))
+        let partition: PartitionID = replica.partition
+        let limit: Int = min(Int(limit), ReadLimits.accounts)
         return .lookUp(for: viewer, .messages(in: [])) {
             try $0.people(partition: partition, for: viewer, after: after, limit: limit)
         }

@@ -3,7 +3,10 @@ package import RoostCore
 package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var revocation: TokenRevocation
-    package init(user: UserID, _ revocation: TokenRevocation) { (self.user, self.revocation) = (user, revocation) }
+    package init(user: UserID, _ revocation: TokenRevocation) {
+        self.user = user
+        self.revocation = revocation
+    }
 
     package static let tag = CommandTag(18, "revokeTokens")
     package static var needsIdentity: Bool { true }

@@ -8,7 +8,10 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var role: AccountRole
     /// From revision 5 on, the account remembers a demotion, and the user's sessions are told of a promotion.
     package var revision: UInt16 = 5
-    package init(_ user: UserID, _ role: AccountRole) { (self.user, self.role) = (user, role) }
+    package init(_ user: UserID, _ role: AccountRole) {
+        self.user = user
+        self.role = role
+    }
 
     package static let tag = CommandTag(150, "setRole")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [(5, CommandTag(114, "setRole5"))]

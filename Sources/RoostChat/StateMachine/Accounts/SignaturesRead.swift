@@ -18,7 +18,10 @@ package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     /// Conversations are visited in the order of their ids; everything up to this place is done.
     package var after: SyncRequest.Place?
-    package init(of user: UserID, after: SyncRequest.Place?) { (self.user, self.after) = (user, after) }
+    package init(of user: UserID, after: SyncRequest.Place?) {
+        self.user = user
+        self.after = after
+    }
 
     static var tag: UInt8 { 81 }
     var needs: StateNeeds { .lists([user]) }

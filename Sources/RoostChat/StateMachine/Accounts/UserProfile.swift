@@ -20,7 +20,11 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     package init(
         name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
     ) {
-        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
+        self.name = name
+        self.avatar = avatar
+        self.meta = meta
+        self.about = about
+        self.isBot = isBot
     }
 
     private var botAndStatus: WidenedFlag<UserStatus>? { isBot || status != nil ? WidenedFlag(isBot, status) : nil }
@@ -59,7 +63,11 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
     package init(
         name: String?? = nil, avatar: String?? = nil, meta: String?? = nil, about: String?? = nil, isBot: Bool? = nil
     ) {
-        (self.name, self.avatar, self.meta, self.about, self.isBot) = (name, avatar, meta, about, isBot)
+        self.name = name
+        self.avatar = avatar
+        self.meta = meta
+        self.about = about
+        self.isBot = isBot
     }
 
     /// Whether it concerns what other users see.

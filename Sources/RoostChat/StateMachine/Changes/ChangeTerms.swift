@@ -16,7 +16,8 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
     package var formerTotals: [UInt32]?
 
     package init(replaced: [ChangeIdentity] = [], seenText: UInt64? = nil) {
-        (self.replaced, self.seenText) = (replaced, seenText)
+        self.replaced = replaced
+        self.seenText = seenText
     }
 
     package static func hash(ofText text: String) -> UInt64 {
@@ -60,7 +61,8 @@ package struct ChangeIdentity: Sendable, Equatable, WireRecord {
     package var contentHash: UInt64
 
     package init(user: UserID, id: MessageID, contentHash: UInt64) {
-        (key, self.contentHash) = (Key(user: user, id: id), contentHash)
+        key = Key(user: user, id: id)
+        self.contentHash = contentHash
     }
 
     package init(of change: SendCommand) {

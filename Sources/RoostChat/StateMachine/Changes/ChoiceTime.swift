@@ -37,7 +37,9 @@ package struct StoredChoiceTime: TableRow {
     private let kind: Int64
 
     init(_ time: ChoiceTime, of kind: MessageChange.Kind, in event: ChangeEvent) {
-        (self.time, self.event, self.kind) = (time, event, Int64(kind.tag.rawValue))
+        self.time = time
+        self.event = event
+        self.kind = Int64(kind.tag.rawValue)
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {

@@ -12,7 +12,10 @@ package struct ReplacedChange: TableRow {
     /// The event that has replaced it.
     private let event: ChangeEvent
 
-    init(_ identity: ChangeIdentity, by event: ChangeEvent) { (self.identity, self.event) = (identity, event) }
+    init(_ identity: ChangeIdentity, by event: ChangeEvent) {
+        self.identity = identity
+        self.event = event
+    }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
         identity = try ChangeIdentity(user: UserID(row.uuid(2)), id: MessageID(row.uuid(3)), contentHash: row.bits(4))

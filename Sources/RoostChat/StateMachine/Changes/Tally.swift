@@ -7,7 +7,10 @@ package struct Choice: Sendable, Equatable, WireRecord {
     /// None of them has a space in it.
     package var values: [String]
 
-    package init(of user: UserID, _ values: [String]) { (self.user, self.values) = (user, values) }
+    package init(of user: UserID, _ values: [String]) {
+        self.user = user
+        self.values = values
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.values) }) { Self(of: $0, $1) } }
 }

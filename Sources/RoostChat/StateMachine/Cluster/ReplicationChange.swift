@@ -5,7 +5,10 @@ package struct ReplicationChange: StoredCommand, WireRecord {
     /// Of the ring that was checked. Refused if another change came first.
     package var version: UInt64
     package var copies: UInt32
-    package init(version: UInt64, copies: UInt32) { (self.version, self.copies) = (version, copies) }
+    package init(version: UInt64, copies: UInt32) {
+        self.version = version
+        self.copies = copies
+    }
 
     package static let tag = CommandTag(90, "changeReplication")
     package static var fields: some WireFields<Self> { FieldList({ ($0.version, $0.copies) }, Self.init) }

@@ -20,8 +20,13 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
         description: String?? = nil, ttl: UInt32? = nil, rules: RulesChange? = nil
     ) {
-        (self.conversation, self.actor, self.name, self.avatar) = (conversation, actor, name, avatar)
-        (self.description, self.ttl, self.rules) = (description, ttl, rules)
+        self.conversation = conversation
+        self.actor = actor
+        self.name = name
+        self.avatar = avatar
+        self.description = description
+        self.ttl = ttl
+        self.rules = rules
     }
 
     package static let tag = CommandTag(21, "changeConversation")
@@ -42,11 +47,13 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         if let refusal = refusal(in: state.conversations[position], state.limits) { return .rejected(refusal) }
-        let (former, formerRules) = (state.conversations[position].row, state.conversations[position].access.rules)
+        let former = state.conversations[position].row
+        let formerRules = state.conversations[position].access.rules
         if let name { state.conversations[position].name = name }
         if let avatar { state.conversations[position].avatar = avatar }
         if let ttl { state.conversations[position].ttl = ttl }
-        let (row, rules) = (state.conversations[position].row, rules?.applied(to: formerRules) ?? formerRules)
+        let row = state.conversations[position].row
+        let rules = rules?.applied(to: formerRules) ?? formerRules
         let changed = ConversationUpdate.Field.allCases.filter { field in
             switch field {
             case .name: row.name != former.name

@@ -12,7 +12,10 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     /// They are stored with the `HandOverCommand` that sets them.
     var unfitHeirs = UnfitHeirs()
     package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
-        (self.conversation, self.actor, self.users, self.action) = (conversation, actor, users, action)
+        self.conversation = conversation
+        self.actor = actor
+        self.users = users
+        self.action = action
     }
 
     /// The actor of what an operator changes. No account has this id.
@@ -69,7 +72,8 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     }
 
     private func effect(on conversation: ConversationState, at now: Int64) -> MembersChange {
-        let (users, members) = (users.sortedOnce, conversation.members)
+        let users = users.sortedOnce
+        let members = conversation.members
         func roles(from old: MemberRole..., to new: MemberRole) -> [RoleChange] {
             users.filter { members.role(of: $0).map(old.contains) ?? false }.map { RoleChange(user: $0, role: new) }
         }

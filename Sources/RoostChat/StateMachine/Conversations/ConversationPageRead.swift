@@ -7,7 +7,10 @@ package struct ConversationPageRead: Sendable, Equatable, DeclaredRead, WireReco
     /// With more conversations than this, none is described.
     package var few: UInt32
 
-    package init(_ list: ConversationListRead, describing few: UInt32) { (self.list, self.few) = (list, few) }
+    package init(_ list: ConversationListRead, describing few: UInt32) {
+        self.list = list
+        self.few = few
+    }
 
     static var tag: UInt8 { 73 }
     var needs: StateNeeds { list.needs }
@@ -36,7 +39,8 @@ package struct ListedConversations: Sendable, Equatable, WireValue {
     package var places: [ConversationPlace]
     package var conversations: [ConversationSnapshot]
     package init(places: [ConversationPlace], conversations: [ConversationSnapshot] = []) {
-        (self.places, self.conversations) = (places, conversations)
+        self.places = places
+        self.conversations = conversations
     }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -8,7 +8,8 @@ package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID?
     package init(_ conversation: ConversationID, for viewer: UserID?) {
-        (self.conversation, self.viewer) = (conversation, viewer)
+        self.conversation = conversation
+        self.viewer = viewer
     }
 
     static var tag: UInt8 { 5 }
@@ -29,7 +30,8 @@ package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
     package init(_ user: UserID, of conversation: ConversationID) {
-        (self.conversation, self.user) = (conversation, user)
+        self.conversation = conversation
+        self.user = user
     }
 
     static var tag: UInt8 { 41 }
@@ -47,7 +49,8 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package var conversations: [ConversationID]
     package var viewer: UserID
     package init(_ conversations: [ConversationID], for viewer: UserID) {
-        (self.conversations, self.viewer) = (conversations, viewer)
+        self.conversations = conversations
+        self.viewer = viewer
     }
 
     static var tag: UInt8 { 6 }
@@ -69,7 +72,10 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
 package struct BlockersConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var read: ConversationsRead
     package var blocked: [UserID]
-    package init(_ read: ConversationsRead, blocked: [UserID]) { (self.read, self.blocked) = (read, blocked) }
+    package init(_ read: ConversationsRead, blocked: [UserID]) {
+        self.read = read
+        self.blocked = blocked
+    }
 
     static var tag: UInt8 { 180 }
     var needs: StateNeeds { read.needs }
@@ -88,7 +94,10 @@ package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireReco
     /// If it is set, only the conversations that the user has pinned, or has not, are listed.
     package var isPinned: Bool?
     package init(of user: UserID, after: ConversationPlace?, limit: UInt32, isPinned: Bool? = nil) {
-        (self.user, self.after, self.limit, self.isPinned) = (user, after, limit, isPinned)
+        self.user = user
+        self.after = after
+        self.limit = limit
+        self.isPinned = isPinned
     }
 
     static var tag: UInt8 { 26 }
@@ -111,7 +120,8 @@ package struct ConversationPlace: Sendable, Hashable, Comparable, WireValue, Bin
     package var activeAt: Int64
     package var conversation: ConversationID
     package init(activeAt: Int64, conversation: ConversationID) {
-        (self.activeAt, self.conversation) = (activeAt, conversation)
+        self.activeAt = activeAt
+        self.conversation = conversation
     }
     package static func < (a: Self, b: Self) -> Bool {
         (b.activeAt, a.conversation) < (a.activeAt, b.conversation)
@@ -151,7 +161,11 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var seq: UInt64?
     package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32, seq: UInt64? = nil)
     {
-        (self.conversation, self.viewer, self.after, self.limit, self.seq) = (conversation, viewer, after, limit, seq)
+        self.conversation = conversation
+        self.viewer = viewer
+        self.after = after
+        self.limit = limit
+        self.seq = seq
     }
 
     static var tag: UInt8 { 28 }

@@ -53,7 +53,10 @@ package struct ConversationRetention: Sendable, Equatable {
     package var markSeq: UInt64 = 0
     package var markAt: Int64 = 0
     package init(floor: UInt64 = 0, idFloor: UInt64 = 0, markSeq: UInt64 = 0, markAt: Int64 = 0) {
-        (self.floor, self.idFloor, self.markSeq, self.markAt) = (floor, idFloor, markSeq, markAt)
+        self.floor = floor
+        self.idFloor = idFloor
+        self.markSeq = markSeq
+        self.markAt = markAt
     }
 }
 
@@ -70,7 +73,11 @@ package struct MemberRow: Sendable, Equatable {
     package init(
         user: UserID, role: MemberRole, ranges: [SeqRange], hasWritten: Bool = false, settings: MemberSettings = .init()
     ) {
-        (self.user, self.role, self.ranges, self.hasWritten, self.settings) = (user, role, ranges, hasWritten, settings)
+        self.user = user
+        self.role = role
+        self.ranges = ranges
+        self.hasWritten = hasWritten
+        self.settings = settings
     }
 }
 
@@ -78,7 +85,10 @@ package struct MemberRow: Sendable, Equatable {
 package struct SeqRange: Sendable, Equatable {
     package var after: UInt64
     package var through: UInt64?
-    package init(after: UInt64, through: UInt64?) { (self.after, self.through) = (after, through) }
+    package init(after: UInt64, through: UInt64?) {
+        self.after = after
+        self.through = through
+    }
     package func contains(_ seq: UInt64) -> Bool { seq > after && seq <= (through ?? .max) }
 }
 

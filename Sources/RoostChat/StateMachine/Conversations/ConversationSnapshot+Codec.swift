@@ -31,7 +31,8 @@ extension ConversationSnapshot: WireValue {
             createdAt: buffer.read(), lastSeq: buffer.read(), memberCount: buffer.read(), members: buffer.read(),
             settings: buffer.read())
         let more: Widened<ReadingState, ViewersAccess> = try buffer.read()
-        (reading, access) = (more.first, more.second)
+        reading = more.first
+        access = more.second
     }
 }
 
@@ -63,7 +64,8 @@ extension ReadingState: WireValue {
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         try self.init(readSeq: buffer.read(), unread: buffer.read(), mentions: buffer.read(), lastMessage: nil)
         let more: Widened<Message, ReadingDetails> = try buffer.read()
-        (lastMessage, details) = (more.first, more.second)
+        lastMessage = more.first
+        details = more.second
     }
 }
 
@@ -109,7 +111,10 @@ private struct NamedNumber: WireValue {
     var name: String
     var value: UInt64
 
-    init(name: String, value: UInt64) { (self.name, self.value) = (name, value) }
+    init(name: String, value: UInt64) {
+        self.name = name
+        self.value = value
+    }
 
     func encode(into buffer: inout ByteBuffer) { buffer.write(name, value) }
 
@@ -134,6 +139,7 @@ extension MemberSettings: WireValue, BinaryCodable {
             mutedUntil: buffer.read(), isArchived: buffer.read(), isPinned: buffer.read(), clearedTo: buffer.read(),
             hiddenAbove: buffer.read(), hidden: buffer.read())
         let more: WidenedFlag<NotifyLevel> = try buffer.read()
-        (isGone, notify) = (more.first, more.second)
+        isGone = more.first
+        notify = more.second
     }
 }

@@ -59,7 +59,10 @@ package struct ReadingState: Sendable, Equatable {
     package init(
         readSeq: UInt64, unread: UInt64, mentions: UInt64, lastMessage: Message?, details: ReadingDetails? = nil
     ) {
-        (self.readSeq, self.unread, self.mentions, self.details) = (readSeq, unread, mentions, details)
+        self.readSeq = readSeq
+        self.unread = unread
+        self.mentions = mentions
+        self.details = details
         self.lastMessage = lastMessage
     }
 }

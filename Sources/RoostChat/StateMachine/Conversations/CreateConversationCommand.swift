@@ -15,7 +15,11 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
         id: ConversationID, type: ConversationType, name: String?, creator: UserID, members: [UserID],
         setup: GroupSetup? = nil
     ) {
-        (self.id, self.type, self.name, self.creator, self.members) = (id, type, name, creator, members)
+        self.id = id
+        self.type = type
+        self.name = name
+        self.creator = creator
+        self.members = members
         self.setup = setup
     }
 

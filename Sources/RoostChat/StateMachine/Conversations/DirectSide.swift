@@ -13,7 +13,10 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
     package var isGone: Bool
 
     package init(user: UserID, other: UserID, isBlocking: Bool, isGone: Bool) {
-        (self.user, self.other, self.isBlocking, self.isGone) = (user, other, isBlocking, isGone)
+        self.user = user
+        self.other = other
+        self.isBlocking = isBlocking
+        self.isGone = isGone
     }
 
     package static var fields: some WireFields<Self> {
@@ -30,7 +33,7 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
 
     /// The commands that turn this side into the wanted one.
     func corrections(toMatch wanted: Self) -> [Command] {
-        let conversation: ConversationID = ConversationID(direct: user, other)
+        let conversation = ConversationID(direct: user, other)
         var commands: [Command] = []
         if wanted.isGone, !isGone {
             commands.append(Command(SetMemberSettingsCommand(conversation, of: user, isGone: true)))
@@ -71,7 +74,8 @@ package struct ReopenDirectCommand: Sendable, Equatable, StoredCommand, WireReco
     package var user: UserID
 
     package init(_ conversation: ConversationID, for user: UserID) {
-        (self.conversation, self.user) = (conversation, user)
+        self.conversation = conversation
+        self.user = user
     }
 
     package static let tag: CommandTag = CommandTag(82, "reopenDirect")

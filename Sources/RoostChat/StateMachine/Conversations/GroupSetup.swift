@@ -7,7 +7,8 @@ package struct GroupSetup: Sendable, Equatable, WireRecord, BinaryCodable {
     package var rules: RulesChange
 
     package init(description: String? = nil, rules: RulesChange = RulesChange()) {
-        (self.description, self.rules) = (description, rules)
+        self.description = description
+        self.rules = rules
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.description, $0.rules) }, Self.init) }

@@ -7,7 +7,10 @@ package struct GroupPlace: Sendable, Equatable, Comparable, WireRecord, BinaryCo
     package var sortKey: String
     package var id: ConversationID
 
-    package init(sortKey: String, id: ConversationID) { (self.sortKey, self.id) = (sortKey, id) }
+    package init(sortKey: String, id: ConversationID) {
+        self.sortKey = sortKey
+        self.id = id
+    }
 
     package static func < (a: Self, b: Self) -> Bool { (a.sortKey, a.id) < (b.sortKey, b.id) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.sortKey, $0.id) }, Self.init) }
@@ -26,14 +29,17 @@ package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var limit: UInt32
 
     package init(named text: String, after: GroupPlace?, limit: UInt32) {
-        (self.text, self.after, self.limit) = (text, after, limit)
+        self.text = text
+        self.after = after
+        self.limit = limit
     }
 
     static var tag: UInt8 { 216 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.text, $0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[GroupPlace]> {
-        let (partition, limit): (PartitionID, Int) = (replica.partition, min(Int(limit), ReadLimits.conversations))
+        let partition: PartitionID = replica.partition
+        let limit: Int = min(Int(limit), ReadLimits.conversations)
         return .lookUp(for: nil, .everything) {
             try $0.groups(partition: partition, named: text, after: after, limit: limit)
         }

@@ -45,7 +45,8 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.change }, Self.init(after:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<UnfitHeirs> {
-        let (state, unfit): (PartitionState, UnfitHeirs) = (replica.state, change.unfitHeirs)
+        let state: PartitionState = replica.state
+        let unfit: UnfitHeirs = change.unfitHeirs
         guard unfit.lastResort.count < Self.limit,
             change.earlyAnswer(in: state, at: replica.time) == nil,
             let position = state.position(of: change.conversation),

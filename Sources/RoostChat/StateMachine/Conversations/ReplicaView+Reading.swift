@@ -24,7 +24,8 @@ extension ReplicaView {
     func describe(_ conversations: [ConversationSnapshot], for user: UserID, blocked: Set<UserID> = [])
         -> ReadStep<[ConversationSnapshot]>
     {
-        var (described, lookups): ([ConversationSnapshot], [(place: Int, lookup: ReadingLookup)]) = (conversations, [])
+        var described: [ConversationSnapshot] = conversations
+        var lookups: [(place: Int, lookup: ReadingLookup)] = []
         for place in conversations.indices {
             guard let position = state.position(of: conversations[place].id) else { continue }
             state.conversations.reading(position) { cached in
@@ -36,7 +37,8 @@ extension ReplicaView {
             }
         }
         guard !lookups.isEmpty else { return .answer(described) }
-        let (ids, index): ([ConversationID], UInt64) = (lookups.map { conversations[$0.place].id }, state.appliedIndex)
+        let ids: [ConversationID] = lookups.map { conversations[$0.place].id }
+        let index: UInt64 = state.appliedIndex
         return .lookUp(for: user, .messages(in: ids), otherwise: .answer(described)) { [lookups] store in
             try lookups.map { _, lookup in
                 (
@@ -76,7 +78,8 @@ struct ReadingLookup: Sendable {
     private let ignoresOwnChanges: Bool
 
     init(_ conversation: ConversationSnapshot, of state: ConversationState, for user: UserID, in replica: ReplicaView) {
-        (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
+        self.conversation = conversation
+        reader = ConversationReader(of: state, for: user, in: replica)
         details = state.readingDetails(of: conversation)
         details?.revision = replica.revision(of: state, for: user)
         details?.scheduled = ScheduledCounts(replica.state.scheduledMessages(of: user), in: state.id)
@@ -104,7 +107,7 @@ struct ReadingLookup: Sendable {
     /// Nil unless the conversation's summary has all that is needed.
     func reading(in state: ConversationState) -> ReadingState? {
         guard seesAllChanges else { return nil }
-        var reading: ReadingState = ReadingState(
+        var reading = ReadingState(
             readSeq: unread.after, unread: 0, mentions: 0, lastMessage: nil, details: details)
         guard let first = reader.history.first, state.lastNumber > 0 else { return reading }
         guard let summary = state.summary, summary.lastSeq == conversation.lastSeq, !reader.hasReplies,
@@ -152,7 +155,7 @@ struct ReadingLookup: Sendable {
             hidden: reader.hidden,
             at: reader.time)
         // In a direct conversation every reply concerns both members.
-        let isFiltered: Bool = reader.hasReplies && !reader.isDirect
+        let isFiltered = reader.hasReplies && !reader.isDirect
         var reading = ReadingState(
             readSeq: unread.after, unread: counts.messages, mentions: counts.mentions,
             lastMessage: try knownLast
@@ -193,7 +196,7 @@ struct ReadingLookup: Sendable {
 
 extension ConversationState {
     func readingDetails(of snapshot: ConversationSnapshot) -> ReadingDetails {
-        var details: ReadingDetails = ReadingDetails(activeAt: activeAt, absences: [])
+        var details = ReadingDetails(activeAt: activeAt, absences: [])
         // Clients show receipts only if they know all members.
         guard snapshot.members.count == Int(snapshot.memberCount) else { return details }
         for member in snapshot.members {

@@ -68,7 +68,10 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
     /// Creates the conversation if needed, so that the blocked user's first message is accepted but hidden.
     package var opens: Bool
     package init(_ other: UserID, by user: UserID, _ isBlocked: Bool, opens: Bool = false) {
-        (self.user, self.other, self.isBlocked, self.opens) = (user, other, isBlocked, opens)
+        self.user = user
+        self.other = other
+        self.isBlocked = isBlocked
+        self.opens = opens
     }
     package var conversation: ConversationID { ConversationID(direct: user, other) }
 
@@ -104,7 +107,7 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
             state.conversations[position].members.skip(for: user, from: hidden, to: head)
             settings.hiddenAbove = nil
         }
-        let wasBlocked: Bool = state.conversations[position].members.settings(of: user).hiddenAbove != nil
+        let wasBlocked = state.conversations[position].members.settings(of: user).hiddenAbove != nil
         state.set(settings, of: user, at: position, into: &output)
         if wasBlocked != isBlocked, head > 0 { output.outdated.append((conversation, user, .messages)) }
         if missed != state.conversations[position].missed(by: user) { state.journal.note(conversation) }

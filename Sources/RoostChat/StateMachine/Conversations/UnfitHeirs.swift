@@ -9,7 +9,8 @@ package struct UnfitHeirs: Sendable, Equatable, WireRecord {
     package var guests: [UserID]
 
     package init(lastResort: [UserID] = [], guests: [UserID] = []) {
-        (self.lastResort, self.guests) = (lastResort, guests)
+        self.lastResort = lastResort
+        self.guests = guests
     }
 
     package var isEmpty: Bool { lastResort.isEmpty && guests.isEmpty }

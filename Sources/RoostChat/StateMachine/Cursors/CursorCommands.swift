@@ -8,7 +8,10 @@ package struct CursorAdvance: Sendable, Equatable {
     package var conversation: ConversationID
     package var seq: UInt64
     package init(user: UserID, device: DeviceID, conversation: ConversationID, seq: UInt64) {
-        (self.user, self.device, self.conversation, self.seq) = (user, device, conversation, seq)
+        self.user = user
+        self.device = device
+        self.conversation = conversation
+        self.seq = seq
     }
 }
 

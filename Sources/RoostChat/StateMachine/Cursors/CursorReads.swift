@@ -6,7 +6,8 @@ package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var after: UserID?
     package init(in conversation: ConversationID, after: UserID?) {
-        (self.conversation, self.after) = (conversation, after)
+        self.conversation = conversation
+        self.after = after
     }
 
     static var tag: UInt8 { 10 }
@@ -31,7 +32,10 @@ package struct ConversationCursors: Sendable, Equatable, WireRecord {
 package struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var devices: [DeviceRecord]
-    package init(by user: UserID, devices: [DeviceRecord]) { (self.user, self.devices) = (user, devices) }
+    package init(by user: UserID, devices: [DeviceRecord]) {
+        self.user = user
+        self.devices = devices
+    }
 
     static var tag: UInt8 { 12 }
     var needs: StateNeeds { .lists([user]) }
@@ -56,7 +60,9 @@ package struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var devices: [DeviceRecord]
     package var conversations: [ConversationID]
     package init(of user: UserID, _ devices: [DeviceRecord], in conversations: [ConversationID]) {
-        (self.user, self.devices, self.conversations) = (user, devices, conversations)
+        self.user = user
+        self.devices = devices
+        self.conversations = conversations
     }
 
     static var tag: UInt8 { 34 }

@@ -6,7 +6,10 @@ package struct HiddenReceiptsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package var accountsIn: PartitionID
     package var after: UserID?
 
-    package init(accountsIn: PartitionID, after: UserID?) { (self.accountsIn, self.after) = (accountsIn, after) }
+    package init(accountsIn: PartitionID, after: UserID?) {
+        self.accountsIn = accountsIn
+        self.after = after
+    }
 
     static var tag: UInt8 { 84 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.accountsIn, $0.after) }, Self.init) }
@@ -30,7 +33,7 @@ extension HiddenReceiptsRead {
     static var reconciliation: ReconciliationStep {
         .plan { state in
             guard state.accountCount > 0 else { return [] }
-            let read: Self = Self(accountsIn: state.partition, after: nil)
+            let read = Self(accountsIn: state.partition, after: nil)
             return state.limits.allPartitions.filter { $0 != state.partition }.map { read.compare(with: $0) }
         }
     }

@@ -8,7 +8,9 @@ package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireReco
     package var user: UserID
     package var isHidden: Bool
     package init(_ user: UserID, _ isHidden: Bool, in partition: PartitionID) {
-        (self.partition, self.user, self.isHidden) = (partition, user, isHidden)
+        self.partition = partition
+        self.user = user
+        self.isHidden = isHidden
     }
 
     package static let tag = CommandTag(26, "hideReceipts")

@@ -79,7 +79,9 @@ package struct SessionRead: Sendable, Equatable, DeclaredRead {
     package var device: DeviceID
     package var token: TokenStamp?
     package init(user: UserID, device: DeviceID, token: TokenStamp? = nil) {
-        (self.user, self.device, self.token) = (user, device, token)
+        self.user = user
+        self.device = device
+        self.token = token
     }
 
     static var tag: UInt8 { 4 }

@@ -98,7 +98,9 @@ package struct DeviceSighting: Sendable, Equatable, WireRecord {
     /// In microseconds since 1970. `forgetDevices` keeps a device seen after this; `Int64.max` always removes it.
     package var seenAt: Int64
     package init(user: UserID, device: DeviceID, seenAt: Int64) {
-        (self.user, self.device, self.seenAt) = (user, device, seenAt)
+        self.user = user
+        self.device = device
+        self.seenAt = seenAt
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.seenAt) }, Self.init) }

@@ -103,6 +103,9 @@ package struct DutyTime: Sendable {
     package var removal: Int64?
 
     package init(monotonic: UInt64, wall: Int64, cluster: Int64, removal: Int64?) {
-        (self.monotonic, self.wall, self.cluster, self.removal) = (monotonic, wall, cluster, removal)
+        self.monotonic = monotonic
+        self.wall = wall
+        self.cluster = cluster
+        self.removal = removal
     }
 }

@@ -28,8 +28,12 @@ package struct ConversationReader: Sendable {
         _ user: UserID, reading history: [SeqRange], of conversation: ConversationID, in partition: PartitionID,
         at time: Int64
     ) {
-        (self.user, self.history, self.conversation) = (user, history, conversation)
-        (self.partition, self.time, changesEnd) = (partition, time, history.last?.through ?? .max)
+        self.user = user
+        self.history = history
+        self.conversation = conversation
+        self.partition = partition
+        self.time = time
+        changesEnd = history.last?.through ?? .max
     }
 
     init(of state: ConversationState, for user: UserID, in replica: ReplicaView) {
@@ -41,8 +45,10 @@ package struct ConversationReader: Sendable {
         let settings: MemberSettings = state.members.settings(of: user)
         received = SeqRange(after: max(seen?.after ?? joined, settings.clearedTo), through: seen?.through ?? joined)
         read = max(received.after, state.cursors.seq(user: user, device: .reader) ?? 0)
-        (hidden, changesEnd) = (settings.hidden, state.members.changesEnd(for: user))
-        (hasReplies, isDirect) = (state.lastReplySeq > 0, state.isDirect)
+        hidden = settings.hidden
+        changesEnd = state.members.changesEnd(for: user)
+        hasReplies = state.lastReplySeq > 0
+        isDirect = state.isDirect
         // A former member must not learn how far the conversation has come since.
         maxRevision = state.members.isCurrent(user) ? .max : changesEnd &+ 1
     }

@@ -30,7 +30,8 @@ extension SendCommand {
     /// The edit or deletion as the leader proposes it, with all that its readers need to know of the message.
     /// - Parameter hasExpired: whether the message's time is up.
     package func completed(for message: Message, hasExpired: Bool) -> SendCommand {
-        var (command, whole): (SendCommand, MessageDetails) = (self, MessageDetails())
+        var command: SendCommand = self
+        var whole = MessageDetails()
         let former: MessageDetails = message.details ?? MessageDetails()
         switch change?.kind {
         case .edit:

@@ -15,7 +15,9 @@ package struct AppliedEntry {
     /// Whether a row of `messages` points to it. Then something must stay that names the conversation.
     package var hasSeq: Bool
     package init(index: UInt64, stamp: Int64, hasSeq: Bool) {
-        (self.index, self.stamp, self.hasSeq) = (index, stamp, hasSeq)
+        self.index = index
+        self.stamp = stamp
+        self.hasSeq = hasSeq
     }
 }
 

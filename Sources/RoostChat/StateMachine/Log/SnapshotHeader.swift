@@ -14,8 +14,11 @@ package struct SnapshotHeader: Sendable, Equatable, WireRecord, BinaryCodable {
     /// A hash of the pieces' checksums.
     package var digest: Int64
     package init(partition: PartitionID, base: RaftBase, lastStamp: Int64, pieces: UInt32, digest: Int64) {
-        (self.partition, self.base, self.lastStamp) = (partition, base, lastStamp)
-        (self.pieces, self.digest) = (pieces, digest)
+        self.partition = partition
+        self.base = base
+        self.lastStamp = lastStamp
+        self.pieces = pieces
+        self.digest = digest
     }
 
     package static var fields: some WireFields<Self> {

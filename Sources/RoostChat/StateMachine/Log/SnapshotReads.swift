@@ -23,7 +23,8 @@ package struct OpenSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.index }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<SnapshotHeader?> {
-        let (partition, isStale) = (replica.partition, replica.state.limits.planted.contains(.staleSnapshots))
+        let partition = replica.partition
+        let isStale = replica.state.limits.planted.contains(.staleSnapshots)
         guard replica.state.appliedIndex >= index else { return .refuse(.unavailable) }
         return .lookUp(for: .everybody, isStale ? .asTheyAre : .everything) {
             store -> Result<SnapshotHeader?, Rejection> in
@@ -44,7 +45,10 @@ package struct OpenSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord {
 package struct SnapshotPieceRead: Sendable, Equatable, SnapshotRead, WireRecord, BinaryCodable {
     package var number: UInt32
     package var snapshot: SnapshotHeader
-    package init(_ number: UInt32, of snapshot: SnapshotHeader) { (self.number, self.snapshot) = (number, snapshot) }
+    package init(_ number: UInt32, of snapshot: SnapshotHeader) {
+        self.number = number
+        self.snapshot = snapshot
+    }
 
     static var tag: UInt8 { 134 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.number, $0.snapshot) }, Self.init) }

@@ -10,7 +10,11 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var since: Int64
     package var limit: UInt32
     package init(of conversation: ConversationID, for user: UserID, after: UInt64, since: Int64, limit: UInt32) {
-        (self.conversation, self.user, self.after, self.since, self.limit) = (conversation, user, after, since, limit)
+        self.conversation = conversation
+        self.user = user
+        self.after = after
+        self.since = since
+        self.limit = limit
     }
 
     static var tag: UInt8 { 13 }

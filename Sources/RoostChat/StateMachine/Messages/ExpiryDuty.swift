@@ -7,7 +7,9 @@ package struct ExpiringMessages: Sendable {
         package var seq: UInt64
         package var sender: UserID
         package init(conversation: ConversationID, seq: UInt64, sender: UserID) {
-            (self.conversation, self.seq, self.sender) = (conversation, seq, sender)
+            self.conversation = conversation
+            self.seq = seq
+            self.sender = sender
         }
     }
     package var due: [Item] = []
@@ -49,7 +51,9 @@ package struct ExpiryDuty: Duty {
         case .applied(let output): next = min(next, earliest(in: output))
         case .tick, .answered(.woken):
             guard pending == 0, next <= now.cluster, let time = now.removal else { return }
-            (pending, deleted, next) = (1, 0, .max)
+            pending = 1
+            deleted = 0
+            next = .max
             // Alternate between both ends, so that one user's many messages do not delay everybody else's.
             takesNewest.toggle()
             effects.append(

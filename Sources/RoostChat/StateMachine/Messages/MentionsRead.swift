@@ -10,7 +10,9 @@ package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var blocked: [UserID]
 
     package init(_ history: HistoryRead, line: UInt64?, blocked: [UserID]) {
-        (self.history, self.line, self.blocked) = (history, line, blocked)
+        self.history = history
+        self.line = line
+        self.blocked = blocked
     }
 
     static var tag: UInt8 { 220 }

@@ -6,7 +6,10 @@ package import RoostModel
 package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var message: MessageID
     package var among: [UserID]
-    package init(_ message: MessageID, among: [UserID]) { (self.message, self.among) = (message, among) }
+    package init(_ message: MessageID, among: [UserID]) {
+        self.message = message
+        self.among = among
+    }
 
     static var tag: UInt8 { 11 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.among) }, Self.init) }
@@ -34,7 +37,8 @@ package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     private func location(of row: MessageRow, from device: DeviceID, term: UInt64, in replica: ReplicaView)
         -> MessageLocation
     {
-        let (state, group) = (replica.state, replica.group)
+        let state = replica.state
+        let group = replica.group
         let readers = Array(state.readers(of: row.conversation, row.seq, among: among).prefix(ReadLimits.members))
         let replicas = (group.voters + group.learners).sorted().map {
             MessageReplica(node: $0.node, isVoter: group.voters.contains($0))
@@ -88,7 +92,9 @@ package struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var before: UInt64
     package var limit: UInt32
     package init(of conversation: ConversationID, before: UInt64, limit: UInt32) {
-        (self.conversation, self.before, self.limit) = (conversation, before, limit)
+        self.conversation = conversation
+        self.before = before
+        self.limit = limit
     }
 
     static var tag: UInt8 { 35 }

@@ -30,8 +30,15 @@ package final class ReplicaView {
         isGone: Bool, group: RaftConfiguration, persistedIndex: UInt64, searches: Bool,
         duties: [any AnyAssignment]
     ) {
-        (self.state, self.known, self.node, self.time, self.generation) = (state, known, node, time, generation)
-        (self.isGone, self.group, self.persistedIndex, self.searches) = (isGone, group, persistedIndex, searches)
+        self.state = state
+        self.known = known
+        self.node = node
+        self.time = time
+        self.generation = generation
+        self.isGone = isGone
+        self.group = group
+        self.persistedIndex = persistedIndex
+        self.searches = searches
         self.duties = duties
     }
 }

@@ -33,7 +33,8 @@ package indirect enum ReconciliationStep: Sendable {
     /// Runs `job` on a reader thread, on tables that are at least as new as the state is when the step is taken.
     static func lookUp(_ job: @escaping @Sendable (any ChatStore, PartitionID) throws -> [ReconciliationStep]) -> Self {
         .read { state in
-            let (partition, index): (PartitionID, UInt64) = (state.partition, state.appliedIndex)
+            let partition: PartitionID = state.partition
+            let index: UInt64 = state.appliedIndex
             return .lookUp(for: nil, .everything) { store -> [ReconciliationStep]? in
                 // While the disk is full, the tables may lag.
                 try store.appliedIndex(partition) >= index ? job(store, partition) : nil

@@ -28,7 +28,8 @@ extension PartitionState {
     package mutating func evict() {
         guard source != nil else { return }
         let written = limits.planted.contains(.evictsUnwritten) ? .max : durableIndex
-        var (forgotten, leaving) = (forgottenIndex, leaving)
+        var forgotten = forgottenIndex
+        var leaving = leaving
         func forget(_ changedAt: UInt64) -> Bool {
             forgotten = max(forgotten, changedAt)
             return true

@@ -30,7 +30,7 @@ struct PhoneList {
     /// - Parameter changed: a conversation that the answer must have.
     func refresh(since state: String?, expecting changed: ConversationID) async throws -> String? {
         var cursor: String?
-        var isFound: Bool = false
+        var isFound = false
         for _ in 0..<Self.maxPages {
             let page: Page = try await page(since: state, cursor: cursor)
             if page.reset == true { return "was reset" }
@@ -43,10 +43,10 @@ struct PhoneList {
     }
 
     private func page(since state: String?, cursor: String?) async throws -> Page {
-        var target: String = "/conversations?limit=\(Self.pageSize)"
+        var target = "/conversations?limit=\(Self.pageSize)"
         if let state { target += "&since=\(PercentEncoding.encode(state))" }
         if let cursor { target += "&cursor=\(PercentEncoding.encode(cursor))" }
-        let decoder: JSONDecoder = JSONDecoder()
+        let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         let page: Page = try decoder.decode(Page.self, from: await get(target))
         guard page.incomplete != true else { throw Failure("a list is incomplete") }

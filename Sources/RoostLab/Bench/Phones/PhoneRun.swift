@@ -56,7 +56,7 @@ struct PhoneRun {
     func measure(
         _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double
     ) async throws -> PhoneReport {
-        let turns: PhoneTurns = PhoneTurns(phones.book, steps, rate: rate, warmupSeconds: warmup, seconds: duration)
+        let turns = PhoneTurns(phones.book, steps, rate: rate, warmupSeconds: warmup, seconds: duration)
         let first: Int = .random(in: 0..<turns.users)
         var run: PhoneRun = self
         if steps.contains(.since) {
@@ -81,7 +81,8 @@ struct PhoneRun {
 
         var durations = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
         for duration in visits.durations { durations.record(duration) }
-        let (count, messages) = (visits.durations.count, phones.ledger.counts)
+        let count = visits.durations.count
+        let messages = phones.ledger.counts
         let isMetered = !processes.isEmpty && count > 0
         return PhoneReport(
             users: phones.book.visitors, conversations: phones.book.conversations, steps: steps.map(\.rawValue),
@@ -96,17 +97,19 @@ struct PhoneRun {
     private func visit(
         _ steps: [PhoneStep], from first: Int, of users: Int, rate: Double, total: Int, _ kept: [PhoneSession]
     ) async throws -> Visits {
-        let (phones, start) = (phones, BenchLoop.now)
-        let (lanes, end) = (min(users, maxAtOnce), start + UInt64(Double(total) / rate * 1e9))
+        let phones = phones
+        let start = BenchLoop.now
+        let lanes = min(users, maxAtOnce)
+        let end = start + UInt64(Double(total) / rate * 1e9)
         let parts = try await concurrently(0..<lanes, width: lanes) { lane in
             var visits = Visits()
             let turns = stride(from: 0, to: total, by: users).lazy.flatMap { round in
                 stride(from: round + lane, to: min(round + users, total), by: lanes)
             }
             for turn in turns {
-                let (user, due, now) = (
-                    (first + turn) % users, start + UInt64(Double(turn) / rate * 1e9), BenchLoop.now
-                )
+                let user = (first + turn) % users
+                let due = start + UInt64(Double(turn) / rate * 1e9)
+                let now = BenchLoop.now
                 guard now < end else { break }
                 if due > now { try await Task.sleep(for: .nanoseconds(due - now)) }
                 do {

@@ -27,7 +27,8 @@ final class PhoneSession: WebSocketDelegate, Sendable {
 
     /// Returns once the session has caught up. The caller must close it.
     init(_ token: AccessToken, at server: ServerAddress, tls: ClientTLS?, ledger: PhoneLedger) async throws {
-        (user, self.ledger) = (token.userID, ledger)
+        user = token.userID
+        self.ledger = ledger
         let request = DialRequest(
             server: server, tls: tls, target: "/api/ws/\(user)?device_id=phone&features=changes,signals",
             protocols: "roost.v1, \(token.token)", randomMask: false)

@@ -11,7 +11,8 @@ struct PhoneTurns: Equatable {
     /// shorter if there are too few.
     init(_ book: PhoneBook, _ steps: [PhoneStep], rate: Double, warmupSeconds: Double, seconds: Double) {
         users = steps.contains(.since) ? book.returning : book.visitors
-        let (before, during): (Int, Int) = (Int(rate * warmupSeconds), Int(rate * seconds))
+        let before = Int(rate * warmupSeconds)
+        let during = Int(rate * seconds)
         if steps.contains(.since), steps.contains(.connect), before + during > users {
             warmup = users * before / (before + during)
             measured = users - warmup

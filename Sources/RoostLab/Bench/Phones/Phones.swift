@@ -191,7 +191,9 @@ struct Phones: Sendable {
 
     /// - Parameter kept: the user's session, if the steps need one and open none.
     func visit(as user: Int, _ steps: [PhoneStep], kept: PhoneSession?) async throws {
-        let (client, token, partners) = (anyClient, tokens[user].token, book.partners(of: user))
+        let client = anyClient
+        let token = tokens[user].token
+        let partners = book.partners(of: user)
         var opened: PhoneSession?
         defer { opened?.close() }
         for step in steps {

@@ -41,7 +41,9 @@ final class Witnesses: NodePart {
     private var avoidedUntil: [NodeID: UInt64] = [:]
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas) {
-        (self.life, self.links, self.replicas) = (life, links, replicas)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
     }
 
     static func of(_ node: isolated Node) -> Witnesses { node.leaders.witnesses }
@@ -70,7 +72,7 @@ final class Witnesses: NodePart {
     private func isAvailable(_ node: NodeID) -> Bool { avoidedUntil[node] == nil && links.isUp(node) }
 
     private func beginInquiry(of node: NodeID) -> Inquiry {
-        let inquiry: Inquiry = Inquiry(of: node)
+        let inquiry = Inquiry(of: node)
         unsent.append(inquiry)
         life.needTurn()
         return inquiry
@@ -113,7 +115,7 @@ final class Witnesses: NodePart {
             return inquiry.waiters.append { self.check(claim, with: witness, done) }
         }
         let testimony: RaftTestimony? = witness.place < testimonies.count ? testimonies[witness.place] : nil
-        let isProven: Bool = testimony?.confirms(claim, planted: configuration.planted) == true
+        let isProven = testimony?.confirms(claim, planted: configuration.planted) == true
         if !isProven { avoidedUntil[witness.node] = now + Self.avoidance }
         done(isProven)
     }
@@ -126,6 +128,7 @@ final class Witnesses: NodePart {
     /// Waiters refer to their inquiry, so they are dropped to end the cycle.
     func stop() {
         for inquiry in unsent + underWay.values { inquiry.waiters = [] }
-        (unsent, underWay) = ([], [:])
+        unsent = []
+        underWay = [:]
     }
 }

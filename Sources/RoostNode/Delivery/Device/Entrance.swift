@@ -19,7 +19,10 @@ final class Entrance: NodePart {
     private var count: UInt64 = 0
 
     init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ clock: ClusterClock) {
-        (self.life, self.users, self.gossip, self.clock) = (life, users, gossip, clock)
+        self.life = life
+        self.users = users
+        self.gossip = gossip
+        self.clock = clock
         let configuration = life.context.configuration
         let fixed = configuration.limits.maxSessionOpensPerSecond
         // Holding a client costs less than its second attempt.

@@ -51,7 +51,8 @@ extension NodeService {
     func lookUpPeople(_ users: some Sequence<UserID>) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
         let asked = byPartition(Set(users).sorted())
         let found = await gather(from: asked.keys.sorted()) { PeopleRead(asked[$0] ?? []) }
-        var (people, failure) = (found.value.flatMap(\.answer), Rejection?.none)
+        var people = found.value.flatMap(\.answer)
+        var failure = Rejection?.none
         for partition in Set(asked.keys).subtracting(found.value.map(\.partition)).sorted() {
             let known = await lastKnown(asked[partition] ?? [], of: partition)
             if let known { people += known } else { failure = found.failure }

@@ -42,7 +42,9 @@ extension Partition {
     /// For users whose home this is.
     func tellFootprints(of users: [UserID]) {
         guard isLeader, !users.isEmpty else { return }
-        let (subscriptions, partition, term) = (subscriptions, id, raft.term)
+        let subscriptions = subscriptions
+        let partition = id
+        let term = raft.term
         let found = inPlace(&state) { subscriptions.footprints(of: users, $0) }
         for (target, footprints) in found where !abandonsDistrusted() {
             node.onCore {

@@ -18,7 +18,9 @@ extension NodeService {
     package func find(
         _ read: ConversationListRead, in footprint: [PartitionID], isLean: Bool, where isMatch: ([String]) -> Bool
     ) async -> Gathered<FoundConversations> {
-        var (matches, examined, failure): ([ConversationPlace], Int, Rejection?) = ([], 0, nil)
+        var matches: [ConversationPlace] = []
+        var examined = 0
+        var failure: Rejection? = nil
         var next = read.after
         repeat {
             let page = ConversationListRead(

@@ -53,7 +53,7 @@ extension NodeService {
             conversation.isListed && (read.isPinned == nil || read.isPinned == conversation.settings.isPinned)
         }
         // A later page of changes may have become one of the whole list, which then replaces nothing.
-        let isChange: Bool = !list.isWhole || given != nil && read.after != nil
+        let isChange = !list.isWhole || given != nil && read.after != nil
         if isChange { list.removed += list.conversations.filter { !isShown($0) }.map(\.id) }
         let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions(
             list.conversations.filter(isShown), for: read.user)
@@ -131,12 +131,12 @@ extension NodeService {
     ) async
         -> Gathered<ConversationList>
     {
-        let fresh: ListState = ListState(for: read, isLean: isLean, in: await clusterID(), at: wall())
+        let fresh = ListState(for: read, isLean: isLean, in: await clusterID(), at: wall())
         let since: ListState? = given?.isUsable(inPlaceOf: fresh) == true ? given : nil
         // Together the partitions describe about two pages at most.
-        let page: ConversationPageRead = ConversationPageRead(
+        let page = ConversationPageRead(
             read, describing: 1 + 2 * read.limit / UInt32(max(1, footprint.count)))
-        var list: ConversationList = ConversationList(isWhole: since == nil, state: since ?? fresh, isLean: isLean)
+        var list = ConversationList(isWhole: since == nil, state: since ?? fresh, isLean: isLean)
         list.askedAt = now()
         let found = await gather(from: footprint) {
             ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil, isLean: isLean)
@@ -164,7 +164,8 @@ extension NodeService {
     ) async -> Gathered<ConversationList> {
         let places = Array(first.value.flatMap(\.places).sorted().prefix(Int(read.limit)))
         // A description is large, so only its index is moved around.
-        var (described, indexes): ([ConversationSnapshot], [ConversationID: Int]) = ([], [:])
+        var described: [ConversationSnapshot] = []
+        var indexes: [ConversationID: Int] = [:]
         described.reserveCapacity(places.count)
         func add(_ more: [ConversationSnapshot]) {
             for place in more.indices { indexes[more[place].id] = described.count + place }

@@ -25,6 +25,7 @@ struct ReplicaFreshness: Sendable {
 
     private mutating func advance(to applied: UInt64) {
         guard let reached = awaited, reached.index <= applied else { return }
-        (provenAt, awaited) = (max(reached.askedAt, provenAt ?? 0), nil)
+        provenAt = max(reached.askedAt, provenAt ?? 0)
+        awaited = nil
     }
 }

@@ -39,7 +39,9 @@ extension Partition {
 
     private func send(_ sessions: [SessionNews], accounts: [AccountNews] = [], to target: NodeID) {
         guard numbersNews else { return send(unnumbered: sessions, to: target) }
-        let (partition, term, told) = (id, inPlace(&raft) { $0.term }, toldIndex)
+        let partition = id
+        let term = inPlace(&raft) { $0.term }
+        let told = toldIndex
         node.onCore {
             let position = $0.subscriptions.advance(partition, to: target, toldIndex: told)
             let batch = NewsBatch(

@@ -11,7 +11,8 @@ extension Device {
     /// Call it before the event is written, because a `reload` must be handled before the event is acknowledged.
     /// - Parameter isLate: the event comes from the log, so the news that went with it is gone.
     func noteUpdates(after event: Message, isPassedOver: Bool, isLate: Bool) {
-        let (conversation, user): (ConversationID, UserID) = (event.conversation, request.user)
+        let conversation: ConversationID = event.conversation
+        let user: UserID = request.user
         switch event.change?.kind {
         case .members(let members):
             // What the user can read depends on their membership.
@@ -20,10 +21,10 @@ extension Device {
             if isLate { describe(conversation) } else { note(.counts, in: conversation) }
         case .conversation:
             // The log keeps only the last of these events, so an earlier one may have changed `history`.
-            let mayChangeHistory: Bool = isLate || event.change?.update?.changed.contains(.history) == true
+            let mayChangeHistory = isLate || event.change?.update?.changed.contains(.history) == true
             note(mayChangeHistory ? .messages : .counts, in: conversation)
         default:
-            let mayBeRewritten: Bool = isPassedOver && context.configuration.features.beforeSend != nil
+            let mayBeRewritten = isPassedOver && context.configuration.features.beforeSend != nil
             guard event.change != nil || event.details != nil || event.state != nil || mayBeRewritten else { return }
             let mustReload: Bool = updates.note(
                 event, for: user, isPassedOver: isPassedOver, mayBeRewritten: mayBeRewritten)

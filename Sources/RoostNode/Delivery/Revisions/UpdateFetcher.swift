@@ -18,7 +18,11 @@ final class UpdateFetcher: NodeFeature {
     private var rounds = Rounds<ConversationID, OrderedSet<UInt32>>(nobody: [])
     private var isStopped: Bool = false
 
-    init(_ parts: FeatureParts) { (life, leaders, users) = (parts.life, parts.leaders, parts.users) }
+    init(_ parts: FeatureParts) {
+        life = parts.life
+        leaders = parts.leaders
+        users = parts.users
+    }
 
     static func of(_ node: isolated Node) -> UpdateFetcher { node.features.updates }
 
@@ -93,7 +97,7 @@ final class UpdateFetcher: NodeFeature {
         // Each copy is encoded once for all its receivers.
         let copies: [Device.EncodedUpdate] = updates.copies.map { ($0.seq, $0.tail) }
         for (device, item) in zip(devices, updates.items) {
-            let needsDescription: Bool = item.hasLeft || blockers.contains(device.user.id)
+            let needsDescription = item.hasLeft || blockers.contains(device.user.id)
             let frame: ConversationFrame? =
                 needsDescription ? nil : updates.conversation(of: item).map { ConversationFrame($0, nil) }
             let own: [Device.EncodedUpdate] = item.copies.compactMap { copies.dropFirst(Int($0)).first }

@@ -34,7 +34,9 @@ final class Screening: NodePart {
     private let features: [any NodeFeature]
 
     init(_ life: NodeLife, _ leaders: LeaderCalls, by features: [any NodeFeature]) {
-        (self.life, self.leaders, self.features) = (life, leaders, features)
+        self.life = life
+        self.leaders = leaders
+        self.features = features
     }
 
     static func of(_ node: isolated Node) -> Screening { node.features.screening }

@@ -60,7 +60,11 @@ final class IncomingStreams: NodePart {
     private var isReopening = false
 
     init(_ life: NodeLife, _ links: Links, _ users: Users, _ tracer: Tracer, _ witnesses: Witnesses) {
-        (self.life, self.links, self.users, self.tracer, self.witnesses) = (life, links, users, tracer, witnesses)
+        self.life = life
+        self.links = links
+        self.users = users
+        self.tracer = tracer
+        self.witnesses = witnesses
         let receiver = StreamReceiver(planted: life.context.configuration.planted)
         receivers = Array(repeating: receiver, count: life.context.partitionCount)
         subscriptions = OwnSubscriptions(partitions: receivers.count)
@@ -121,7 +125,8 @@ final class IncomingStreams: NodePart {
 
     /// The local replica knows of no leader, or has ended.
     func leaderUnknown(of partition: PartitionID) {
-        let (index, former) = (Int(partition.value), leader(of: partition) ?? me)
+        let index = Int(partition.value)
+        let former = leader(of: partition) ?? me
         if index < receivers.count, former == me || !links.isReachable(former) { receivers[index].close() }
     }
 
@@ -311,7 +316,7 @@ final class IncomingStreams: NodePart {
     func opened(_ reply: OpenReply, by node: NodeID) {
         let index = Int(reply.partition.value)
         guard index < receivers.count, let (reset, isLast, witness) = noteAnswer(reply) else { return }
-        let isReset: Bool = reset && receivers[index].phase == .opening(request: reply.id)
+        let isReset = reset && receivers[index].phase == .opening(request: reply.id)
         switch reply.outcome {
         case .notLeader:
             if reset ? isReset : receivers[index].leader == node { receivers[index].close() }

@@ -27,7 +27,9 @@ final class AccountWitness: NodeFeature {
     private var revocations: [UserID: (generation: UInt64, at: UInt64)] = [:]
 
     init(_ parts: FeatureParts) {
-        (life, links, replicas) = (parts.life, parts.links, parts.replicas)
+        life = parts.life
+        links = parts.links
+        replicas = parts.replicas
         tickedAt = parts.life.context.clock.now()
     }
 
@@ -97,7 +99,8 @@ extension Node {
         guard configuration.security.readsWithoutLeader, streams.isLeaderless(context.partition(of: user)) else {
             return nil
         }
-        let (read, nodes) = (LastKnownAccountRead(user), links.nodes.filter(links.isReachable))
+        let read = LastKnownAccountRead(user)
+        let nodes = links.nodes.filter(links.isReachable)
         let outcomes = await withCheckedContinuation { continuation in
             leaders.callEach(of: nodes, read.request, deadline: CallDeadline.current) {
                 continuation.resume(returning: $0)

@@ -64,7 +64,8 @@ struct Contacts: NodePart {
     ) {
         let others = users.filter { $0 != user }
         guard !others.isEmpty else { return next(self, users) }
-        let (read, completion) = (ContactsRead(of: user, among: others), callback(next))
+        let read = ContactsRead(of: user, among: others)
+        let completion = callback(next)
         let gather = callback { (contacts, partitions: [PartitionID]) in
             contacts.leaders.callEach(partitions.map { ($0, .read(read.request)) }) { outcomes in
                 let answers = outcomes.map { try? read.result($0.answer).get() }

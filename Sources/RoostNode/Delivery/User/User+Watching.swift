@@ -30,7 +30,8 @@ struct Watch {
 extension User {
     func subscribe(_ device: Device, to subscription: ClientSubscription) {
         let limit = context.configuration.limits.maxPresenceSubscriptions
-        let (users, frame) = (Set(subscription.users).sorted(), subscription.id)
+        let users = Set(subscription.users).sorted()
+        let frame = subscription.id
         guard users.count <= limit else {
             return device.onCore { $0.refuse(.invalidField, "presence: at most \(limit) users", id: frame) }
         }

@@ -14,7 +14,10 @@ actor User: CoreActor {
     /// By the device's slot.
     var watches: [UInt32: Watch] = [:]
 
-    init(_ id: UserID, context: NodeContext) { (self.id, self.context) = (id, context) }
+    init(_ id: UserID, context: NodeContext) {
+        self.id = id
+        self.context = context
+    }
 
     // MARK: Devices
 

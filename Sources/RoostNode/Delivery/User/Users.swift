@@ -111,7 +111,9 @@ final class Users {
 
     func stop() {
         for user in present.values { user.onCore { $0.stop() } }
-        (present, devices, marked) = ([:], [:], [])
+        present = [:]
+        devices = [:]
+        marked = []
     }
 
     func checkInvariants() -> [String] {

@@ -16,7 +16,10 @@ final class NoticeSender: NodeFeature {
     private let leaders: LeaderCalls
     private var rounds = Rounds<ConversationID, OrderedDictionary<ObjectIdentifier, Asker>>(nobody: [:])
 
-    init(_ parts: FeatureParts) { (life, leaders) = (parts.life, parts.leaders) }
+    init(_ parts: FeatureParts) {
+        life = parts.life
+        leaders = parts.leaders
+    }
 
     static func of(_ node: isolated Node) -> NoticeSender { node.features.notices }
 
@@ -27,7 +30,8 @@ final class NoticeSender: NodeFeature {
     /// The device has just been sent this event.
     func consider(_ event: Message, for device: Device) {
         guard event.change == nil || event.endsStream else { return }
-        let (user, conversation) = (device.user.id, event.conversation)
+        let user = device.user.id
+        let conversation = event.conversation
         let candidate = NotificationCandidate(event, for: user)
         guard !candidate.subject.isVoid, event.sender != user || candidate.subject.isReminder else { return }
         let isFirst = rounds.join(conversation) {

@@ -30,7 +30,10 @@ final class FileKeeper: NodeFeature {
     /// Nil in simulations, which have the records of files but not their bytes.
     fileprivate var host: (any FileHost)?
 
-    init(_ parts: FeatureParts) { (life, self.parts) = (parts.life, parts) }
+    init(_ parts: FeatureParts) {
+        life = parts.life
+        self.parts = parts
+    }
     static func of(_ node: isolated Node) -> FileKeeper { node.features.files }
 
     func stop() { host = nil }
@@ -103,7 +106,7 @@ extension SendCommand {
     fileprivate func verdict(onClaims answers: [CommandResult]) -> Screening.Verdict {
         guard let index = answers.firstIndex(where: { $0 != .done }) else { return .accept(self) }
         guard case .rejected(let rejection) = answers[index] else { return .settled(.rejected(.unavailable)) }
-        let losesPicture: Bool = !isAttachment(index) && (rejection == .unknownFile || rejection == .limitExceeded)
+        let losesPicture = !isAttachment(index) && (rejection == .unknownFile || rejection == .limitExceeded)
         return losesPicture ? .accept(withoutPictures) : .settled(answers[index])
     }
 

@@ -17,14 +17,21 @@ package struct PushConfig: Sendable, Equatable {
         /// In place of both of Apple's addresses.
         package var url: String?
         package init(keyFile: String, keyID: String, teamID: String, topic: String, url: String?) {
-            (self.keyFile, self.keyID, self.teamID, self.topic, self.url) = (keyFile, keyID, teamID, topic, url)
+            self.keyFile = keyFile
+            self.keyID = keyID
+            self.teamID = teamID
+            self.topic = topic
+            self.url = url
         }
     }
 
     package struct FCM: Sendable, Equatable {
         package var accountFile: String
         package var url: String?
-        package init(accountFile: String, url: String?) { (self.accountFile, self.url) = (accountFile, url) }
+        package init(accountFile: String, url: String?) {
+            self.accountFile = accountFile
+            self.url = url
+        }
     }
 
     /// How push services can reach the operator (RFC 8292, section 2.1). Some refuse a push without it.

@@ -48,7 +48,9 @@ final class PushNotifier: NodeFeature {
     private var behindSince: UInt64?
 
     init(_ parts: FeatureParts) {
-        (life, outbox, self.parts) = (parts.life, PushOutbox(parts), parts)
+        life = parts.life
+        outbox = PushOutbox(parts)
+        self.parts = parts
         urgent = UrgentNotifier(parts, outbox: outbox)
     }
     static func of(_ node: isolated Node) -> PushNotifier { node.features.push }
@@ -135,7 +137,8 @@ final class PushNotifier: NodeFeature {
 
     private func take(_ step: Round.Step, _ questions: () -> Void) {
         // Asking counts as one answer, so the step can't end before all is asked.
-        (round.step, round.missing) = (step, 1)
+        round.step = step
+        round.missing = 1
         questions()
         answered()
     }

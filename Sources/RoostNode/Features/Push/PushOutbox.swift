@@ -20,7 +20,11 @@ final class PushOutbox: NodePart {
     private var marks: [PartitionID: [PushMark]] = [:]
     private var counts = (sent: 0, rejected: 0, dropped: 0, failed: 0)
 
-    init(_ parts: FeatureParts) { (life, leaders, clock) = (parts.life, parts.leaders, parts.clock) }
+    init(_ parts: FeatureParts) {
+        life = parts.life
+        leaders = parts.leaders
+        clock = parts.clock
+    }
     static func of(_ node: isolated Node) -> PushOutbox { node.features.push.outbox }
 
     var isIdle: Bool { window.count == 0 }
@@ -117,7 +121,9 @@ final class PushOutbox: NodePart {
 
     private func pushed(_ sent: Push, _ report: Push.Report) {
         guard !life.isStopped else { return }
-        let (target, token, outcome) = (sent.target, sent.subscription.token, report.outcome)
+        let target = sent.target
+        let token = sent.subscription.token
+        let outcome = report.outcome
         record(report, of: sent)
         var mark = sent.mark
         // The device goes on showing what it showed before.

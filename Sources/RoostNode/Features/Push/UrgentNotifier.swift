@@ -18,8 +18,12 @@ package struct UrgentNotice: Sendable {
     package var isWithdrawn: Bool
 
     package init(message: Message, recipient: UserID, name: String, fields: JSONText, seconds: Int, isWithdrawn: Bool) {
-        (self.message, self.recipient, self.name) = (message, recipient, name)
-        (self.fields, self.seconds, self.isWithdrawn) = (fields, seconds, isWithdrawn)
+        self.message = message
+        self.recipient = recipient
+        self.name = name
+        self.fields = fields
+        self.seconds = seconds
+        self.isWithdrawn = isWithdrawn
     }
 }
 
@@ -40,7 +44,9 @@ final class UrgentNotifier: NodePart {
     private var underWay: [MessageID: Progress] = [:]
 
     init(_ parts: FeatureParts, outbox: PushOutbox) {
-        (life, leaders, self.outbox) = (parts.life, parts.leaders, outbox)
+        life = parts.life
+        leaders = parts.leaders
+        self.outbox = outbox
     }
 
     static func of(_ node: isolated Node) -> UrgentNotifier { node.features.push.urgent }
@@ -50,7 +56,8 @@ final class UrgentNotifier: NodePart {
         guard underWay[id] == nil else { return underWay[id, default: Progress()].next = notice }
         guard outbox.sender != nil, underWay.count < Self.capacity else { return }
         underWay[id] = Progress()
-        let (recipients, setup) = (PushRecipientsRead(among: [notice.recipient]), PushSetupRead())
+        let recipients = PushRecipientsRead(among: [notice.recipient])
+        let setup = PushSetupRead()
         let home: PartitionID = context.partition(of: notice.recipient)
         let answered: @Sendable ([CallOutcome]) -> Void = callback { notifier, outcomes in
             guard case .success(let found) = recipients.result(outcomes[0].answer),
@@ -66,7 +73,7 @@ final class UrgentNotifier: NodePart {
         let pushes: [Push] = devices.filter { !notice.isWithdrawn || $0.subscription.clears }.map { device in
             let target = PushTarget(
                 conversation: notice.message.conversation, user: notice.recipient, device: device.id)
-            var push: Push = Push(
+            var push = Push(
                 notice.isWithdrawn ? .withdrawn(0) : .message(notice.message, mention: false),
                 in: Push.Conversation(type: .direct, name: nil), to: device.subscription, mark: PushMark(target),
                 blocked: recipient?.blocked ?? [])

@@ -20,7 +20,10 @@ final class ThreadKeeper: NodeFeature {
     /// The plain marks of devices that know no threads. They read the replies too, where there are any.
     private var plainMarks: [UserID: [Place: UInt64]] = [:]
 
-    init(_ parts: FeatureParts) { (life, self.parts) = (parts.life, parts) }
+    init(_ parts: FeatureParts) {
+        life = parts.life
+        self.parts = parts
+    }
 
     static func of(_ node: isolated Node) -> ThreadKeeper { node.features.threads }
 

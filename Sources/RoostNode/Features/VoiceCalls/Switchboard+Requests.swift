@@ -35,7 +35,7 @@ extension Switchboard {
         if let wait = starts.take(caller.user, now: now) {
             return device.refuse(call: id, "a user may start 10 calls a minute", for: wait)
         }
-        let key: VoiceCall.Key = VoiceCall.Key(id, in: ConversationID(direct: caller.user, callee))
+        let key = VoiceCall.Key(id, in: ConversationID(direct: caller.user, callee))
         let start: @Sendable (Bool) -> Void = callback { board, isQuiet in
             let isBusy: Bool = board.known.calls(of: callee, now: board.now).contains {
                 $0.key.conversation != key.conversation

@@ -17,7 +17,9 @@ final class Switchboard: NodeFeature {
     private var heartbeats: [CallNews] = []
 
     init(_ parts: FeatureParts, notifier: UrgentNotifier) {
-        (life, self.parts, self.notifier) = (parts.life, parts, notifier)
+        life = parts.life
+        self.parts = parts
+        self.notifier = notifier
     }
 
     static func of(_ node: isolated Node) -> Switchboard { node.features.switchboard }
@@ -100,7 +102,7 @@ extension UrgentNotice {
     /// Apps that know nothing of calls show its message.
     fileprivate init(ringing call: VoiceCall, isWithdrawn: Bool) {
         let text: String = call.isVideo ? "Incoming video call" : "Incoming voice call"
-        let message: Message = Message(
+        let message = Message(
             id: call.key.id, conversation: call.key.conversation, seq: 0, sender: call.caller.user,
             originDevice: .server, type: CallSummary.type, content: JSONText { $0.value(text) }.bytes,
             sentAt: call.startedAt)

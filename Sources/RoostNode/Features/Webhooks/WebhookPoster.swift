@@ -30,7 +30,8 @@ final class WebhookPoster: NodeFeature {
     private var quietUntil: [String: UInt64] = [:]
 
     init(_ parts: FeatureParts) {
-        (life, self.parts) = (parts.life, parts)
+        life = parts.life
+        self.parts = parts
         hooks = parts.life.context.configuration.features.hooks.filter(\.followsLog)
     }
 

@@ -62,7 +62,7 @@ struct ClusterOffers: Sendable {
         }
         let missing: [NodeID] = listed.filter { !linked.contains($0) && ring?[$0]?.state != .removed }
         let led: Set<PartitionID> = holders(of: id).reduce([]) { $0.union(offers[$1]?.led ?? []) }
-        let isInUse: Bool = largest.contains(id) || led.count >= Int(record.partitions)
+        let isInUse = largest.contains(id) || led.count >= Int(record.partitions)
         if missing.isEmpty || isInUse && hasListened { return .join(record) }
         return .wait(
             "the data on \(names(holders(of: id))) may be that of a former cluster, and \(names(missing)) may have "

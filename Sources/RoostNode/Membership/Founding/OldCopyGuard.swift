@@ -29,7 +29,10 @@ final class OldCopyGuard: NodePart {
     private var told: [CommittedConfiguration]?
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ ring: RingKeeper) {
-        (self.life, self.links, self.replicas, self.ring) = (life, links, replicas, ring)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
+        self.ring = ring
         hasRestarted = life.facts.founded != nil
         isListening = hasRestarted && !life.context.configuration.planted.contains(.leadsAtOnce)
     }
@@ -101,10 +104,10 @@ final class OldCopyGuard: NodePart {
             let holders: [NodeID] = ring.holders(of: partition.id)
             return partition.onCore { inPlace(&$0.raft) { OldCopyJudge.Replica($0, holders: holders) } }
         }
-        let wasKnown: Bool = verdict.evidence != nil
+        let wasKnown = verdict.evidence != nil
         verdict = judge.judge(own, isComplete: replicas.loading.isEmpty)
         for partition in replicas.all {
-            let abstains: Bool = isListening || verdict.setsAside || verdict.abstaining.contains(partition.id)
+            let abstains = isListening || verdict.setsAside || verdict.abstaining.contains(partition.id)
             partition.onCore { partition in
                 guard partition.raft.isAbstaining != abstains else { return }
                 partition.withRaft { $0.setAbstaining(abstains, now: $1, into: &$2) }

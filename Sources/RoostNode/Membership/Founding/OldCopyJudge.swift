@@ -45,8 +45,8 @@ struct OldCopyJudge: Sendable {
 
     /// - Parameter isComplete: no local replica is still being loaded.
     mutating func judge(_ replicas: [Replica], isComplete: Bool) -> Verdict {
-        var verdict: Verdict = Verdict()
-        var isNeeded: Bool = false
+        var verdict = Verdict()
+        var isNeeded = false
         let witnesses: [NodeID] = reports.keys.sorted()
         for replica in replicas {
             let newest: CommittedConfiguration? = newest(after: replica, among: witnesses)
@@ -72,7 +72,7 @@ struct OldCopyJudge: Sendable {
         func isLacking(_ other: CommittedConfiguration) -> Bool {
             // An old copy may have made changes of its own, at higher indices. But it takes more than the one change
             // that may be uncommitted to give a sole voter two companions, or to remove it.
-            let hasMovedOn: Bool =
+            let hasMovedOn =
                 replica.isSoleVoter && (other.voters.count > 2 || other.tombstones.contains(replica.me))
             return (other.index > replica.configurationIndex || hasMovedOn) && other.follows(replica.configuration)
         }

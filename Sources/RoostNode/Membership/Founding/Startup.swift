@@ -32,7 +32,10 @@ final class Startup: NodePart {
     private var waiters: [CheckedContinuation<Void, Never>] = []
 
     init(_ life: NodeLife, _ links: Links, _ streams: IncomingStreams, _ replicas: Replicas) {
-        (self.life, self.links, self.streams, self.replicas) = (life, links, streams, replicas)
+        self.life = life
+        self.links = links
+        self.streams = streams
+        self.replicas = replicas
         founding = Founding(
             facts: life.facts, configuration: life.context.configuration, me: life.context.id,
             seed: life.generator.next())
@@ -100,7 +103,7 @@ final class Startup: NodePart {
             return life.condemn(
                 "it belongs to a former cluster and holds no replica, and \(peer.node) is of a newer one")
         }
-        let wasKnown: Bool = successor != nil
+        let wasKnown = successor != nil
         successors = successors.filter { isSuccessor($0.key) }
         if successors.count < Ring.maxMembers { successors[peer.node] = now }
         if !wasKnown, let problem { context.logger.error("\(problem)") }
@@ -137,7 +140,8 @@ final class Startup: NodePart {
     /// enough.
     private func checkServing(hasKeys: Bool) {
         guard replicas.loading.isEmpty else { return }
-        let (leaderless, count) = (streams.partitions(ledBy: nil).count, context.partitionCount)
+        let leaderless = streams.partitions(ledBy: nil).count
+        let count = context.partitionCount
         loadedTicks += 1
         guard leaderless == 0 || (leaderless < count && loadedTicks > Self.patienceForLeaders), hasKeys else { return }
         if leaderless > 0 {

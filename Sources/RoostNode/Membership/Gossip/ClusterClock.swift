@@ -10,7 +10,8 @@ final class ClusterClock {
     private var clocks: ClockWatch
 
     init(_ context: NodeContext, _ links: Links) {
-        (self.context, self.links) = (context, links)
+        self.context = context
+        self.links = links
         clocks = ClockWatch(bound: Int64(context.configuration.timing.clockBoundMilliseconds) * 1_000)
     }
 

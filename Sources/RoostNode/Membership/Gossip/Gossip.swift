@@ -23,8 +23,12 @@ final class Gossip: NodePart {
     private var silent: Set<NodeID> = []
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ users: Users, seeds: [NodeAddress]) {
-        (self.life, self.links, self.replicas, self.users) = (life, links, replicas, users)
-        let (context, configuration) = (life.context, life.context.configuration)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
+        self.users = users
+        let context = life.context
+        let configuration = life.context.configuration
         swim = Swim(
             me: context.id, epoch: life.facts.epoch, address: configuration.node(context.id)?.peerAddress ?? "",
             seeds: seeds, timing: SwimTiming(configuration.timing), now: context.clock.now(),

@@ -26,7 +26,9 @@ final class Isolation: NodePart {
     private var pass: (slots: ArraySlice<UInt32>, pace: Int) = ([], 0)
 
     init(_ life: NodeLife, _ links: Links, _ users: Users) {
-        (self.life, self.links, self.users) = (life, links, users)
+        self.life = life
+        self.links = links
+        self.users = users
         policy = IsolationPolicy(
             capacity: 2 * life.context.configuration.limits.maxConnections,
             electionMilliseconds: life.context.configuration.timing.electionMilliseconds)

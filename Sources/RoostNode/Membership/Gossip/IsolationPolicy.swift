@@ -25,7 +25,8 @@ struct IsolationPolicy: Sendable {
     private var sentAway: [DeviceKey: (tick: Int, refusalsLeft: Int)] = [:]
 
     init(capacity: Int, electionMilliseconds: Int) {
-        (self.capacity, delay) = (capacity, max(25, 2 * electionMilliseconds / 100))
+        self.capacity = capacity
+        delay = max(25, 2 * electionMilliseconds / 100)
     }
 
     var isIsolated: Bool { ticksWithoutMajority >= delay }

@@ -27,7 +27,10 @@ final class Watchers: NodePart {
     private var unseen: Set<UserID> = []
 
     init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ leaders: LeaderCalls) {
-        (self.life, self.users, self.gossip, self.leaders) = (life, users, gossip, leaders)
+        self.life = life
+        self.users = users
+        self.gossip = gossip
+        self.leaders = leaders
         var limits = PresenceWatchLimits()
         limits.debounce = UInt64(life.context.configuration.timing.presenceDebounceMilliseconds) * 1_000_000
         watch = PresenceWatch(limits: limits, now: life.context.clock.now(), settles: 5_000_000_000)
@@ -84,7 +87,8 @@ final class Watchers: NodePart {
     /// Call this once a second. News of a change can be lost, so everybody is looked up again now and then.
     func tick(second: UInt64) {
         if !unseen.isEmpty { readAgain(exchange(&unseen, with: []).sorted()) }
-        let (now, period): (UInt64, Int) = (now, max(1, configuration.timing.presenceRecheckSeconds))
+        let now: UInt64 = now
+        let period: Int = max(1, configuration.timing.presenceRecheckSeconds)
         readQuiet(
             of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
     }

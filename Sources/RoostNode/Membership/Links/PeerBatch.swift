@@ -68,7 +68,7 @@ struct PeerBatch {
         if !acks.isEmpty { bulk.append(.acks(exchange(&acks, with: []))) }
         if !raftUrgent.isEmpty {
             // Confirmations of appends are not worth a packet of their own if another one leaves now.
-            let sharesPacket: Bool =
+            let sharesPacket =
                 !bulk.isEmpty && control.isEmpty && raftUrgent.allSatisfy(\.confirmsAppend) && isBulkClear()
             let frame = PeerFrame.raft(exchange(&raftUrgent, with: []))
             if sharesPacket { bulk.insert(frame, at: 0) } else { control.append(frame) }

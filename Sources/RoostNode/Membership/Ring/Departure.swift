@@ -30,8 +30,15 @@ final class Departure: NodePart {
         _ life: NodeLife, _ links: Links, _ replicas: Replicas, _ users: Users, _ entrance: Entrance, _ gossip: Gossip,
         _ acks: Acknowledgements, _ ring: RingKeeper, onLeft: @escaping @Sendable () -> Void
     ) {
-        (self.life, self.links, self.replicas, self.users) = (life, links, replicas, users)
-        (self.entrance, self.gossip, self.acks, self.ring, self.onLeft) = (entrance, gossip, acks, ring, onLeft)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
+        self.users = users
+        self.entrance = entrance
+        self.gossip = gossip
+        self.acks = acks
+        self.ring = ring
+        self.onLeft = onLeft
     }
 
     static func of(_ node: isolated Node) -> Departure { node.departure }

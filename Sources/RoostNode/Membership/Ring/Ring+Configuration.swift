@@ -73,7 +73,8 @@ extension RingKeeper {
 
     func clientURL(of id: NodeID) -> String? {
         if let url = configuration.node(id)?.clientURL { return url }
-        let (listed, node) = (self[id], fileEntry(of: id))
+        let listed = self[id]
+        let node = fileEntry(of: id)
         guard let host = node?.host ?? listed?.host, !ClusterConfig.Node.isWildcard(host),
             let port = node?.clientPort ?? listed?.knownClientPort
         else { return nil }
@@ -82,7 +83,8 @@ extension RingKeeper {
     }
 
     func view(of state: MemberState) -> NodeView.Member {
-        let (listed, node) = (self[state.node], fileEntry(of: state.node))
+        let listed = self[state.node]
+        let node = fileEntry(of: state.node)
         return NodeView.Member(
             id: state.node, status: state.isHeard ? state.status : .suspect, epoch: state.epoch,
             incarnation: state.incarnation, host: node?.host ?? listed?.host ?? state.address,

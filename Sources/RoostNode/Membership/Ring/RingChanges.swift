@@ -193,7 +193,8 @@ struct RingChanges: NodePart {
                 retry: false)
         }
         // With three zones, none holds a majority of any number of copies.
-        let (zones, needed) = (Set(active.map(\.effectiveZone)).count, min(copies, 3))
+        let zones = Set(active.map(\.effectiveZone)).count
+        let needed = min(copies, 3)
         guard zones >= needed || !needsZones else {
             return RingRefusal(
                 "\(copies) copies need \(needed) zones to survive the loss of one, and the nodes are in \(zones): put "

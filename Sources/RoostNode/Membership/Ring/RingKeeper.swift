@@ -31,7 +31,11 @@ final class RingKeeper: NodePart {
     private var doubtsRing: Bool
 
     init(_ life: NodeLife, _ links: Links, _ gossip: Gossip, _ leaders: LeaderCalls, _ replicas: Replicas) {
-        (self.life, self.links, self.gossip, self.leaders, self.replicas) = (life, links, gossip, leaders, replicas)
+        self.life = life
+        self.links = links
+        self.gossip = gossip
+        self.leaders = leaders
+        self.replicas = replicas
         doubtsRing = life.facts.founded != nil
     }
 

@@ -28,7 +28,11 @@ package final class SigningKeys: NodePart {
     private var isBusy = false
 
     init(_ life: NodeLife, _ links: Links, _ leaders: LeaderCalls, _ replicas: Replicas, _ gossip: Gossip) {
-        (self.life, self.links, self.leaders, self.replicas, self.gossip) = (life, links, leaders, replicas, gossip)
+        self.life = life
+        self.links = links
+        self.leaders = leaders
+        self.replicas = replicas
+        self.gossip = gossip
     }
 
     static func of(_ node: isolated Node) -> SigningKeys { node.signing }

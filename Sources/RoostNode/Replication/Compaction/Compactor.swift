@@ -35,7 +35,10 @@ final class Compactor: NodePart {
     private var isSearching = false
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ writer: Writer) {
-        (self.life, self.links, self.replicas, self.writer) = (life, links, replicas, writer)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
+        self.writer = writer
     }
 
     static func of(_ node: isolated Node) -> Compactor { node.keeper.compactor }

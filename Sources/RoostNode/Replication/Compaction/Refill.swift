@@ -35,7 +35,10 @@ struct Refill: Sendable {
     private var notBefore: UInt64 = 0
     private var logEnd: UInt64 = 0
 
-    init(resuming installation: Installation?, now: UInt64) { (self.installation, movedAt) = (installation, now) }
+    init(resuming installation: Installation?, now: UInt64) {
+        self.installation = installation
+        movedAt = now
+    }
 
     /// Whether it has a snapshot open at a source, or is asking for one.
     func isActive(at now: UInt64) -> Bool {

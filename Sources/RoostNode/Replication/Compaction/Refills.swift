@@ -20,7 +20,11 @@ final class Refills: NodePart {
     private var quietUntil: UInt64 = 0
 
     init(_ life: NodeLife, _ links: Links, _ leaders: LeaderCalls, _ replicas: Replicas, _ writer: Writer) {
-        (self.life, self.links, self.leaders, self.replicas, self.writer) = (life, links, leaders, replicas, writer)
+        self.life = life
+        self.links = links
+        self.leaders = leaders
+        self.replicas = replicas
+        self.writer = writer
     }
 
     static func of(_ node: isolated Node) -> Refills { node.keeper.refills }
@@ -165,7 +169,8 @@ final class Refills: NodePart {
 
     private func installed(bytes: Int, in partition: Partition) {
         context.counters.snapshotBytes.increment(by: UInt64(bytes))
-        let (id, wait) = (partition.id, replicas.paceCatchUp(bytes: bytes))
+        let id = partition.id
+        let wait = replicas.paceCatchUp(bytes: bytes)
         ended(partition) { $0.installed(wait: wait, now: $1) }
         if wait > 0 { schedule(after: wait) { $0.advance(id) } }
     }

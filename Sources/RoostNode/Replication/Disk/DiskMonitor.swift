@@ -12,7 +12,9 @@ final class DiskMonitor: NodePart {
     private var detector: StallDetector
 
     init(_ life: NodeLife, _ replicas: Replicas, _ writer: Writer) {
-        (self.life, self.replicas, self.writer) = (life, replicas, writer)
+        self.life = life
+        self.replicas = replicas
+        self.writer = writer
         detector = StallDetector(electionMilliseconds: life.context.configuration.timing.electionMilliseconds)
     }
 
@@ -22,7 +24,8 @@ final class DiskMonitor: NodePart {
     var isStalled: Bool { detector.isStalled && !writer.isFull }
 
     func tick() {
-        let (wasStalled, metrics): (Bool, StorageMetrics) = (detector.isStalled, context.storage.metrics())
+        let wasStalled = detector.isStalled
+        let metrics: StorageMetrics = context.storage.metrics()
         // Loading the replicas at a start keeps all readers busy.
         let progress = StallDetector.Progress(
             finishedWrites: metrics.commits, awaitsWrite: writer.writes.awaitsDisk, finishedReads: metrics.reads,
@@ -32,7 +35,8 @@ final class DiskMonitor: NodePart {
         if detector.isStalled != wasStalled { announce() }
         // It is repeated, because replicas start and lose their leadership during a stall.
         guard detector.isStalled || wasStalled else { return }
-        let (isStalled, isWaiting): (Bool, Bool) = (isStalled, detector.isWaiting)
+        let isStalled: Bool = isStalled
+        let isWaiting = detector.isWaiting
         for partition in replicas.all { partition.onCore { $0.storageStalled(isStalled, isWaiting: isWaiting) } }
     }
 

@@ -19,7 +19,10 @@ final class Indexer: NodePart {
     /// Names may still be filed by the rules of an older version, and no step that renews them is under way.
     private var mayRenewNames = true
 
-    init(_ life: NodeLife, _ writer: Writer) { (self.life, self.writer) = (life, writer) }
+    init(_ life: NodeLife, _ writer: Writer) {
+        self.life = life
+        self.writer = writer
+    }
     static func of(_ node: isolated Node) -> Indexer { node.indexer }
 
     /// Called once a second.

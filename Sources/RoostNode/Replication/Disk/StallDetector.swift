@@ -46,7 +46,7 @@ struct StallDetector: Sendable {
         quickTicks = 2 * delay < timeout ? quickTicks + 1 : 0
         isStalled = delay >= timeout || isStalled && quickTicks < Self.recovery
 
-        let areReadsStuck: Bool = last.awaitsRead && progress.finishedReads == last.finishedReads
+        let areReadsStuck = last.awaitsRead && progress.finishedReads == last.finishedReads
         guard probe == .idle, probeTicks >= Self.probeInterval, isStalled || areReadsStuck else { return false }
         probe = .writing
         return true

@@ -15,7 +15,10 @@ final class Writer: NodePart {
     /// Internal errors already logged, at most 100.
     private var saidErrors: Set<String> = []
 
-    init(_ life: NodeLife, _ replicas: Replicas) { (self.life, self.replicas) = (life, replicas) }
+    init(_ life: NodeLife, _ replicas: Replicas) {
+        self.life = life
+        self.replicas = replicas
+    }
     static func of(_ node: isolated Node) -> Writer { node.writer }
 
     /// Whether work in the background would hold up no other work of the storage.

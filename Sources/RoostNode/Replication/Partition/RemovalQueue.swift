@@ -14,7 +14,10 @@ final class RemovalQueue: NodePart {
     /// For how many more messages there may be entries under way.
     private var room = RetentionDuty.messagesAnEntry
 
-    init(_ life: NodeLife, _ leaders: LeaderCalls) { (self.life, self.leaders) = (life, leaders) }
+    init(_ life: NodeLife, _ leaders: LeaderCalls) {
+        self.life = life
+        self.leaders = leaders
+    }
     static func of(_ node: isolated Node) -> RemovalQueue { node.features.removals }
 
     func assignment(holders: [any RetentionHolder]) -> Assignment<RetentionDuty> {

@@ -23,7 +23,10 @@ struct RowBacklog: Sendable {
     private var lazyIndex: UInt64 = 0
     private var waiters: [Waiter] = []
 
-    init(writtenThrough index: UInt64) { (writtenIndex, submittedIndex) = (index, index) }
+    init(writtenThrough index: UInt64) {
+        writtenIndex = index
+        submittedIndex = index
+    }
 
     /// Whether rows must go to the writer now. Routine rows wait for `RowPace`, and then share pages.
     var isDue: Bool { promptIndex > submittedIndex || rows.count >= Self.maxRows }

@@ -14,7 +14,7 @@ struct SeqCheck {
     mutating func breach(in changes: [StateChange]) -> String? {
         for case .message(let row) in changes {
             let id: UUID128 = row.conversation.uuid
-            let slot: Int = Int((id.high ^ id.low) % UInt64(Self.slots))
+            let slot = Int((id.high ^ id.low) % UInt64(Self.slots))
             if let known = last[slot], known.conversation == row.conversation, row.seq != known.seq &+ 1 {
                 return "entry \(row.index) gave conversation \(row.conversation) the seq \(row.seq) after \(known.seq)"
             }

@@ -25,7 +25,9 @@ final class Fitness {
     private var draining: Set<NodeID> = []
 
     init(_ context: NodeContext, _ links: Links, _ replicas: Replicas) {
-        (self.context, self.links, self.replicas) = (context, links, replicas)
+        self.context = context
+        self.links = links
+        self.replicas = replicas
     }
 
     // MARK: This node

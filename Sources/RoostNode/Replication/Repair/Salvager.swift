@@ -21,7 +21,11 @@ final class Salvager: NodePart {
     private var endedAt: [PartitionID: UInt64] = [:]
 
     init(_ life: NodeLife, _ replicas: Replicas, _ writer: Writer, _ ring: RingKeeper, _ repairs: Repairs) {
-        (self.life, self.replicas, self.writer, self.ring, self.repairs) = (life, replicas, writer, ring, repairs)
+        self.life = life
+        self.replicas = replicas
+        self.writer = writer
+        self.ring = ring
+        self.repairs = repairs
     }
 
     static func of(_ node: isolated Node) -> Salvager { node.keeper.salvager }

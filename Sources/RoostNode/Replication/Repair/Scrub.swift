@@ -15,7 +15,11 @@ final class Scrub: NodePart {
     private(set) var bytes: UInt64 = 0
 
     init(_ life: NodeLife, _ replicas: Replicas, _ writer: Writer, _ repairs: Repairs, _ keeper: ReplicaKeeper) {
-        (self.life, self.replicas, self.writer, self.repairs, self.keeper) = (life, replicas, writer, repairs, keeper)
+        self.life = life
+        self.replicas = replicas
+        self.writer = writer
+        self.repairs = repairs
+        self.keeper = keeper
         let begin = life.generator.next() % UInt64(max(1, life.context.partitionCount))
         scrubber = Scrubber(options: life.context.configuration.durability, begin: begin)
     }

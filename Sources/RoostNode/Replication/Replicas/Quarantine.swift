@@ -15,7 +15,9 @@ final class Quarantine: NodePart {
     private var breachesByPartition: [PartitionID: String] = [:]
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas) {
-        (self.life, self.links, self.replicas) = (life, links, replicas)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
     }
 
     static func of(_ node: isolated Node) -> Quarantine { node.keeper.quarantine }

@@ -41,8 +41,13 @@ final class ReplicaKeeper: NodePart {
         refills = Refills(life, links, leaders, replicas, writer)
         quarantine = Quarantine(life, links, replicas)
         salvager = Salvager(life, replicas, writer, ring, repairs)
-        (self.life, self.links, self.replicas, self.writer) = (life, links, replicas, writer)
-        (self.ring, self.repairs, self.fitness) = (ring, repairs, fitness)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
+        self.writer = writer
+        self.ring = ring
+        self.repairs = repairs
+        self.fitness = fitness
     }
 
     static func of(_ node: isolated Node) -> ReplicaKeeper { node.keeper }
@@ -117,7 +122,8 @@ final class ReplicaKeeper: NodePart {
             guard restored.base.index > 0 else { return clearState(of: id, because: damage) }
             context.counters.statesRebuilt.increment()
             context.logger.error("\(damage); filling partition \(id) again from another replica")
-            (restored.state, restored.installation) = (StateSnapshot(), nil)
+            restored.state = StateSnapshot()
+            restored.installation = nil
         }
         start(id, restored)
     }
@@ -146,7 +152,8 @@ final class ReplicaKeeper: NodePart {
         let unreachable = Set(links.nodes + partition.onCore { $0.memberNodes }).filter { !links.isUp($0) }.sorted()
         let stores = links.others.compactMap { node in links.store(of: node).map { (node, $0) } }
         let draining = fitness.drainingPeers + (life.phase == .draining ? [me] : [])
-        let (isWhole, isFull) = (rebuilding[id] == nil, writer.isFull)
+        let isWhole = rebuilding[id] == nil
+        let isFull = writer.isFull
         if !isWhole { rebuilding[id] = restored.lastIndex }
         partition.onCore { partition in
             if !isWhole { partition.receive(.fitness(false)) }

@@ -28,8 +28,12 @@ final class ReplicaMover: NodePart {
         _ life: NodeLife, _ links: Links, _ replicas: Replicas, _ ring: RingKeeper, _ gossip: Gossip,
         _ fitness: Fitness
     ) {
-        (self.life, self.links, self.replicas) = (life, links, replicas)
-        (self.ring, self.gossip, self.fitness) = (ring, gossip, fitness)
+        self.life = life
+        self.links = links
+        self.replicas = replicas
+        self.ring = ring
+        self.gossip = gossip
+        self.fitness = fitness
     }
 
     static func of(_ node: isolated Node) -> ReplicaMover { node.mover }

@@ -58,7 +58,9 @@ final class Replicas {
 
     func stop() {
         for partition in all { partition.onCore { $0.stop() } }
-        (running, marked, unflushed) = ([:], [], [])
+        running = [:]
+        marked = []
+        unflushed = []
     }
 
     // MARK: Caches

@@ -12,9 +12,12 @@ struct AgentTokenItem: LineFields, Encodable, Equatable {
     var expiresAt: Int64
 
     init(_ token: AgentToken) {
-        (id, name, scope) = (token.id.description, token.name, token.mayWrite ? "write" : "read")
+        id = token.id.description
+        name = token.name
+        scope = token.mayWrite ? "write" : "read"
         conversationIds = token.conversations?.map(\.description)
-        (createdAt, expiresAt) = (token.createdAt, token.stamp.expires)
+        createdAt = token.createdAt
+        expiresAt = token.stamp.expires
     }
 
     func token() throws -> AgentToken {

@@ -25,7 +25,8 @@ struct PollLines: LineExtension {
 
     func fields(of message: Message, for reader: UserID?, from client: DataClient) async throws -> JSONText? {
         guard message.details?.poll?.totals.isEmpty == false else { return nil }
-        var (votes, page): ([UserVotes], [UserVotes]) = ([], [])
+        var votes: [UserVotes] = []
+        var page: [UserVotes] = []
         repeat {
             page = try await client.ask(
                 ArchivedVotesRead(of: message.seq, in: message.conversation, for: reader, after: page.last?.user))
@@ -35,12 +36,13 @@ struct PollLines: LineExtension {
     }
 
     func read(message line: ByteBuffer, into item: inout ImportedMessage) throws {
-        let given: Given = try Given(line)
+        let given = try Given(line)
         try item.read(Poll.self, in: line)
         guard let poll = item.details.poll else {
             return try given.require(given.votesByUser == nil, "votes_by_user needs a poll in the same message")
         }
-        let (votes, isClosed): ([UserVotes], Bool) = (try votes(in: given, for: poll), given.poll?.closed == true)
+        let votes: [UserVotes] = try votes(in: given, for: poll)
+        let isClosed = given.poll?.closed == true
         var counts: [UInt32] = poll.counts
         for option in votes.flatMap(\.options) { counts[option] += 1 }
         if let stated = given.poll?.counts, stated != counts {
@@ -54,7 +56,7 @@ struct PollLines: LineExtension {
             }
         }
         for (number, users) in (votes.isEmpty && isClosed ? [[]] : votes.chunks(of: 250)).enumerated() {
-            let change: PollChange = PollChange(users: users, counts: counts, isClosed: isClosed)
+            let change = PollChange(users: users, counts: counts, isClosed: isClosed)
             item.markings.append(("votes \(number)", .extended(ExtensionChange(poll: change))))
         }
     }

@@ -23,7 +23,7 @@ struct PreviewLines: LineExtension {
     }
 
     func read(message line: ByteBuffer, into item: inout ImportedMessage) throws {
-        let given: Given = try Given(line)
+        let given = try Given(line)
         try item.read(LinkPreview.self, in: line)
         guard let picture = try given.previewFile?.attachment(in: "preview_file") else {
             guard item.details.preview?.file != nil else { return }

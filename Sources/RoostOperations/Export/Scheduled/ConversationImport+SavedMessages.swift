@@ -14,7 +14,8 @@ extension ConversationImport {
             let source = saved.conversation == fileID ? self : finished[saved.conversation],
             let meta = note.details?.meta.flatMap({ try? JSONBody($0) })
         else { return }
-        let (id, seq) = (source.plan.head.id, source.seq(inFile: saved.seq) ?? Self.missingSeq)
+        let id = source.plan.head.id
+        let seq = source.seq(inFile: saved.seq) ?? Self.missingSeq
         let translated = JSONText.object { json in
             for name in meta.names where name != "saved" { json.field(name, meta[name] as ByteBuffer?) }
             json.object("saved") {

@@ -52,7 +52,8 @@ extension DataClient {
     func scheduledMessages(in conversation: ConversationID, of user: UserID?) async throws -> [UserID:
         [ScheduledMessage]]
     {
-        var (all, page) = ([ScheduledMessage](), [ScheduledMessage]())
+        var all = [ScheduledMessage]()
+        var page = [ScheduledMessage]()
         repeat {
             page = try await ask(ScheduledRead(of: user, in: conversation, after: page.last?.key))
             all += page
@@ -67,7 +68,8 @@ extension ConversationImport {
         for entry in plan.members {
             guard let line = entry.extended else { continue }
             for given in try ScheduledLines.messages(in: line, of: entry.member.user, to: plan.head.id) {
-                let (message, files) = (translated(given), given.send.details?.attachments ?? [])
+                let message = translated(given)
+                let files = given.send.details?.attachments ?? []
                 switch try await job.client.ask(SendPreviewRead(message.send)).result {
                 case .sent, .rejected(.idReused): continue
                 default: break
@@ -91,7 +93,8 @@ extension ConversationImport {
 
     /// Gives a message the cluster's seqs. It fails if what it replies to was not imported.
     private func translated(_ given: ScheduledMessage) -> ScheduledMessage {
-        var (send, failure) = (given.send, given.failure)
+        var send = given.send
+        var failure = given.failure
         func seq(_ old: UInt64) -> UInt64? {
             let new = self.seq(inFile: old)
             if new == nil { failure = failure ?? .unknownMessage }

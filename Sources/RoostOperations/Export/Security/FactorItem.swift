@@ -17,7 +17,8 @@ struct FactorItem: LineFields, Encodable, Equatable {
 
     init(_ factor: SecondFactor) {
         secret = Data(factor.secret.readableBytesView).base64EncodedString()
-        (recoveryHashes, lastStep) = (factor.recoveryCodes.map(\.description), factor.lastStep)
+        recoveryHashes = factor.recoveryCodes.map(\.description)
+        lastStep = factor.lastStep
     }
 
     /// Its errors quote no value, because that may be a secret.

@@ -25,8 +25,11 @@ struct TeamLine: ExportLine, Equatable {
     var signOnNeedsInvite: Bool?
 
     init(_ team: Team) {
-        (name, logo, registration) = (team.name, team.logo, team.isRegistrationOpen ? "open" : "closed")
-        (membersInvite, requireTotp) = (team.membersInvite, team.requiresFactor)
+        name = team.name
+        logo = team.logo
+        registration = team.isRegistrationOpen ? "open" : "closed"
+        membersInvite = team.membersInvite
+        requireTotp = team.requiresFactor
         if team.signOnNeedsInvite { signOnNeedsInvite = true }
         defaultGroups = team.defaultGroups.map {
             DefaultGroup(conversationId: $0.id.description, addedBy: $0.sponsor.description)

@@ -18,7 +18,8 @@ struct ThreadLines: LineExtension {
     func fields(ofMembers users: [UserID], in conversation: ConversationID, from client: DataClient) async throws
         -> [UserID: JSONText]
     {
-        var (rows, page): ([UserID: [ArchivedFollow]], [ArchivedFollow]) = ([:], [])
+        var rows: [UserID: [ArchivedFollow]] = [:]
+        var page: [ArchivedFollow] = []
         let only: UserID? = users.count == 1 ? users.first : nil
         repeat {
             page = try await client.ask(ArchivedFollowsRead(of: conversation, for: only, after: page.last))
@@ -59,7 +60,7 @@ struct ThreadLines: LineExtension {
     }
 
     func read(message line: ByteBuffer, into item: inout ImportedMessage) throws {
-        let given: Reply = try Reply(line)
+        let given = try Reply(line)
         guard let root = given.thread else {
             return try given.require(given.alsoInMain != true, "also_in_main needs thread in the same message")
         }
