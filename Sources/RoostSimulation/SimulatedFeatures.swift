@@ -2,7 +2,8 @@ import RoostChat
 import RoostModel
 import RoostNode
 
-/// The features of a node that reach beyond the cluster: the world that they talk to, and who checks them.
+/// Connects the server's features to the simulation. It lists their checkers, and holds the simulated outside world
+/// that they talk to, which is a receiver of webhooks.
 package struct SimulatedFeatures: Sendable {
     static var watches: [any FeatureWatch.Type] {
         [
@@ -25,7 +26,8 @@ package struct SimulatedFeatures: Sendable {
 
     init(executor: SimulationExecutor) { webhooks = SimulationWebhooks(executor: executor) }
 
-    /// Call on the node's executor, before it starts.
+    /// Makes the node post its webhooks to the simulated receiver. Call this method on the node's executor, before the
+    /// node starts.
     func connect(_ node: Node, clock: SimulationClock) {
         let sender = SimulationWebhooks.Sender(server: webhooks, node: node.nodeID, clock: clock)
         node.assumeIsolated { $0.postWebhooks(by: sender) }

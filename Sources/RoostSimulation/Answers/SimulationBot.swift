@@ -2,11 +2,12 @@ import NIOCore
 package import RoostModel
 import RoostProtocol
 
-/// Writes one streamed answer from a device. It appends text again only when it is asked to.
+/// A simulated bot that writes one streamed answer (a message that arrives in pieces) from a device. It repeats text
+/// only when the server asks for it with a `resend` signal.
 package final class SimulationBot {
     package let device: SimulationDevice
     package let conversation: ConversationID
-    /// Set once the message is accepted.
+    /// The seq of the bot's message, or nil until the server has accepted the message.
     package private(set) var seq: UInt64?
     package private(set) var text = ""
 
@@ -16,7 +17,7 @@ package final class SimulationBot {
         let empty = ByteBuffer(string: "\"\"")
         let id = device.send(
             ClientSend(id: nil, conversation: conversation, content: empty, details: MessageDetails(stream: .open)))
-        device.onAccepted = { [weak self] _, sent, answer in if sent.id == id { self?.seq = answer.seq } }
+        device.onAccepted = { [weak self] _, sent, result in if sent.id == id { self?.seq = result.seq } }
         device.onSignal = { [weak self] signal in
             if case .resend(let frame) = signal, frame.seq == self?.seq { self?.send(from: frame.offset) }
         }
@@ -40,7 +41,8 @@ package final class SimulationBot {
 }
 
 extension SimulationSession {
-    /// The pieces of a message that it was sent, joined. Nil if one did not begin where the one before it ended.
+    /// Joins the pieces of the streamed message `seq` that this session has received. Returns nil if a piece did not
+    /// begin where the previous piece ended.
     package func streamedText(of seq: UInt64) -> String? {
         var text = ""
         for case .signal(.append(let frame)) in frames where frame.piece.seq == seq {

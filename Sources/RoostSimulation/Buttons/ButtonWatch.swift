@@ -5,9 +5,10 @@ package import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// The workload's users send messages with buttons, and several devices press at once, at whichever nodes they are.
+/// Checks messages with buttons. The simulated users send such messages, and several devices press a button at the same
+/// time, each through the node to which it is connected.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     private typealias Place = ChangeWatch.Place
 
@@ -18,9 +19,9 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     private let workload: Workload
     private var unaccepted: [MessageID: Bool] = [:]
     private var questions: [(place: Place, asker: SimulationDevice, record: PressRecord)] = []
-    /// The place of each press's message in `questions`, and what it asks for.
+    /// For each press, the index in `questions` of the message that it targets, and who pressed which button.
     private var presses: [MessageID: (question: Int, press: Buttons.Pressed)] = [:]
-    /// How many of the questions have been judged after the faults.
+    /// How many of `questions` have had their final check after the faults.
     private var judged: Int = 0
 
     init(_ workload: Workload, seed: UInt64) {
@@ -31,7 +32,7 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
 
     func begin() {
         for device in workload.devices {
-            device.onAnswered.append { [weak self] in self?.answered($1, $2, at: $0) }
+            device.onAnswered.append { [weak self] in self?.noteOutcome($1, $2, at: $0) }
             device.features.append(ButtonPress.feature)
             device.disconnect()
         }
@@ -42,9 +43,9 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
         for _ in 0..<random(2...3) {
             guard let device = pick(workload.devices), device !== questions[last].asker, workload.mayChange(device)
             else { continue }
-            let place: Place = questions[last].place
-            let button: String = random(0...1) == 0 ? "yes" : "no"
-            let id: MessageID = device.change(
+            let place = questions[last].place
+            let button = random(0...1) == 0 ? "yes" : "no"
+            let id = device.change(
                 place.conversation, place.seq, .extended(ExtensionChange(ButtonPress(button, revision: nil))))
             presses[id] = (last, Buttons.Pressed(button, by: device.user))
         }
@@ -62,14 +63,14 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
             details.buttons?.isOnce
     }
 
-    private func answered(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
-        guard case .accepted(let answer) = outcome else { return }
+    private func noteOutcome(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
+        guard case .accepted(let result) = outcome else { return }
         if let isOnce = unaccepted.removeValue(forKey: id) {
             questions.append(
-                (Place(conversation: answer.conversation, seq: answer.seq), device, PressRecord(isOnce: isOnce)))
+                (Place(conversation: result.conversation, seq: result.seq), device, PressRecord(isOnce: isOnce)))
         } else if let (question, press) = presses[id] {
             cluster.note("\(device.user) has pressed \(press.button)")
-            questions[question].record.accepted.append(.init(id: id, seq: answer.seq, press: press))
+            questions[question].record.accepted.append(.init(id: id, seq: result.seq, press: press))
         }
     }
 
@@ -82,7 +83,7 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
             else {
                 return [Breach(.available, "the message \(place) cannot be read")]
             }
-            var record: PressRecord = known
+            var record = known
             record.shown = found.first?.details?.buttons
             record.delivered = asker.sessions.flatMap(\.messages).compactMap { event in
                 guard event.conversation == place.conversation, event.change?.target == place.seq else { return nil }
@@ -90,7 +91,8 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
                     .init(id: event.id, seq: event.seq, press: .init($0, by: event.sender))
                 }
             }
-            // Users are not told of changes while they are out, and a device that has expired may have lost some.
+            // The sender need not have received every press: users who leave a group are not told of changes while they
+            // are out, and a device that was away too long may have lost some to retention.
             record.isOwedAll =
                 workload.regulars.contains(asker.user) && asker.skipped.isEmpty && devices.contains { $0 === asker }
             if let flaw = record.flaw {
@@ -102,7 +104,7 @@ final class ButtonWatch: WorkloadWatch, @unchecked Sendable {
     }
 }
 
-/// What became of the presses of one message's buttons.
+/// The accepted and delivered presses of one message's buttons, which `flaw` checks for consistency.
 package struct PressRecord {
     package struct Event: Equatable {
         var id: MessageID
@@ -118,17 +120,17 @@ package struct PressRecord {
 
     private let isOnce: Bool
     package var accepted: [Event] = []
-    /// What the device that sent the message has received.
+    /// The presses that were delivered to the device that sent the message.
     package var delivered: [Event] = []
     package var isOwedAll: Bool = true
-    /// The buttons as history shows them. They are nil if the message is gone.
+    /// The buttons as the conversation's history shows them, or nil if the message is gone.
     package var shown: Buttons?
 
     package init(isOnce: Bool) { self.isOnce = isOnce }
 
     package var flaw: String? {
-        let all: [Event] = accepted + delivered
-        let count: Int = Set(all.map(\.id)).count
+        let all = accepted + delivered
+        let count = Set(all.map(\.id)).count
         if Set(all.map(\.seq)).count != count { return "a press counts twice" }
         if isOnce, count > 1 { return "\(count) presses have won" }
         guard let shown else { return nil }
@@ -140,6 +142,7 @@ package struct PressRecord {
 }
 
 extension Promise {
-    /// Each accepted press counts once and reaches the message's sender. With `once`, only one is accepted.
+    /// Each accepted press counts once and reaches the message's sender. If the buttons are marked `once`, only one
+    /// press is accepted.
     static let buttons: Self = Self(rawValue: "buttons")
 }

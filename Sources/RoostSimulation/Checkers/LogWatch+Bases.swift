@@ -2,12 +2,15 @@ internal import RoostChat
 internal import RoostCore
 import RoostStorage
 
-/// Follows the bases of logs and the installation of snapshots.
+/// Tracks the compaction of each replica's log and the installation of snapshots. A log's *base* is the index up to
+/// which the log is compacted.
 ///
-/// The watch forgets no entry: below a replica's base, its log stands for its state. A replica that has given up its
-/// state holds nothing new until a snapshot is installed to its end.
+/// `LogWatch` keeps its own copy of every log, and never compacts that copy: the entries below a replica's base
+/// represent the replica's state. A replica that has dropped its state does not count as holding any new entry until it
+/// has completely installed a snapshot.
 extension LogWatch {
-    /// The part of a write that comes before its entries.
+    /// Handles the start of a snapshot's installation and a change of the base, which in a write precede the new
+    /// entries.
     func rebased(_ write: PartitionWrite, _ replica: inout Replica, at node: NodeID) {
         if case .begin(let header)? = write.install {
             replica.loseState()
@@ -34,7 +37,8 @@ extension LogWatch {
         snapshots += 1
     }
 
-    /// A base must be an entry that some replica has applied, and brings the history before it.
+    /// Moves the replica's base, and checks that some replica has applied the entry at that index. The applied entries
+    /// up to there then become the beginning of this replica's log.
     private func moveBase(of replica: inout Replica, to base: RaftBase, _ partition: PartitionID, _ node: NodeID) {
         let count = Int(base.index)
         replica.base = base.index
@@ -54,7 +58,8 @@ extension LogWatch {
 }
 
 extension LogWatch.Replica {
-    /// What it has confirmed until now may still be in flight.
+    /// Records that the replica has dropped its state. It still counts as holding the entries that it had, because its
+    /// confirmations of them may be in flight.
     fileprivate mutating func loseState() {
         heldThrough = heldThrough ?? log.count
         applied = 0

@@ -4,15 +4,16 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// A checker of a feature of a message. It acts through the workload's own devices, in their conversations, so that all
-/// other checkers judge its messages too.
+/// A checker for a feature of messages, such as threads or polls. It acts through the devices and conversations of the
+/// workload (the run's ordinary simulated users), so that all other checkers verify its messages too.
 protocol WorkloadWatch: FeatureWatch, Sendable {
     var cluster: SimulationCluster { get }
     var generator: SeededGenerator { get set }
 }
 
 extension WorkloadWatch {
-    /// Such a checker changes the whole run, so it stays out of the first eight seeds, with which tests plant faults.
+    /// Includes the checker in two of every eleven seeds. Such a checker changes the whole run, so it stays out of the
+    /// first eight seeds, which tests use when they break the server's rules on purpose.
     static func isPart(of seed: UInt64) -> Bool { seed % 11 >= 9 }
     static func switchOn(in configuration: inout ClusterConfig) {}
 
@@ -20,36 +21,39 @@ extension WorkloadWatch {
     func pick<Item>(_ list: some Collection<Item>) -> Item? { list.randomElement(using: &generator) }
     func text() -> ByteBuffer { ByteBuffer(string: "\"w\(generator.next())\"") }
 
-    /// Calls any node once the sends of the current action are likely to be over. `end` also gets when the call began.
-    func ask<Answer: Sendable>(
-        _ body: @escaping @Sendable (Node) async -> Answer?,
-        then end: @escaping @Sendable (Self, Answer, _ beganAt: UInt64) -> Void
+    /// Runs `body` on a random running node, after a delay of up to 200 ms in which the sends of the current action are
+    /// likely to finish. Unless the result is nil, `end` gets the result and the time at which `body` was started.
+    func ask<Value: Sendable>(
+        _ body: @escaping @Sendable (Node) async -> Value?,
+        then end: @escaping @Sendable (Self, Value, _ beganAt: UInt64) -> Void
     ) {
         cluster.executor.schedule(after: UInt64(random(0...200)) * 1_000_000) { [weak self] in
             guard let self, let node = pick(cluster.nodeIDs.filter { self.cluster.running[$0] != nil }) else { return }
-            let beganAt: UInt64 = cluster.executor.now
-            cluster.ask(node, body) { [weak self] answer in
-                if let self, let answer { end(self, answer, beganAt) }
+            let beganAt = cluster.executor.now
+            cluster.ask(node, body) { [weak self] result in
+                if let self, let result { end(self, result, beganAt) }
             }
         }
     }
 
-    /// Calls any node, and waits for its answer.
-    func await<Answer: Sendable>(_ body: @escaping @Sendable (Node) async -> Answer?) -> Answer? {
+    /// Runs `body` on a random running node, and lets virtual time pass until there is a result.
+    func await<Value: Sendable>(_ body: @escaping @Sendable (Node) async -> Value?) -> Value? {
         guard let node = pick(cluster.nodeIDs.compactMap { cluster.running[$0]?.node }) else { return nil }
         return cluster.await { await body(node) } ?? nil
     }
 }
 
-/// Several reads whose answers are compared with each other.
+/// Several reads whose results are compared with each other, and so must reflect the same moment.
 protocol SteadyReads: Sendable {
     associatedtype View: Sendable, Equatable
-    /// Nil if a read fails. The view must differ from an earlier one if anything has changed in between.
+    /// Performs each read once, and returns the combined results, or nil if a read fails. The view must differ from an
+    /// earlier view if anything has changed in between.
     func readOnce(at node: Node) async -> View?
 }
 
 extension SteadyReads {
-    /// Reads until two views in a row are equal, which makes them the view of one moment. Nil if it gives up.
+    /// Repeats the reads until two views in a row are equal, which shows that they reflect one moment. Returns nil if a
+    /// read fails, or if the views still differ after four rounds.
     func read(at node: Node) async -> View? {
         var former: View?
         for _ in 0..<4 {

@@ -2,18 +2,19 @@ internal import RoostChat
 package import RoostModel
 package import RoostNode
 
-/// Letting time pass, and calling nodes.
+/// Methods that let virtual time pass, and that run commands and reads on the cluster's nodes.
 extension SimulationCluster {
     package func note(_ line: @autoclosure () -> String) { trace?("\(executor.stamp) \(line())") }
 
-    /// Runs virtual time on, in milliseconds, until the condition holds; says whether it did.
+    /// Advances virtual time until the condition holds, by at most `milliseconds`. Returns whether the condition holds.
     @discardableResult
     package func run(milliseconds: UInt64, until condition: () -> Bool = { false }) -> Bool {
         if condition() { return true }
         return executor.run(until: executor.now + milliseconds * 1_000_000, while: { !condition() })
     }
 
-    /// Runs until the condition holds, which is checked each second, and starts every node that is not running.
+    /// Advances virtual time second by second until the condition holds, by at most `seconds`. Before each second, it
+    /// starts every node that is not running. Returns whether the condition holds.
     @discardableResult
     func supervise(seconds: Int, until condition: () -> Bool = { false }) throws -> Bool {
         for _ in 0..<seconds {
@@ -24,20 +25,21 @@ extension SimulationCluster {
         return false
     }
 
-    /// Waits for the outcome. Nil if the node does not run, or ends meanwhile.
+    /// Proposes a command at a node, and waits for the result. Returns nil if the node is not running, or ends
+    /// meanwhile.
     func propose(_ command: Command, at id: NodeID? = nil) -> CommandResult? {
         guard let node = running[id ?? anyRunning]?.node else { return nil }
         return self.await { await node.propose(command) }
     }
 
-    /// Waits for the answer. Nil if the read fails.
+    /// Performs a read at a node, and waits for the result. Returns nil if the read fails.
     func read<Read: PartitionRead>(_ read: Read, at id: NodeID? = nil) -> Read.Answer? {
         guard let node = running[id ?? anyRunning]?.node else { return nil }
-        guard case .success(let answer)? = self.await({ await node.read(read) }) else { return nil }
-        return answer
+        guard case .success(let result)? = self.await({ await node.read(read) }) else { return nil }
+        return result
     }
 
-    /// Runs an asynchronous body as a task of the simulation and waits for its end, at most `milliseconds`.
+    /// Runs `body` as a task of the simulation, and returns its result, or nil if it takes longer than `milliseconds`.
     package func await<T: Sendable>(
         milliseconds: UInt64 = 30_000, _ body: @escaping @Sendable () async -> T
     ) -> T? {
@@ -47,17 +49,19 @@ extension SimulationCluster {
         return box.value
     }
 
-    /// Runs an asynchronous body as a task of the simulation, then `end` as an event of it.
+    /// Starts `body` as a task of the simulation, and passes its result to `end`, which also runs within the
+    /// simulation.
     package func spawn<T: Sendable>(
         _ body: @escaping @Sendable () async -> T, then end: @escaping @Sendable (T) -> Void
     ) {
         executor.perform {
-            // Its executor is the simulation's: no thread of the runtime takes part.
+            // The task runs on the simulation's executor, so no thread of Swift's runtime takes part.
             _ = Task(executorPreference: executor) { end(await body()) }
         }
     }
 
-    /// Calls a node as a client's request would. Waits while the process is paused, and never answers if it ends first.
+    /// Runs `body` on a node as a client's request would. `body` waits while the node's process is paused, and `end` is
+    /// never called if the process ends first.
     package func ask<T: Sendable>(
         _ id: NodeID, _ body: @escaping @Sendable (Node) async -> T, then end: @escaping @Sendable (T) -> Void
     ) {
@@ -81,6 +85,6 @@ extension SimulationCluster {
 }
 
 private final class Box<T: Sendable>: @unchecked Sendable {
-    // Unchecked: touched by the simulation's one thread only.
+    // The class is `@unchecked Sendable` because only the simulation's one thread touches it.
     var value: T?
 }

@@ -4,14 +4,14 @@ package import RoostModel
 import RoostNode
 import RoostStorage
 
-/// What checkers and tests ask of all nodes together.
+/// Queries that span all nodes of the cluster, for checkers and tests.
 extension SimulationCluster {
-    /// Every node that runs serves.
+    /// Whether every running node is serving clients.
     package var isServing: Bool {
         nodeIDs.allSatisfy { id in onNode(id) { $0.isServing } ?? true }
     }
 
-    /// What must hold at any moment.
+    /// Checks the conditions that must hold at any moment, and returns the violations.
     package func checkInvariants() -> [Breach] {
         let broken = nodeIDs.flatMap { id in onNode(id) { $0.checkInvariants(removers: [RemovalWatch.admin]) } ?? [] }
         var found = broken.map { Breach(.invariant, $0) }
@@ -20,7 +20,8 @@ extension SimulationCluster {
         return found
     }
 
-    /// Where replicas of a partition differ, in their state or their messages. To be asked once nothing is under way.
+    /// Describes where the replicas of a partition differ in their state or their messages. Call this method only when
+    /// no change is under way.
     package func differences() -> [String] {
         var first: [PartitionID: (node: NodeID, state: StateSnapshot)] = [:]
         var found: [String] = []
@@ -56,7 +57,7 @@ extension SimulationCluster {
         ).map(\.message)
     }
 
-    /// The node that leads a partition, as it sees itself.
+    /// Returns the first node that believes that it leads the partition.
     package func leader(of partition: PartitionID) -> NodeID? {
         nodeIDs.first { id in onNode(id) { $0.leads(partition) } ?? false }
     }
@@ -65,14 +66,14 @@ extension SimulationCluster {
         PartitionID(of: conversation.uuid, count: configuration.partitions)
     }
 
-    /// Everything sent to conversations, as their leaders have it.
+    /// Returns everything that was sent to each conversation, as the leader of its partition has it.
     func logs() -> [ConversationID: [Node.LedMessage]] {
         nodeIDs.reduce(into: [:]) { logs, id in
             logs.merge(onNode(id) { $0.ledMessages() } ?? [:]) { $1 }
         }
     }
 
-    /// Whether retention has removed the message, by any replica that runs.
+    /// Returns whether retention has removed the message on any running replica.
     func isRemoved(_ seq: UInt64, from conversation: ConversationID) -> Bool {
         nodeIDs.contains { id in
             let rows: [ConversationRow] =
@@ -81,7 +82,7 @@ extension SimulationCluster {
         }
     }
 
-    /// For each running replica, the seqs whose content is on its disk.
+    /// Returns, for each running node, the seqs of the conversation's messages whose content is on that node's disk.
     package func storedSeqs(of conversation: ConversationID) -> [[UInt64]] {
         nodeIDs.compactMap { running[$0] }.map { life in
             let found = try? life.storage.database.messages(

@@ -3,21 +3,23 @@ import RoostNode
 import RoostStorage
 import Synchronization
 
-/// What outlives a process: the disk, the one before it, and how disk and clocks behave.
+/// The simulated machine of a node. It holds what outlives the node's process: the current and the previous disk, and
+/// the behaviour of the disk and the clocks.
 struct SimulationMachine {
-    /// Determines its port numbers.
+    /// The machine's number, which determines its port numbers.
     let number: Int
     var behaviour = DiskBehaviour()
-    /// Of the monotonic clock, in parts per million.
+    /// How much the monotonic clock runs fast or slow, in parts per million.
     var drift = 0
-    /// Of the wall clock, in microseconds.
+    /// How far the wall clock is from the true time, in microseconds.
     var wallOffset: Int64 = 0
     private(set) var disk: SQLiteStore
     /// The most recently replaced disk.
     private var former: SQLiteStore?
-    /// It lost its disk since it last started.
+    /// Whether the machine has got an empty disk since its node last started.
     private var isBlank = false
-    /// With a database that was set aside, it founds nothing any more.
+    /// The databases that the node has set aside as unusable. A node that has set one aside may join a cluster, but
+    /// never founds a new cluster.
     private(set) var setAside: [SQLiteStore] = []
     private let executor: SimulationExecutor
 
@@ -30,7 +32,8 @@ struct SimulationMachine {
     private static func blankDisk(_ executor: SimulationExecutor) throws -> SQLiteStore {
         var options = SQLiteStore.Options()
         options.wall = { SimulationClock.begin + Int64(executor.now / 1_000) }
-        // So that the few rows of a simulation make many pieces and steps.
+        // These limits are low, so that even the few rows of a simulation make snapshots of many pieces, and
+        // compactions of many steps.
         options.pieceBytes = 4_096
         options.sweptRows = 100
         return try SQLiteStore(inMemory: options)
@@ -42,7 +45,7 @@ struct SimulationMachine {
         disk = try Self.blankDisk(executor)
     }
 
-    /// Stores a new epoch, as a process does before it starts its node.
+    /// Raises and stores the node's epoch, which counts its starts, as a real process does before it starts its node.
     mutating func beginLife(at wall: Int64, planted: PlantedFaults) throws -> (facts: NodeFacts, isBlank: Bool) {
         disk.planted.withLock { $0 = planted }
         let stored = try disk.loadFacts()
@@ -65,7 +68,9 @@ struct SimulationMachine {
     mutating func wipe(planted: PlantedFaults) throws {
         let blank = try Self.blankDisk(executor)
         if planted.contains(.wipedVotes), let facts = try disk.loadFacts() { try blank.saveFacts(facts) }
-        (disk, former, isBlank) = (blank, disk, true)
+        former = disk
+        disk = blank
+        isBlank = true
     }
 
     func copyOfDisk() throws -> SQLiteStore {
@@ -74,9 +79,12 @@ struct SimulationMachine {
         return copy
     }
 
-    mutating func putBack(_ copy: SQLiteStore) { (disk, isBlank) = (copy, false) }
+    mutating func putBack(_ copy: SQLiteStore) {
+        disk = copy
+        isBlank = false
+    }
 
-    /// Whether a replaced disk with something on it could be put back.
+    /// Returns whether `exchangeDisk` could put back a replaced disk that holds a node's data.
     func hasOtherDisk() throws -> Bool {
         guard let former, former.condemned == nil, !isBlank else { return false }
         return try former.loadFacts() != nil
@@ -84,6 +92,7 @@ struct SimulationMachine {
 
     mutating func exchangeDisk() {
         guard let other = former else { return }
-        (disk, former) = (other, disk.condemned == nil ? disk : nil)
+        former = disk.condemned == nil ? disk : nil
+        disk = other
     }
 }

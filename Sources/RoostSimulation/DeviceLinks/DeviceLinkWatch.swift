@@ -3,10 +3,11 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// Several devices race for one link code at different nodes. The winner is approved, and asks for its token several times
-/// at once. It is then removed with the device that has approved it.
+/// Checks the linking of a new device to an account by a code. Several devices race to claim one code at different
+/// nodes. The user's laptop approves the winner, which then tries several times at once to exchange its ticket for a
+/// token. Finally the laptop is removed together with the devices that it has linked.
 ///
-/// It is unchecked because only the simulation's one thread touches it.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class DeviceLinkWatch: StoryWatch, @unchecked Sendable {
     static let rules = [
         PlantedRule("link-code-claimed-twice", .linkCodeClaimedTwice, .mixed, "one device claims a link code"),
@@ -19,8 +20,9 @@ final class DeviceLinkWatch: StoryWatch, @unchecked Sendable {
     private static let username = "link-owner"
     private static let laptop = DeviceID(validated: "laptop")
     private static let rivals = 3
-    /// Every step names this time, which lies decades before the entries' stamps. So the story breaks if a stamp judges
-    /// the link, and does not if faults make it slow.
+    /// The time that every command of this checker carries. It lies decades before the timestamps of the log's entries.
+    /// So the check fails if the server decides a link's expiry by those timestamps, but not if faults delay the
+    /// commands.
     private static let time: Int64 = 1_000_000
 
     let cluster: SimulationCluster
@@ -36,7 +38,7 @@ final class DeviceLinkWatch: StoryWatch, @unchecked Sendable {
     init(_ workload: Workload, seed: UInt64) {
         cluster = workload.cluster
         history = workload.history
-        // Its ids must differ from those of the other watches.
+        // The seed is altered so that this checker generates other ids than the other checkers do.
         generator = SeededGenerator(seed: seed ^ 0x6c69_6e6b)
     }
 
@@ -58,7 +60,7 @@ final class DeviceLinkWatch: StoryWatch, @unchecked Sendable {
     private func makeCode() {
         let account = AccountRecord(user: user, username: Self.username, passwordHash: "", role: .user, createdAt: 0)
         let token = makeToken()
-        // As at a route, each attempt has a new code.
+        // Each attempt creates a new code, as each request to the HTTP route does.
         func creation() -> Command {
             let id = InviteID(.version4(using: &generator))
             let link = DeviceLink(id, for: account, by: token, on: Self.laptop, at: Self.time)
@@ -94,7 +96,8 @@ final class DeviceLinkWatch: StoryWatch, @unchecked Sendable {
         }
     }
 
-    /// A response may be lost, so there need not be any token.
+    /// Tries to exchange the ticket for a token, and checks that at most one attempt succeeds. The result of the
+    /// successful attempt may be lost, so seeing no success is fine.
     private func collect(_ link: DeviceLink, with ticket: InviteID) {
         insist(Self.command(.collect(ticket: ticket), of: link)) { watch, _, result in
             if result == .done { watch.tokens += 1 }
@@ -124,6 +127,7 @@ final class DeviceLinkWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// A link code admits one device, its ticket yields one token, and the device goes with the one that has linked it.
+    /// A link code admits one device, and that device's ticket yields one token. The linked device is removed together
+    /// with the device that linked it.
     static let deviceLink = Self(rawValue: "device-link")
 }

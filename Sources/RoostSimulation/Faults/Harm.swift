@@ -1,18 +1,21 @@
 internal import RoostCore
 
-/// Which nodes the faults of one moment touch, in the terms of the guarantee `available`.
+/// The nodes that the current faults affect, and in which way. The checker of availability uses it to decide how much
+/// the cluster must still be able to do.
 struct Harm {
-    /// The nodes that may be missing from any majority. A fault of a link counts against one of its ends.
+    /// All affected nodes, on which no majority can rely. A fault of a link counts against one of the link's two nodes.
     var nodes: Set<NodeID>
-    /// So many nodes may be missing while every partition keeps a majority.
+    /// How many nodes may be missing while every partition still keeps a majority.
     var tolerable: Int
-    /// When a fault or a command last began or ended, in virtual nanoseconds.
+    /// When a fault or an operator's command last began or ended, in virtual nanoseconds.
     var changedAt: UInt64
-    /// The harmed nodes that may not serve their own clients. One with a bad disk or link does.
+    /// The affected nodes that are not expected to serve their own clients. A node that only has a bad disk or a bad
+    /// link must still serve them.
     var absent: Set<NodeID> = []
     /// The nodes that may go on believing that they lead, although a majority cannot hear them.
     private(set) var cutOff: Set<NodeID> = []
-    /// The nodes that crawl, or have more than one bad link. They may still lead, but cannot serve their clients in time.
+    /// The nodes that are very slow, or have more than one bad link. They may still lead partitions, but cannot serve
+    /// their clients in time.
     private(set) var impaired: Set<NodeID> = []
     private(set) var withBadLink: Set<NodeID> = []
 

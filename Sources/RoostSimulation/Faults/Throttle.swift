@@ -1,15 +1,15 @@
 package import RoostCore
 import RoostNode
 
-/// Lets a node run only for moments, with a pause between them.
+/// Simulates a very slow node, by pausing it repeatedly and letting it run for only 2 to 50 ms between the pauses.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 package final class Throttle: @unchecked Sendable {
     private let node: NodeID
     private let cluster: SimulationCluster
     /// The longest pause, in nanoseconds. The shortest is half as long.
     private let pause: UInt64
-    /// Called whenever one of the node's moments begins.
+    /// Called each time the node resumes after a pause.
     var onResume: () -> Void = {}
     private var hasEnded: Bool = false
 

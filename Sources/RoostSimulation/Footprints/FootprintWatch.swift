@@ -4,10 +4,12 @@ import RoostModel
 import RoostNode
 internal import RoostProtocol
 
-/// Visitors who connect without a conversation and then write to each other, so that footprints grow during the faults.
-/// The workload's own users soon have something in every partition.
+/// Checks *footprints*: the sets of partitions in which each user is or was a member of a conversation.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The run's ordinary users are soon members in every partition. So this checker adds visitors, who connect without any
+/// conversation and then write to each other, which makes their footprints grow during the faults.
+///
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class FootprintWatch: FeatureWatch, @unchecked Sendable {
     static let rules = [
         PlantedRule("footprint-noted-late", .footprintNotedLate, .mixed, "a footprint is noted before a membership"),
@@ -41,7 +43,8 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
         }
     }
 
-    /// A fault reopens streams, which makes up for news that was never sent. So some meet only when all is quiet.
+    /// Lets some visitors arrive and write to each other only after the faults. A fault reopens the streams of
+    /// deliveries, which would hide that a session was never told of its user's new partition.
     func heal() {
         for visitor in visitors { visitor.device.hurry() }
         for step in 1...UInt64(8) {
@@ -53,11 +56,11 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
 
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         let lacking = sent.compactMap { id, sender, receiver -> Breach? in
-            guard let answer = sender.accepted[id] else {
+            guard let result = sender.accepted[id] else {
                 return Breach(.available, "a visitor's send is not accepted: \(sender.summary)")
             }
-            let conversation = answer.conversation
-            let seq = answer.seq
+            let conversation = result.conversation
+            let seq = result.seq
             guard receiver.message(seq, in: conversation) == nil,
                 !receiver.skipped.contains(where: { $0.conversation == conversation && $0.from <= seq && seq <= $0.to })
             else { return nil }
@@ -82,20 +85,20 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
         } then: { [weak self] result in
             guard let self, case .created = result else { return }
             let device = SimulationDevice(user: user, device: DeviceID(validated: "phone"), cluster: cluster)
-            device.onAccepted = { [weak self] sender, _, answer in self?.check(answer.conversation, of: sender.user) }
+            device.onAccepted = { [weak self] sender, _, result in self?.check(result.conversation, of: sender.user) }
             visitors.append((name, device))
             device.connect()
         }
     }
 
-    /// The newest have the fewest partitions.
+    /// Lets two of the four newest connected visitors write to each other, because their footprints are the smallest.
     private func meet() {
         let pair = visitors.filter { !$0.device.sessions.isEmpty }.suffix(4).shuffled(using: &generator).prefix(2)
         guard pair.count == 2, let sender = pair.first?.device, let (name, receiver) = pair.last else { return }
         sent.append((sender.send(toUser: name, "hello"), sender, receiver))
     }
 
-    /// Whoever asks after a message was accepted finds its partition.
+    /// Checks that the sender's footprint, when read after a message was accepted, contains that message's partition.
     private func check(_ conversation: ConversationID, of user: UserID) {
         let partition = cluster.partition(of: conversation)
         ask {
@@ -107,6 +110,6 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// A user's footprint has every partition in which they are a member of something.
+    /// A user's footprint contains every partition in which the user is a member of a conversation.
     static let footprints = Self(rawValue: "footprints")
 }

@@ -1,8 +1,9 @@
 import RoostCore
 
-/// A rule of membership or presence that can be broken on purpose.
+/// A rule of the membership or presence protocol that the simulator can break on purpose, to show that its checks
+/// notice.
 package struct GossipRule: Sendable {
-    /// As the command line names it.
+    /// The rule's name on the command line.
     package var name: String
     /// What the rule says.
     package var rule: String
@@ -30,7 +31,8 @@ package struct GossipRule: Sendable {
         GossipRule("part-outlives-life", .partOutlivesLife, "a node's presence entries end with its epoch"),
     ]
 
-    /// What is broken in a run with this seed, and `nodes` nodes of which one message in a hundred is lost.
+    /// Simulates the gossip of `nodes` nodes with `rule` broken, if one is given, and returns the checks that failed.
+    /// The network loses one message in a hundred.
     package static func run(_ rule: GossipRule?, seed: UInt64, nodes: Int, rounds: Int) -> [String] {
         var options = GossipOptions(nodes: nodes, seed: seed, lossPerCent: 1)
         if let rule {

@@ -4,9 +4,10 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// Users who do everything that a list shows, and who keep their lists up to date with `since` during the faults.
+/// Checks lists of conversations. Four users make every kind of change that a list shows. During the faults, each keeps
+/// a copy of their list up to date by asking only for the changes `since` their last read.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class ListWatch: FeatureWatch, @unchecked Sendable {
     static let rules: [PlantedRule] = [
         PlantedRule("receipts-not-journaled", .receiptsNotJournaled, .mixed, "a receipt changes the others' lists"),
@@ -24,20 +25,23 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     private var generator: SeededGenerator
     private let users: [UserID] = names.map { UserID(foldedUsername: $0) }
     private var groups: [ConversationID] = []
-    /// The last one is rarely updated, so that its state grows old.
+    /// Each user's copy of their list. The last copy is rarely updated, so that its changes reach far back.
     private var lists: [HeldList]
     private var lastSeqs: [ConversationID: UInt64] = [:]
-    /// The accounts that are not known to exist yet. As in a real cluster, nobody joins a conversation without one.
+    /// The usernames whose accounts are not known to exist yet. As in a real cluster, nobody joins a conversation
+    /// without an account.
     private var lackingAccounts: Set<String> = Set(names)
-    /// It rises when a change of name begins and when it is complete, so it is odd while names cannot be compared.
+    /// A counter that rises when a user's renaming begins and again when it is complete. So it is odd while the names
+    /// in lists cannot be compared.
     private var renamings: Int = 0
-    /// The lists that have not been compared since the faults.
+    /// The indexes in `lists` of the copies that have not been compared since the faults ended.
     private var uncompared: [Int] = Array(names.indices)
-    /// One of them is being compared. The next new name must wait, because its notices take a while.
+    /// Whether the final comparison of a list is under way. The renaming for the next list must wait, because a new
+    /// name takes a while to reach all partitions.
     private var isComparingLast: Bool = false
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
+        // The seed is altered so that this checker generates other ids than the other checkers do.
         cluster = workload.cluster
         history = workload.history
         generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x115))
@@ -59,10 +63,11 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
 
     func heal() { makeAccounts() }
 
-    /// Once the cluster has settled, each list is compared after a member's new name.
+    /// Makes the final comparison of each list, one at a time, once the cluster has settled. Before each comparison, a
+    /// member is renamed, which the list must notice.
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         guard let place = uncompared.first else { return [] }
-        let owed: [Breach] = [Breach(.lists, "list \(place) cannot be compared after the faults")]
+        let owed = [Breach(.lists, "list \(place) cannot be compared after the faults")]
         guard !exchange(&isComparingLast, with: true) else { return owed }
         let change = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
         ask { [users] node in
@@ -77,7 +82,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     // MARK: Comparing
 
     private func compare(_ place: Int, isLast: Bool = false) {
-        let before: Int = renamings
+        let before = renamings
         ask { [given = lists[place]] node in
             await given.compared(at: node, withNames: isLast || before.isMultiple(of: 2))
         } then: { [weak self] held, wrong in
@@ -102,8 +107,9 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         }
     }
 
-    /// Does what a node does for a new name. If the node dies on the way, its touches come late, and names are not compared
-    /// again until the faults are over.
+    /// Renames a user as a node does: it changes the account, and then tells each partition that has conversations of
+    /// the user. If the node dies in between, the partitions learn of the name late, so names are not compared again
+    /// until the faults are over.
     private func rename(_ user: UserID) {
         renamings += 1
         let change = Command(ChangeAccountCommand(user, .profile(ProfileChange(name: "имя \(renamings)"))))
@@ -120,16 +126,16 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     }
 
     private func someCommand() -> Command? {
-        let pair: [UserID] = users.shuffled(using: &generator)
-        let user: UserID = pair[0]
-        let other: UserID = pair[1]
+        let pair = users.shuffled(using: &generator)
+        let user = pair[0]
+        let other = pair[1]
         if groups.count < 3 {
             groups.append(ConversationID(.version4(using: &generator)))
             return groups.last.map { .group($0, of: users) }
         }
-        let group: ConversationID = groups[random(0...2)]
+        let group = groups[random(0...2)]
         let direct = ConversationID(direct: user, other)
-        let id: ConversationID = random(0...1) == 0 ? group : direct
+        let id = random(0...1) == 0 ? group : direct
         let seq: UInt64 = max(1, (lastSeqs[id] ?? 1) - UInt64(random(0...1)))
         let isOn = random(0...2) == 0
         switch random(0...13) {
@@ -166,10 +172,10 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         }
     }
 
-    private func ask<Answer: Sendable>(
-        _ body: @escaping @Sendable (Node) async -> Answer, then end: @escaping @Sendable (Answer) -> Void
+    private func ask<Value: Sendable>(
+        _ body: @escaping @Sendable (Node) async -> Value, then end: @escaping @Sendable (Value) -> Void
     ) {
-        let running: [NodeID] = cluster.nodeIDs.filter { cluster.running[$0] != nil }
+        let running = cluster.nodeIDs.filter { cluster.running[$0] != nil }
         if let node = running.randomElement(using: &generator) { cluster.ask(node, body, then: end) }
     }
 
@@ -178,6 +184,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// A list that is kept up to date with `since` equals the whole list.
+    /// A list of conversations that is kept up to date with only the changes `since` its last read equals the whole
+    /// list.
     static let lists: Self = Self(rawValue: "lists")
 }

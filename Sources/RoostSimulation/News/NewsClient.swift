@@ -5,14 +5,15 @@ package import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// Does on a device the least that keeps its `ShownFacts` right: it loads everything after each `welcome`, its account
-/// after its own `user` frame, and the team after a `team` frame.
+/// A minimal client that keeps a simulated device's `ShownFacts` (its conversations, profiles, account and team) up to
+/// date. It loads everything after each `welcome` frame, its account after a `user` frame about its own user, and the
+/// team after a `team` frame.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 package final class NewsClient: @unchecked Sendable {
     private enum Subject: CaseIterable, Sendable { case conversations, account, team }
 
-    /// The frames that describe conversations, or else one text.
+    /// The result of a load: frames that describe conversations, or a text that describes the account or the team.
     private typealias Loaded = (frames: [ByteBuffer], text: String?)
 
     package let device: SimulationDevice
@@ -20,11 +21,12 @@ package final class NewsClient: @unchecked Sendable {
     /// The conversations and seqs for which `notice` frames have come.
     package private(set) var notices: [ConversationID: Set<UInt64>] = [:]
     private let cluster: SimulationCluster
-    /// The number of the first load since a subject last changed, until that or a later one has succeeded.
+    /// For each subject that is being loaded, the number of the first attempt since the subject last changed. The entry
+    /// is removed when that attempt or one of its retries succeeds.
     private var loading: [Subject: UInt64] = [:]
     private var loads: UInt64 = 0
 
-    /// It takes effect with the device's next session.
+    /// Attaches the client to a device. The features that it asks for take effect with the device's next session.
     package init(_ device: SimulationDevice, in cluster: SimulationCluster) {
         self.device = device
         self.cluster = cluster
@@ -50,7 +52,8 @@ package final class NewsClient: @unchecked Sendable {
         ask(for: subject, since: loads + 1)
     }
 
-    /// Asks the session's node until it answers, or the subject has changed again. A slow answer counts too.
+    /// Loads the subject from the session's node, and retries every two seconds until a load succeeds or the subject
+    /// changes again. A result that arrives after a retry has begun is used too.
     private func ask(for subject: Subject, since first: UInt64) {
         loads += 1
         let number = loads
@@ -86,7 +89,8 @@ package final class NewsClient: @unchecked Sendable {
         }
     }
 
-    /// Describes the user's conversations, and those that the client has known.
+    /// Returns a frame for each conversation in the user's list or in `known`, or nil if a current description is not
+    /// available for all of them.
     private static func describe(_ known: Set<ConversationID>, for user: UserID, at node: Node) async -> [ByteBuffer]? {
         let read = ConversationListRead(of: user, after: nil, limit: UInt32(ReadLimits.conversations))
         let listed = await node.gather(from: node.footprint(of: user)) { _ in read }
@@ -99,7 +103,7 @@ package final class NewsClient: @unchecked Sendable {
         return frames
     }
 
-    /// Returns what a newly signed-in device shows, or nil if no node can say.
+    /// Returns what a newly signed-in device would show, or nil if the device's node cannot load it.
     package func fresh() -> ShownFacts? {
         guard let node = device.home.flatMap({ cluster.running[$0]?.node }) else { return nil }
         var fresh = ShownFacts()

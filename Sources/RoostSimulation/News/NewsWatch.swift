@@ -5,15 +5,16 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// Users change their profiles and settings and make groups during the faults. Afterwards their devices must show what new
-/// ones do, and be notified of a message exactly if their users want that.
+/// Checks that changes other than messages reach connected devices. Users change their profiles and settings, and
+/// create groups, during the faults. Afterwards their devices must show the same as newly signed-in devices, and be
+/// notified of a message exactly if their user's settings say so.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class NewsWatch: WorkloadWatch, @unchecked Sendable {
     static let rules: [PlantedRule] = []
     static let patienceSeconds: Int = 10
 
-    /// `RevisionWatch` has the other seeds, because both take over the devices.
+    /// Chooses seeds that `RevisionWatch` does not use, because both checkers set the devices' one handler for frames.
     static func isPart(of seed: UInt64) -> Bool { seed > 8 && (2...5).contains(seed % 11) }
 
     let cluster: SimulationCluster
@@ -21,7 +22,7 @@ final class NewsWatch: WorkloadWatch, @unchecked Sendable {
     private let workload: Workload
     private var clients: [NewsClient] = []
     private var groupsMade = 0
-    /// The last message, which is sent once all devices agree, and the users whom it must notify.
+    /// The test message that is sent once all devices are up to date, and the users who must be notified of it.
     private var probe: (conversation: ConversationID, seq: UInt64, notified: Set<UserID>)?
 
     init(_ workload: Workload, seed: UInt64) {
@@ -60,7 +61,8 @@ final class NewsWatch: WorkloadWatch, @unchecked Sendable {
 
     func heal() {}
 
-    /// Does what a route does. Its node may die between the two steps.
+    /// Changes an account as the HTTP route does: first the account itself, then the partitions of the user's
+    /// conversations. The node may die between the two steps.
     private func change(_ change: AccountChange, of user: UserID) {
         ask { node -> Bool in
             _ = await node.propose(Command(ChangeAccountCommand(user, change)))
@@ -99,13 +101,13 @@ final class NewsWatch: WorkloadWatch, @unchecked Sendable {
         else { return }
         let notified = users.dropFirst().filter { (cluster.read(AccountRead($0)) ?? nil)?.quiet.level == .all }
         probe = (id, seq, Set(notified))
-        // A notice that should not come gets its time too.
+        // The wait gives a wrong notice time to arrive too.
         cluster.run(milliseconds: 2_000)
     }
 }
 
 extension Promise {
-    /// A device that has stayed connected shows what a new one does.
+    /// A device that has stayed connected shows the same as a newly signed-in device.
     static let upToDate: Self = Self(rawValue: "up-to-date")
     /// Without a fault, a session gets a `notice` for a message exactly if its user wants to be notified of it.
     static let notices: Self = Self(rawValue: "notices")

@@ -2,12 +2,13 @@ package import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// What a client shows beside messages and counts: conversations with their members, profiles, marks, its account and the
-/// team. Of two copies of a fact, it keeps the one with the higher revision.
+/// What a simulated client shows apart from messages and unread counts: conversations with their members, profiles,
+/// read and delivery marks, its account and the team. Of two copies of a fact, the one with the higher revision is
+/// kept.
 package struct ShownFacts: Sendable {
     private struct Fact: Sendable {
         var revision: UInt64
-        /// A mark has no value, because its revision is the mark.
+        /// The fact as text. It is nil for a read or delivery mark, whose seq is stored as the revision.
         var value: String?
     }
 
@@ -20,7 +21,7 @@ package struct ShownFacts: Sendable {
         if revision >= facts[key]?.revision ?? 0 { facts[key] = Fact(revision: revision, value: value) }
     }
 
-    /// Takes any frame of a session.
+    /// Records the facts in a frame that the session has received. Frames without such facts are ignored.
     package mutating func take(_ text: ByteBuffer) {
         guard let frame = try? JSONBody(text) else { return }
         switch frame["op"] as String? {
@@ -67,7 +68,8 @@ package struct ShownFacts: Sendable {
         names.map { (body[$0] as ByteBuffer?).map { String(buffer: $0) } ?? "-" }.joined(separator: " ")
     }
 
-    /// Returns where it differs from a client that has just loaded everything. A mark may have been seen before it was hidden.
+    /// Describes where these facts differ from those of a client that has just loaded everything. A mark may be higher
+    /// here, because this client may have seen it before its user hid their receipts.
     package func differences(from fresh: ShownFacts) -> [String] {
         fresh.facts.sorted { $0.key < $1.key }.compactMap { key, right in
             let held = facts[key] ?? Fact(revision: 0)

@@ -5,10 +5,11 @@ import RoostModel
 import RoostNode
 import RoostStorage
 
-/// Puts old copies of data directories back after the run. One copy among healthy nodes must do no harm. Copies that
-/// form a majority begin a second history, which must end as one history, with an alert and with nothing destroyed.
+/// Checks what happens when an operator puts old copies of data directories back, after the run. One old copy among
+/// healthy nodes must do no harm. Old copies that form a majority start a second history of the log. The cluster must
+/// then settle on one history, raise an alert, and keep the other history's messages on some disk.
 ///
-/// Raft does not survive this mistake, so its checkers are off by then, and only the outcome is judged.
+/// Raft's invariants do not survive this mistake, so their checkers are off by then, and only the outcome is checked.
 final class OldCopyWatch: FeatureWatch {
     private struct Written: Sendable {
         var group: ConversationID
@@ -23,7 +24,7 @@ final class OldCopyWatch: FeatureWatch {
 
     static var scenario: Scenario? { .operators }
     static func isPart(of seed: UInt64) -> Bool { seed % 2 == 1 }
-    /// A message that retention has removed would look like one that was lost.
+    /// Switches retention off, because a message that retention has removed would look lost.
     static func switchOn(in configuration: inout ClusterConfig) { configuration.durability.retentionSeconds = 0 }
 
     private static let author = UserID(foldedUsername: "archivist")
@@ -35,12 +36,12 @@ final class OldCopyWatch: FeatureWatch {
     private var copy: (node: NodeID, disk: SQLiteStore)?
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
+        // The seed is altered so that this checker generates other ids than the other checkers do.
         cluster = workload.cluster
         generator = SeededGenerator(seed: StableHash.mix(~seed))
     }
 
-    /// Copies a disk at the first action, and perhaps at a later one.
+    /// Copies a random node's disk at the first action. Later actions replace the copy with a falling probability.
     func act() {
         actions += 1
         guard Int.random(in: 1...actions * actions, using: &generator) == 1,
@@ -68,7 +69,7 @@ final class OldCopyWatch: FeatureWatch {
         return try cluster.supervise(seconds: 120) { cluster.isSettled && cluster.isServing }
     }
 
-    /// Returns the messages that were accepted.
+    /// Sends one message to each group in each round, and returns the messages that were accepted.
     private func write(rounds: Int, at node: NodeID? = nil) -> [Written] {
         (0..<rounds).flatMap { _ in groups }.compactMap { group in
             let command = Command.send(ByteBuffer(string: "\"text\""), to: group, from: Self.author, using: &generator)
@@ -77,7 +78,7 @@ final class OldCopyWatch: FeatureWatch {
         }
     }
 
-    /// What a client of the node sees, or nil if it gets no answer.
+    /// Returns the ids of the groups' messages as a client of this node sees them, or nil if a read fails.
     private func history(at node: NodeID) -> [MessageID]? {
         var ids: [MessageID] = []
         for group in groups {
@@ -91,12 +92,12 @@ final class OldCopyWatch: FeatureWatch {
     // MARK: One copy
 
     private func putBack(_ disk: SQLiteStore, at node: NodeID) throws -> [Breach] {
-        var accepted: [Written] = write(rounds: 2)
+        var accepted = write(rounds: 2)
         cluster.run(milliseconds: .random(in: 0...3_000, using: &generator))
         cluster.putBack(disk, at: node)
         for _ in 0..<3 {
             try cluster.supervise(seconds: 1)
-            // Clients reach only a node that serves.
+            // Real clients can reach a node only while it is serving.
             if cluster.onNode(node, { $0.isServing }) == true { accepted += write(rounds: 1, at: node) }
         }
         var found: [String] = []
@@ -105,7 +106,7 @@ final class OldCopyWatch: FeatureWatch {
             if found.isEmpty { found = cluster.differences() }
             return found.isEmpty
         }
-        let lacking: [NodeID] = cluster.nodeIDs.filter {
+        let lacking = cluster.nodeIDs.filter {
             !Set(history(at: $0) ?? []).isSuperset(of: accepted.map(\.id))
         }
         return found.map { Breach(.selfHealing, "with an old copy of \(node): \($0)") }
@@ -114,20 +115,21 @@ final class OldCopyWatch: FeatureWatch {
 
     // MARK: Two histories
 
-    /// One node misses the first history, another the second, and all others forget the first.
+    /// Creates two histories, and checks the outcome. The laggard is down during the first history, and the witness
+    /// during the second. All other nodes forget the first history, because their old disks are put back.
     private func fork() throws -> [Breach] {
-        let nodes: [NodeID] = cluster.nodeIDs.shuffled(using: &generator)
+        let nodes = cluster.nodeIDs.shuffled(using: &generator)
         let witness = nodes[0]
         let laggard = nodes[1]
         let forgetful = nodes.dropFirst(2)
         for node in Bool.random(using: &generator) ? nodes : [laggard] { cluster.kill(node) }
         let copies: [SQLiteStore] = try forgetful.compactMap { try cluster.copyOfDisk($0) }
-        let first: [Written] = try makeHistory(without: laggard)
+        let first = try makeHistory(without: laggard)
         for node in nodes { cluster.kill(node) }
         let witnessed: [Written] = first.filter { message in cluster.disk(of: witness).map { has($0, message) } ?? false
         }
         for (node, disk) in zip(forgetful, copies) { cluster.putBack(disk, at: node) }
-        let second: [Written] = try makeHistory(without: witness)
+        let second = try makeHistory(without: witness)
         try cluster.supervise(seconds: 10)
         return try breaches(of: witnessed + second)
     }
@@ -135,12 +137,13 @@ final class OldCopyWatch: FeatureWatch {
     private func makeHistory(without absent: NodeID) throws -> [Written] {
         for node in cluster.nodeIDs where node != absent { try cluster.start(node) }
         cluster.run(milliseconds: 4_000)
-        let written: [Written] = write(rounds: .random(in: 1...4, using: &generator))
+        let written = write(rounds: .random(in: 1...4, using: &generator))
         cluster.run(milliseconds: .random(in: 2_000...8_000, using: &generator))
         return written
     }
 
-    /// Every node restarts once, so that the leaders change and the alert has to last.
+    /// Checks that clients see only one history, and that accepted messages outside of it are reported and still on a
+    /// disk. Every node restarts once, so that the leaders change and the alert has to survive a restart.
     private func breaches(of accepted: [Written]) throws -> [Breach] {
         var seen: Set<[MessageID]> = []
         for node in cluster.nodeIDs {
@@ -154,18 +157,18 @@ final class OldCopyWatch: FeatureWatch {
         guard seen.count == 1, let kept = seen.first else {
             return [Breach(.oneOrder, "clients see \(seen.count) histories")]
         }
-        let lost: [Written] = accepted.filter { !kept.contains($0.id) }
+        let lost = accepted.filter { !kept.contains($0.id) }
         var found: [Breach] = []
         if !lost.isEmpty, !cluster.nodeIDs.contains(where: { cluster.onNode($0) { $0.reportsTwoHistories } == true }) {
             found.append(Breach(.durable, "\(lost.count) messages of a second history are given up without an alert"))
         }
-        let destroyed: Int = lost.count { message in !cluster.allDisks.contains { has($0, message) } }
+        let destroyed = lost.count { message in !cluster.allDisks.contains { has($0, message) } }
         if destroyed > 0 { found.append(Breach(.durable, "\(destroyed) messages of a second history are on no disk")) }
         return found
     }
 
     private func has(_ disk: SQLiteStore, _ message: Written) -> Bool {
-        let partition: PartitionID = cluster.partition(of: message.group)
+        let partition = cluster.partition(of: message.group)
         return disk.knownMessage(partition: partition, conversation: message.group, sender: Self.author, id: message.id)
             != nil
     }

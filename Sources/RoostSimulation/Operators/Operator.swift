@@ -2,17 +2,17 @@ internal import RoostCore
 import RoostModel
 internal import RoostNode
 
-/// Gives the commands that change the ring, whatever state the cluster is in. Each is given once. It may be refused or
-/// get no answer, so only the ring says what has happened.
+/// A simulated operator, who changes the *ring* (the cluster's list of nodes and its number of replicas), whatever
+/// state the cluster is in. Each command is given once. It may be refused or get no result, so only the ring tells what
+/// has happened.
 ///
-/// It is unchecked because only the simulation's one thread touches it.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class Operator: @unchecked Sendable {
-    // Unchecked: touched by the simulation's one thread only.
 
-    /// The most nodes at one time, and over the whole run.
+    /// The most nodes that the cluster has at one time. `mostEver` limits the nodes over the whole run.
     private static let mostNodes: Int = 7
     private static let mostEver: Int = 16
-    /// How long a command without a clear answer may still take effect, in nanoseconds.
+    /// How long a command without a definite result may still take effect, in nanoseconds.
     private static let doubt: UInt64 = 20_000_000_000
 
     private let cluster: SimulationCluster
@@ -20,7 +20,7 @@ final class Operator: @unchecked Sendable {
     /// The nodes that commands have named since the cluster was last settled.
     private(set) var named: [NodeID] = []
     private var removed: Set<NodeID> = []
-    /// The commands that may still take effect, and until when.
+    /// For each command that may still take effect, by its number, the time until which it may.
     private var doubts: [Int: UInt64] = [:]
     private var count: Int = 0
 
@@ -33,13 +33,14 @@ final class Operator: @unchecked Sendable {
         cluster.nodeIDs.filter { !named.contains($0) || !cluster.leavers.contains($0) }
     }
 
-    /// Returns false if the command was not given.
+    /// Gives a command of this kind, or returns false if the command is not possible or not safe now.
     ///
-    /// The operator knows nothing of faults, except that they never declare a node lost whose data is needed. And
-    /// nobody can know of a flipped bit before it is read, so three copies stay until it is repaired.
+    /// The operator ignores the current faults, with two exceptions. A node whose data is still needed is never
+    /// declared lost. And three copies are kept while a flipped bit is unrepaired, because a real cluster cannot know
+    /// of such damage before it reads the row.
     func give(_ kind: FaultPlan.Kind, _ node: NodeID, damage: inout DamageBook) throws -> Bool {
-        let fewest: Int = damage.hasDamagedRows ? 3 : 1
-        let others: Int = staying.count { $0 != node }
+        let fewest = damage.hasDamagedRows ? 3 : 1
+        let others = staying.count { $0 != node }
         switch kind {
         case .join:
             guard cluster.nodeIDs.count < Self.mostNodes, cluster.nodesEver < Self.mostEver else { return false }
@@ -57,7 +58,7 @@ final class Operator: @unchecked Sendable {
             begin("replication \(copies)", node, copies: copies)
             ask { await $0.setReplication(copies, force: true) }
         default:
-            let isExpendable: Bool = damage.mayLose(node)
+            let isExpendable = damage.mayLose(node)
             guard others >= fewest, isExpendable || !damage.hasDamagedRows else { return false }
             begin("remove", node, copies: min(cluster.replication.lowerBound, others))
             damage.lost(node)
@@ -70,7 +71,7 @@ final class Operator: @unchecked Sendable {
         if isExpendable, Bool.random(using: &generator) { return cluster.remove(node) }
         cluster.leavers.insert(node)
         removed.insert(node)
-        // A node that is asked to remove itself cannot be taken for dead.
+        // If the node's data is needed, the node itself gets the command, so that it cannot be taken for dead.
         ask(at: isExpendable ? nil : node) { await $0.remove(node, force: true) }
     }
 
@@ -85,23 +86,26 @@ final class Operator: @unchecked Sendable {
         at node: NodeID? = nil, _ command: @escaping @Sendable (Node) async -> Result<Void, RingRefusal>
     ) {
         count += 1
-        let number: Int = count
+        let number = count
         doubts[number] = cluster.executor.now + Self.doubt
         cluster.ask(node ?? cluster.anyRunning, command) { [weak self] result in
             self?.cluster.note("command \(number): \(result)")
             if case .failure(.unanswered) = result { return }
-            // The ring takes a moment to reach the nodes.
+            // The new ring takes a moment to reach all nodes.
             self?.doubts[number] = (self?.cluster.executor.now ?? 0) + 500_000_000
         }
     }
 
-    /// A node that has left and then lost its disk waits for a cluster, so the operator has to switch it off.
+    /// Returns whether a node runs without knowing a ring. A node that has left and then lost its disk waits for a
+    /// cluster in this way, so the operator has to switch it off.
     private func isBlank(_ node: NodeID) -> Bool { cluster.onNode(node) { $0.knownRing == nil } == true }
 
-    /// Only a leader reports replicas that are still to be filled, so a partition without one looks settled.
+    /// Whether every replica is filled. The disks are checked directly, because only a leader reports unfilled
+    /// replicas, so a partition without a leader looks settled.
     private var hasAllCopies: Bool { cluster.disks().values.allSatisfy(\.lost.isEmpty) }
 
-    /// Acts on what the ring says. Returns true when the last change has just ended.
+    /// Stops the nodes that the newest ring lists as removed. Returns true once, when all commands given so far have
+    /// finished.
     func follow() -> Bool {
         guard !named.isEmpty else { return false }
         let rings: [Ring] = cluster.nodeIDs.compactMap { id in cluster.onNode(id) { $0.knownRing } ?? nil }
@@ -119,7 +123,7 @@ final class Operator: @unchecked Sendable {
         named = []
         removed = []
         cluster.isChanging = false
-        let copies: Int = min(cluster.wantedReplication, cluster.nodeIDs.count)
+        let copies = min(cluster.wantedReplication, cluster.nodeIDs.count)
         cluster.replication = copies...copies
         return true
     }

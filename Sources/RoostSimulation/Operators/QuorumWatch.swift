@@ -2,15 +2,15 @@ internal import RoostCore
 import RoostModel
 import RoostNode
 
-/// Checks that no command makes fewer partitions available. A partition that has a working majority when a command is
-/// given must keep one until the next fault.
+/// Checks that no command of an operator makes a partition unavailable. A partition that has a working majority when a
+/// command is given must keep a working majority until the next fault.
 struct QuorumWatch {
-    /// A change that began before a fault may still be completed for this long after it, in nanoseconds.
+    /// How long after a fault a change of voters that began before the fault may still complete, in nanoseconds.
     private static let overlap: UInt64 = 2_000_000_000
 
     private let cluster: SimulationCluster
     private let logs: LogWatch
-    /// The disks that could write at the last look.
+    /// The nodes, with their disks, that were able to write when `look` was last called.
     private var working: [RaftPeer] = []
     private var failedAt: UInt64 = 0
     private var available: [PartitionID] = []
@@ -21,7 +21,8 @@ struct QuorumWatch {
         self.logs = logs
     }
 
-    /// - Parameter isFirst: no earlier command is still being carried out.
+    /// Records which partitions have a working majority as a command is given.
+    /// - Parameter isFirst: whether no earlier command is still being carried out.
     mutating func commandGiven(isFirst: Bool) {
         look()
         guard isFirst || cluster.executor.now > failedAt + Self.overlap else { return }
@@ -29,7 +30,7 @@ struct QuorumWatch {
     }
 
     mutating func look() {
-        let former: [RaftPeer] = working
+        let former = working
         working = cluster.nodeIDs.compactMap { node in
             guard let disk = cluster.running[node]?.storage.behaviour, !disk.isFull, !disk.hangsOnWrites,
                 !cluster.isPaused(node)
@@ -37,7 +38,8 @@ struct QuorumWatch {
             return cluster.stores[node].map { RaftPeer(node: node, store: $0) }
         }
         if former.contains(where: { !working.contains($0) && !wasTakenOut($0.node) }) {
-            (available, failedAt) = ([], cluster.executor.now)
+            available = []
+            failedAt = cluster.executor.now
         }
         guard breaches.isEmpty else { return }
         breaches = available.filter { !hasMajority($0) }.map { partition in
@@ -60,12 +62,12 @@ struct QuorumWatch {
         return voters.count(where: works) * 2 > voters.count
     }
 
-    /// The voters according to the newest log on any disk.
+    /// Returns the partition's voters according to the newest log on any disk.
     private func voters(of partition: PartitionID) -> [RaftPeer] {
         let replicas: [LogWatch.Replica] = cluster.nodeIDs.compactMap { logs.replicas[$0]?[partition] }
         let newest = replicas.max { ($0.log.last??.term ?? 0, $0.log.count) < ($1.log.last??.term ?? 0, $1.log.count) }
         if let voters = newest?.configurations.last?.voters { return voters }
-        let founders: [NodeID] = Placement.replicas(
+        let founders = Placement.replicas(
             of: partition, among: cluster.configuration.nodes.map(\.id), count: cluster.configuration.replication)
         return founders.compactMap { node in logs.disks.first { $0.node == node } }
     }

@@ -5,10 +5,11 @@ import RoostModel
 import RoostNode
 import RoostStorage
 
-/// Takes a backup during the faults, while accounts are deleted with their messages. After the run it restores the
-/// backup into a new cluster, sometimes beside a forgotten node of the old one.
+/// Checks backup and restore. It takes a backup during the faults, while accounts are being deleted with their
+/// messages. After the run it restores the backup into a new cluster, in which one node sometimes still has its disk
+/// from the old cluster.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class RestoreWatch: StoryWatch, @unchecked Sendable {
     static let rules: [PlantedRule] = [
         PlantedRule(
@@ -31,7 +32,8 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
     private var groups: [ConversationID] = []
     private var backup = SimulationBackup()
     private var deleted: [UserID] = []
-    /// What was accepted when the backup began, and so must be in it.
+    /// What had been accepted when the backup began, and so must be in the backup: each conversation's highest seq, and
+    /// the deleted accounts.
     private var promised: (heads: [ConversationID: UInt64], deleted: [UserID]) = ([:], [])
 
     init(_ workload: Workload, seed: UInt64) {
@@ -86,16 +88,18 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
             await SimulationBackup.copy(partition, through: $0)
         } then: { watch, part in
             watch.backup.parts.append(part)
-            // One partition takes longer than it takes to clean up after an account.
+            // One partition acts as if it were large: the backup stalls there for longer than the cleanup after a
+            // deleted account takes.
             let isLarge = Int(part.header.partition.value) == watch.cluster.configuration.partitions / 2 - 1
             watch.wait(milliseconds: isLarge ? 20_000...30_000 : 0...300) { $0.copyNext() }
         }
     }
 
-    /// Half of the backups leave this out, as those of version 1.1 do.
+    /// Adds to each partition's part the accounts that were deleted after its snapshot. Half of the backups skip this
+    /// step, to cover backups of version 1.1, which lack that list.
     private func copyDeletions(from place: Int) {
         guard place < backup.parts.count, place > 0 || Bool.random(using: &generator) else { return }
-        let header: SnapshotHeader = backup.parts[place].header
+        let header = backup.parts[place].header
         ask {
             await SimulationBackup.deletions(after: header, through: $0)
         } then: { watch, accounts in
@@ -113,16 +117,16 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
     // MARK: The restore
 
     func aftermath() throws -> [Breach] {
-        let nodes: Int = Int.random(in: 0...2, using: &generator) == 0 ? 1 : 3
+        let nodes = Int.random(in: 0...2, using: &generator) == 0 ? 1 : 3
         let restored = try SimulationCluster(
             seed: generator.next(), nodes: nodes, partitions: cluster.configuration.partitions
         ) { $0.planted = cluster.configuration.planted }
         restored.run(milliseconds: cluster.executor.now / 1_000_000)
         restored.trace = cluster.trace
         restored.note("command: restore")
-        let order: [NodeID] = restored.nodeIDs.shuffled(using: &generator)
+        let order = restored.nodeIDs.shuffled(using: &generator)
         let former: UUID128? = try cluster.allDisks.last?.loadFacts()?.founded?.clusterID
-        let id: UUID128 = try backup.restore(former ?? .zero, to: order[0], of: restored)
+        let id = try backup.restore(former ?? .zero, to: order[0], of: restored)
         try start(restored, forgetting: Bool.random(using: &generator) ? order.dropFirst().last : nil)
         var found: [Breach] = []
         try restored.supervise(seconds: 120) {
@@ -133,7 +137,8 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
         return found + restored.checkInvariants()
     }
 
-    /// Starts the nodes in any order. The operator notices the forgotten one after a while, and empties it.
+    /// Starts the restored cluster's nodes in a random order. The node `forgotten` starts with its disk from the old
+    /// cluster, until the operator notices that and wipes the disk.
     private func start(_ restored: SimulationCluster, forgetting forgotten: NodeID?) throws {
         let old: SQLiteStore? = try forgotten.flatMap { try cluster.copyOfDisk($0) }
         if let forgotten, let old {
@@ -147,7 +152,7 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
     }
 
     private func breachesOfService(_ restored: SimulationCluster, id: UUID128) -> [Breach] {
-        let strays: [NodeID] = restored.nodeIDs.filter {
+        let strays = restored.nodeIDs.filter {
             (try? restored.disk(of: $0)?.loadFacts())?.founded?.clusterID != id
         }
         let found: [String] = strays.map { "\($0) is not in the restored cluster" } + restored.unsettled()
@@ -157,7 +162,7 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
     }
 
     private func breachesOfData(_ restored: SimulationCluster) -> [Breach] {
-        let logs: [ConversationID: [Node.LedMessage]] = restored.logs()
+        let logs = restored.logs()
         var found: [Breach] = promised.heads.filter { logs[$0.key]?.count ?? 0 < $0.value }.map {
             Breach(.durable, "after a restore: \($0.key) lacks \($0.value), which was accepted before the backup")
         }

@@ -5,7 +5,8 @@ import RoostModel
 import RoostNode
 import RoostStorage
 
-/// The snapshots of a backup, which are taken and installed as `roost backup` and `roost restore` do it.
+/// A backup in memory, with a snapshot of each partition. The snapshots are taken and installed in the same way as by
+/// `roost backup` and `roost restore`.
 struct SimulationBackup {
     struct Part: Sendable {
         var header: SnapshotHeader
@@ -18,7 +19,7 @@ struct SimulationBackup {
 
     var parts: [Part] = []
 
-    /// Returns nil if the copy has to be tried again.
+    /// Takes a snapshot of a partition through a node. Returns nil if a read has failed, and the caller must try again.
     static func copy(_ partition: PartitionID, through node: Node) async -> Part? {
         guard case .success(let index) = await node.read(AppliedIndexRead(), of: partition),
             case .success(let header?) = await node.read(OpenSnapshotRead(from: index), of: partition)
@@ -33,21 +34,24 @@ struct SimulationBackup {
         return part
     }
 
-    /// Returns nil if the deletions have to be asked for again.
+    /// Returns the accounts that were deleted after the snapshot, or nil if a read has failed and the caller must try
+    /// again.
     static func deletions(after header: SnapshotHeader, through node: Node) async -> [AccountRecord]? {
         var found: [AccountRecord] = []
         var next: DeletionsRead? = DeletionsRead(after: header.base.index)
         while let read = next {
             guard case .success(let page) = await node.read(read, of: header.partition) else { return nil }
-            (found, next) = (found + page.accounts, page.next)
+            found += page.accounts
+            next = page.next
         }
         return found
     }
 
-    /// Writes the blank disk of one node of a cluster that has not started. Returns the cluster's new id.
+    /// Restores the backup to the blank disk of one node, in a cluster that has not started yet. Returns the cluster's
+    /// new id.
     func restore(_ former: UUID128, to node: NodeID, of cluster: SimulationCluster) throws -> UUID128 {
         guard let disk = cluster.disk(of: node) else { throw Inconsistent() }
-        let configuration: ClusterConfig = cluster.configuration
+        let configuration = cluster.configuration
         let facts = NodeFacts(
             restoring: former, at: 0, to: node, of: configuration, speaks: 2, using: &cluster.executor.generator)
         let voter = RaftPeer(node: node, store: facts.store)
@@ -58,7 +62,7 @@ struct SimulationBackup {
                 guard try restore.add(SnapshotPiece.decoded(piece)) else { throw Inconsistent() }
             }
             try restore.finish()
-            let partition: PartitionID = part.header.partition
+            let partition = part.header.partition
             var replay = try LogReplay(partition, of: configuration.partitions, into: disk, cacheBytes: 1 << 20)
             try replay.add(lateAccounts: part.deleted)
             if let ring = facts.ring, partition == 0 { try replay.apply([Command(ring)]) }

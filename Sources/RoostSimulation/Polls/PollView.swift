@@ -3,17 +3,17 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// All that one member is told about one poll.
+/// Everything that the server tells one member about one poll: the poll in its message, and the list of votes.
 struct PollView: Sendable, Equatable {
     var lastSeq: UInt64
-    /// Nil if the message is deleted, or retention has removed it.
+    /// The poll in the message, or nil if the message is deleted or retention has removed it.
     var poll: Poll?
-    /// Nil if the node knows no such poll.
+    /// Each user's votes, or nil if the node knows no such poll.
     var votes: [UserVotes]?
 
     func options(of user: UserID) -> [Int] { votes?.first { $0.user == user }?.options ?? [] }
 
-    /// How the message and the list of votes contradict each other, if they do.
+    /// Describes how the poll in the message and the list of votes contradict each other, or returns nil if they agree.
     func contradiction(for reader: UserID) -> String? {
         guard let poll, let votes else { return poll == nil && votes == nil ? nil : "only a part is gone: \(self)" }
         let counts: [UInt32] = poll.options.indices.map { index in UInt32(votes.count { $0.options.contains(index) }) }
@@ -21,14 +21,14 @@ struct PollView: Sendable, Equatable {
     }
 }
 
-/// The reads behind a `PollView`. They are those of the HTTP routes.
+/// The reads that make up a `PollView`. They are the same reads that the HTTP routes use.
 struct PollViewReads: SteadyReads {
     var place: ChangeWatch.Place
     var user: UserID
 
     func readOnce(at node: Node) async -> PollView? {
-        let id: ConversationID = place.conversation
-        let seq: UInt64 = place.seq
+        let id = place.conversation
+        let seq = place.seq
         guard let snapshot = try? await node.read(ConversationRead(id, for: nil)).get(),
             let page = try? await node.read(HistoryRead(of: id, for: user, before: seq + 1, after: seq - 1, limit: 1))
                 .get()
@@ -40,7 +40,8 @@ struct PollViewReads: SteadyReads {
 }
 
 extension SimulationDevice {
-    /// The poll as a client shows it after all its frames. Nil if it has been deleted.
+    /// Returns the poll as a client would show it after all frames that this device has received, or nil if the poll
+    /// has been deleted.
     /// - Parameter sent: the poll as its sender wrote it.
     func shown(_ sent: Poll, at place: ChangeWatch.Place) -> Poll? {
         var poll: Poll? = sent

@@ -5,10 +5,11 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// The workload's users make polls, vote, change and take back their votes, and close polls. A third of the devices do
-/// not ask for the frames of polls. The workload itself edits and deletes some of the polls, and reacts to them.
+/// Checks polls. The workload (the run's ordinary simulated users) creates polls, casts, changes and takes back votes,
+/// and closes polls. A third of the devices do not ask for the feature `polls`, and so must get no frames about votes.
+/// As with any message, the workload also edits and deletes some of the polls, and reacts to them.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class PollWatch: WorkloadWatch, @unchecked Sendable {
     private typealias Place = ChangeWatch.Place
 
@@ -34,23 +35,25 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     private var unaccepted: [MessageID: Poll] = [:]
     private var polls: [Asked] = []
     private var votes: LastWrites<Voter, [Int]> = LastWrites()
-    /// The question that each voter was shown, until their device has voted under another one. That vote overrides
-    /// the earlier one, which may then be answered `accepted` without counting.
+    /// For each pending vote, the question that its voter was shown. An entry is dropped when the same device votes
+    /// under an edited question: the later vote overrides the earlier vote, which may then be `accepted` without
+    /// counting.
     private var ballots: [MessageID: (voter: Voter, device: DeviceID, question: String)] = [:]
     private var closings: LastWrites<Place, Bool> = LastWrites()
-    /// The polls that are being closed. Somebody votes in each as soon as that is accepted.
+    /// The polls that are being closed, by the id of the closing request. As soon as that request is accepted, somebody
+    /// tries to vote in the poll.
     private var closers: [MessageID: Asked] = [:]
-    /// The votes that were cast when their poll was known to be closed.
+    /// The votes that were cast when their poll was known to be closed, and so must be refused.
     private var lateVotes: [MessageID: Place] = [:]
-    /// The counts with which each poll was first seen closed.
+    /// The counts that each poll had when it was first seen closed. They must never change.
     private var results: [Place: [UInt32]] = [:]
-    /// The polls that have been judged after the faults.
+    /// The polls that have had their final check after the faults.
     private var finished: Set<Place> = []
 
     private var now: UInt64 { cluster.executor.now }
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
+        // The seed is altered so that this checker generates other ids than the other checkers do.
         self.workload = workload
         cluster = workload.cluster
         generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x706f))
@@ -58,10 +61,11 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
 
     func begin() {
         for device in workload.devices {
-            device.onAnswered.append { [weak self] in self?.answered($1, $2, at: $0) }
+            device.onAnswered.append { [weak self] in self?.noteOutcome($1, $2, at: $0) }
             guard random(0...2) > 0 else { continue }
             device.features.append("polls")
-            // The session that has not asked for polls must end now, even if the next one cannot be opened.
+            // The current session has not asked for polls, so it must end now, even if the next session cannot be
+            // opened.
             device.disconnect()
         }
     }
@@ -87,34 +91,34 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         var details = MessageDetails()
         details.poll = Poll(
             options: Array(["はい", "нет", "ربما"].prefix(random(2...3))), isMultiple: random(0...1) == 0)
-        let id: MessageID = device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))
+        let id = device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))
         unaccepted[id] = details.poll
     }
 
     private func vote(in asked: Asked) {
         guard let device = pick(workload.devices), workload.mayChange(device) else { return }
-        let chosen: [Int] = asked.poll.options.indices.filter { _ in random(0...1) == 0 }
-        let options: [Int] = asked.poll.isMultiple ? chosen : Array(chosen.prefix(1))
+        let chosen = asked.poll.options.indices.filter { _ in random(0...1) == 0 }
+        let options = asked.poll.isMultiple ? chosen : Array(chosen.prefix(1))
         let question: String? = device.message(asked.place.seq, in: asked.place.conversation).flatMap(Self.question)
-        let id: MessageID = send(.vote(for: options), to: asked.place, by: device, question: question)
+        let id = send(.vote(for: options), to: asked.place, by: device, question: question)
         let voter = Voter(user: device.user, place: asked.place)
         votes.begin(id, writing: options, to: voter, by: device.device, at: now)
         ballots = ballots.filter { $1.voter != voter || $1.device != device.device || $1.question == question }
         ballots[id] = question.map { (voter, device.device, $0) }
-        let isOpen: Bool = closings.values(of: asked.place, initially: false, since: now).contains(false)
+        let isOpen = closings.values(of: asked.place, initially: false, since: now).contains(false)
         if !isOpen { lateVotes[id] = asked.place }
     }
 
-    /// It succeeds only while the poll has no votes.
+    /// Tries to edit the poll's question, which the server allows only while the poll has no votes.
     private func edit(_ asked: Asked) {
         guard let first = asked.question, !asked.device.isChanging, workload.mayChange(asked.device) else { return }
         workload.changes.begins(at: asked.place, first: ByteBuffer(string: "\"\(first)\""))
         asked.device.change(asked.place.conversation, asked.place.seq, .edit(type: "text", content: text()))
     }
 
-    /// It does not wait for the votes of its user, so that the two race.
+    /// Closes the poll without waiting for pending votes of the same user, so that the closing races with them.
     private func close(_ asked: Asked) {
-        let id: MessageID = send(.close, to: asked.place, by: asked.device)
+        let id = send(.close, to: asked.place, by: asked.device)
         closings.begin(id, writing: true, to: asked.place, at: now)
         closers[id] = asked
     }
@@ -127,22 +131,22 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
 
     private static func question(of message: Message) -> String? { message.isDeleted ? nil : unquoted(message.content) }
 
-    /// The workload's texts need no escapes.
+    /// Removes the quotation marks of a JSON string. The workload's texts contain no escapes.
     private static func unquoted(_ content: ByteBuffer) -> String {
         String(String(buffer: content).dropFirst().dropLast())
     }
 
-    private func answered(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
+    private func noteOutcome(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
         switch outcome {
-        case .accepted(let answer):
+        case .accepted(let result):
             if let poll = unaccepted.removeValue(forKey: id) {
-                let place = Place(conversation: answer.conversation, seq: answer.seq)
+                let place = Place(conversation: result.conversation, seq: result.seq)
                 let sent: ByteBuffer? = device.sent.last { $0.id == id }?.send.content
                 polls.append(Asked(place: place, poll: poll, question: sent.map(Self.unquoted), device: device))
             }
             if let place = lateVotes[id] { broke(place, "a vote is accepted after the poll was closed") }
             if let ballot = ballots.removeValue(forKey: id) {
-                judge(ballot.question, of: ballot.voter.place, at: answer.seq)
+                judge(ballot.question, of: ballot.voter.place, at: result.seq)
             }
             votes.accept(id, at: now)
             closings.accept(id, at: now)
@@ -159,7 +163,7 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
 
     private func look(at asked: Asked) {
         guard let user = pick(workload.regulars) else { return }
-        let place: Place = asked.place
+        let place = asked.place
         ask(PollViewReads(place: place, user: user).read) { $0.judge($1, of: place, for: user, since: $2) }
     }
 
@@ -181,8 +185,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         }
     }
 
-    /// A vote that has got this seq must be for the question that was asked then. It is judged only against edits that
-    /// were accepted by now.
+    /// Checks that the question which a voter was shown was still the poll's question when the vote got `seq`. Only the
+    /// edits that devices have received by now are considered.
     private func judge(_ question: String, of place: Place, at seq: UInt64) {
         let edits: [Message] = workload.devices.flatMap { device in
             device.sessions.flatMap(\.messages).filter {
@@ -204,10 +208,10 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
         workload.history.broke(.polls, "\(place.conversation) \(place.seq): \(text)")
     }
 
-    /// Judges every poll once more, and compares it with what the devices show.
+    /// Checks every poll a last time, and compares it with what the devices show.
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         polls.filter { !finished.contains($0.place) }.flatMap { asked -> [Breach] in
-            let beganAt: UInt64 = now
+            let beganAt = now
             guard let user = pick(workload.regulars),
                 let view = self.await(PollViewReads(place: asked.place, user: user).read)
             else { return [Breach(.available, "the poll \(asked.place) cannot be read")] }
@@ -219,7 +223,7 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     private func judge(_ asked: Asked, at device: SimulationDevice, against view: PollView) {
-        let place: Place = asked.place
+        let place = asked.place
         let who = "\(device.user) \(device.device)"
         for event in device.sessions.lazy.flatMap(\.messages) where event.conversation == place.conversation {
             guard event.change?.target == place.seq, case .extended(let extended)? = event.change?.kind,
@@ -228,17 +232,19 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
             if !device.features.contains("polls") { return broke(place, "\(who) gets a frame that it did not ask for") }
             if change.isClosed { judge(result: change.counts, of: place) }
         }
-        // Users are not told of changes while they are out, and a device that has expired may have lost some.
+        // Some devices cannot be compared: users who leave a group are not told of changes while they are out, and a
+        // device that was away too long may have lost some to retention.
         guard var poll = view.poll, device.features.contains("polls"), workload.regulars.contains(device.user),
             device.skipped.isEmpty
         else { return }
         poll.ownVotes = view.options(of: device.user)
-        let shown: Poll? = device.shown(asked.poll, at: place)
+        let shown = device.shown(asked.poll, at: place)
         if shown != poll { broke(place, "\(who) shows \(shown as Any), not \(poll)") }
     }
 }
 
 extension Promise {
-    /// Each user's last accepted vote counts until the poll is closed, and only sessions that ask are told of it.
+    /// Each user's last accepted vote counts, and no vote is accepted once the poll is closed. Only sessions that ask
+    /// for the feature `polls` are told of votes.
     static let polls: Self = Self(rawValue: "polls")
 }

@@ -2,7 +2,9 @@ package import NIOCore
 package import RoostModel
 package import RoostProtocol
 
-/// What a client holds that only keeps the copy with the higher revision, and adds one for a plain message.
+/// The conversations and messages that a minimal client holds. The client follows two rules: of two copies it keeps the
+/// one with the higher revision, and it updates the unread counts itself for each *plain* message, which is a message
+/// that is not a reply in a thread, a voice call's record or an agent's message.
 package struct HeldCopies: Sendable {
     /// The part of a conversation that lists show.
     package struct Row: Sendable, Equatable {
@@ -40,7 +42,8 @@ package struct HeldCopies: Sendable {
                 row.unread = 0
                 row.mentions = 0
             } else {
-                (row.totalUnread, row.unread) = (row.totalUnread + 1, row.unread + 1)
+                row.totalUnread += 1
+                row.unread += 1
             }
         }
         return row
@@ -50,7 +53,8 @@ package struct HeldCopies: Sendable {
 
     // MARK: What arrives
 
-    /// Takes any frame of a session.
+    /// Applies a frame that the session has received. Frames that concern neither messages nor conversations are
+    /// ignored.
     package mutating func take(_ text: ByteBuffer) {
         switch (try? StateFrame(parsing: text), try? ServerFrame(parsing: text)) {
         case (.updated(_, let copy)?, _): keep(copy)
@@ -63,14 +67,14 @@ package struct HeldCopies: Sendable {
         }
     }
 
-    /// A message has arrived, or the device's own was accepted.
+    /// Records a message that has arrived, or a message of this device that was accepted, if the message is plain.
     mutating func add(_ seq: UInt64, _ details: MessageDetails?, by sender: UserID, to id: ConversationID) {
         if details?.thread == nil, details?.call == nil, details?.agent == nil {
             conversations[id, default: Conversation()].plain[seq] = sender
         }
     }
 
-    /// Takes a message of a page of history.
+    /// Keeps a message from a page of history, unless a copy with a higher revision is held.
     mutating func keep(loaded message: Message) {
         if case .updated(_, let copy)? = try? StateFrame(
             parsing: OutgoingFrame(.updated, n: 1, tail: MessageUpdate.shown(message).tail).text)
@@ -91,13 +95,14 @@ package struct HeldCopies: Sendable {
         try JSONObject.read(body) { json throws(FrameError) in
             func number(_ name: StaticString) throws(FrameError) -> UInt64 { try json.optional(name) ?? 0 }
             let id: ConversationID = try json.required("id")
-            var conversation: Conversation = conversations[id] ?? Conversation()
+            var conversation = conversations[id] ?? Conversation()
             guard try number("revision") >= conversation.revision else { return }
             var last: UInt64 = 0
             if let message: ByteBuffer = try json.optional("last_message"), String(buffer: message) != "null" {
                 last = try JSONObject.read(message) { json throws(FrameError) in try json.required("seq") }
             }
-            (conversation.revision, conversation.lastSeq) = try (number("revision"), number("last_seq"))
+            conversation.revision = try number("revision")
+            conversation.lastSeq = try number("last_seq")
             conversation.row = try Row(
                 hasLeft: hasLeft, unread: number("unread"), mentions: number("mentions"),
                 threadUnread: number("thread_unread"), threadMentions: number("thread_mentions"),
@@ -108,7 +113,8 @@ package struct HeldCopies: Sendable {
 
     // MARK: Judging
 
-    /// Where it differs from a client that has just loaded everything. Messages that only one of them holds do not count.
+    /// Describes where this client differs from a client that has just loaded everything. Messages that only one of the
+    /// two holds are ignored.
     package func differences(from fresh: HeldCopies) -> [String] {
         fresh.conversations.sorted { $0.key < $1.key }.flatMap { id, loaded in
             let wrong: [String] = loaded.copies.sorted { $0.key < $1.key }.compactMap { seq, right in

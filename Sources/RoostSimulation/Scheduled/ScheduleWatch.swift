@@ -5,14 +5,14 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// A user schedules messages, and changes or deletes some of them just when they are due. At the end, the conversation
-/// must agree with what the user was told.
+/// Checks scheduled messages. A user schedules messages, and changes or deletes some of them just when they are due. At
+/// the end, the conversation must agree with the results that the user got.
 ///
-/// It is unchecked because only the simulation's one thread touches it.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class ScheduleWatch: StoryWatch, @unchecked Sendable {
     /// What became of one scheduled message.
     struct History {
-        /// The texts with which it may arrive. Nil among them means that it may not arrive at all.
+        /// The texts with which the message may arrive. If the set contains nil, the message is allowed not to arrive.
         var allowed: Set<String?>
         var dueAt: Int64
         var arrivals: [(text: String, sentAt: Int64)] = []
@@ -50,7 +50,7 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
     }
 
     func act() {
-        // The verdict needs the whole history, which retention would shorten.
+        // The final check needs the conversation's whole history, which retention would shorten.
         guard cluster.configuration.durability.retentionSeconds == 0, !exchange(&hasBegun, with: true) else { return }
         apply([.account(named: Self.name), .group(group, of: [user])]) { $0.scheduleNext() }
     }
@@ -71,7 +71,8 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
         let time = SimulationClock.begin + Int64((began + delay) / 1_000)
         histories[key.id] = History(allowed: ["1"], dueAt: time)
         put("1", key, at: time) { watch, _ in
-            // If the request was repeated, its first attempt could still arrive and undo a change.
+            // A slow request may have been retried, and its first attempt could still arrive and undo a change. So such
+            // a message is left unchanged.
             guard watch.cluster.executor.now - began < 1_000_000_000 else { return watch.scheduleNext() }
             watch.pending += 1
             watch.cluster.executor.schedule(after: 2 * delay) { [weak watch] in
@@ -84,7 +85,8 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
 
     private func change(_ key: ScheduledMessage.Key, at time: Int64) {
         if Bool.random(using: &generator) {
-            // A repeated request is told "sent" also if its own first attempt was what got sent.
+            // Both texts stay allowed if the change seems too late: a retried request also gets that result when its
+            // own first attempt succeeded, and the message was then sent.
             return put("2", key, at: time) { $0.histories[key.id]?.allowed = $1 ? ["2"] : ["1", "2"] }
         }
         ask { node in
@@ -101,7 +103,8 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
         ask({ node in await Self.isInTime { _ = try await node.schedule(send, at: time) } }, then: next)
     }
 
-    /// False if the message had been sent, and nil if the outcome is unknown.
+    /// Runs a request about a scheduled message. Returns true if it succeeded, false if the message had already been
+    /// sent, and nil if the outcome is unknown.
     private static func isInTime(_ request: () async throws -> Void) async -> Bool? {
         do {
             try await request()
@@ -113,7 +116,8 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
 
     private func readOutcome() {
         let read = HistoryRead(of: group, for: user, before: nil, after: 0, limit: 100)
-        // If most clocks are far behind, so is the cluster's time, and a message rightly waits beyond the end of the run.
+        // If most clocks are far behind, so is the cluster's time, and a message may rightly wait beyond the end of the
+        // run.
         let clocks = cluster.running.values.map { $0.clock.wall() }.sorted()
         let horizon = clocks.prefix((clocks.count + 1) / 2).last.map { $0 + 30_000_000 } ?? .max
         ask { [user, group] node -> (waiting: [ScheduledMessage], sent: [Message])? in
@@ -135,6 +139,6 @@ final class ScheduleWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// A scheduled message comes once, as it was last changed and not before its time, unless it was deleted.
+    /// A scheduled message arrives exactly once, with its latest text and not before its time, unless it was deleted.
     static let scheduled: Self = Self(rawValue: "scheduled")
 }

@@ -1,32 +1,38 @@
 import RoostChat
 import RoostModel
 
-/// What users have asked for in threads, and what they were told. All times are virtual nanoseconds.
+/// A model of what users have asked for in threads, and of the results that they got, against which the server's view
+/// of threads is checked.
+///
+/// A *mark* is the seq up to which a user has read. The *main line* is the conversation outside of its threads. All
+/// times are virtual nanoseconds.
 struct ThreadModel {
-    /// One user's part in one thread.
+    /// Identifies one user in one thread.
     struct Key: Hashable {
         var user: UserID
         var conversation: ConversationID
-        /// It may be `ThreadFollow.allThreads` in a mark.
+        /// The seq of the message that starts the thread. In the key of a mark that covers all threads, it is
+        /// `ThreadFollow.allThreads`.
         var root: UInt64
     }
 
     struct Sent {
-        /// Nil for a message of the main line.
+        /// The thread that the message replies in, or nil if the message is not a reply.
         var reply: ThreadReply?
-        /// It includes those whom an edit mentions.
+        /// The users whom the message mentions, including those whom an edit has added.
         var mentions: [UserID]
     }
 
     var sent: [MessageID: Sent] = [:]
     var following: LastWrites<Key, Bool> = LastWrites()
-    /// Those who have asked to follow, which moves their mark to wherever the conversation has got.
+    /// The users and threads for which following was requested. Following moves the user's mark to the conversation's
+    /// current end.
     var askedToFollow: Set<Key> = []
     var askedToUnfollow: Set<Key> = []
     /// The threads in which a member's reply was refused as `unknown_message`.
     var refused: Set<Key> = []
     private(set) var askedMarks: [Key: UInt64] = [:]
-    /// How far each mark is known to have got, and since when.
+    /// The seqs that each mark is known to have reached, each with the time since when that is known.
     private var knownMarks: [Key: [(seq: UInt64, since: UInt64)]] = [:]
 
     mutating func ask(for key: Key, toHaveRead seq: UInt64) { askedMarks[key] = max(seq, askedMarks[key] ?? 0) }
@@ -35,7 +41,7 @@ struct ThreadModel {
         if seq > knownMarks[key]?.last?.seq ?? 0 { knownMarks[key, default: []].append((seq, time)) }
     }
 
-    /// The highest mark that the user has set for the thread, or for all threads.
+    /// Returns the highest mark that the user has set for the thread, or for all threads.
     func askedMark(_ key: Key) -> UInt64 {
         let all = Key(user: key.user, conversation: key.conversation, root: ThreadFollow.allThreads)
         return max(askedMarks[key] ?? 0, askedMarks[all] ?? 0)
@@ -43,8 +49,9 @@ struct ThreadModel {
 
     // MARK: Judging
 
-    /// Where a view that was begun at `time` contradicts the model. Its user must always have been a member.
-    /// - Parameter askedMainMark: the highest mark that they have set for the main line.
+    /// Describes where a view, whose reads began at `time`, contradicts the model. The view's user must always have
+    /// been a member of the conversation.
+    /// - Parameter askedMainMark: the highest mark that the user has set for the main line.
     func flaws(in view: ThreadView, since time: UInt64, isDirect: Bool, askedMainMark: UInt64) -> [String] {
         var found: [String] = view.history.filter { $0.details?.thread?.asSent != sent[$0.id]?.reply }.map {
             "\($0.seq) is in \($0.details?.thread as Any), not \(sent[$0.id]?.reply as Any)"
@@ -54,7 +61,8 @@ struct ThreadModel {
         {
             found.append("nothing in the main line has moved its mark to \(view.reading.readSeq)")
         }
-        // Once retention has removed a root, its followers may be forgotten.
+        // Only threads whose root is still in the history are checked, because a thread's followers may be forgotten
+        // once retention has removed its root.
         for root in view.history where root.details?.thread == nil {
             let key = Key(user: view.user, conversation: view.conversation, root: root.seq)
             if refused.contains(key), !root.isDeleted { found.append("a reply to \(root.seq) was refused") }
@@ -77,10 +85,11 @@ struct ThreadModel {
         if let known = knownMarks[key]?.last(where: { $0.since < time }), mark < known.seq {
             return "the mark of thread \(key.root) is \(mark), and was \(known.seq)"
         }
-        let replies: [Message] = view.replies(to: key.root)
+        let replies = view.replies(to: key.root)
         let own: UInt64 = replies.first { $0.sender == key.user }?.seq ?? 0
         if mark < own { return "the mark of thread \(key.root) is \(mark), below the user's reply \(own)" }
-        // Whoever begins to follow because of a mention, or of any direct reply, has read all replies before it.
+        // A user begins to follow automatically when a reply mentions them, or with any reply in a direct conversation.
+        // All replies before that reply then count as read.
         let followsAgain = isDirect && askedToUnfollow.contains(key)
         let mention: UInt64 =
             replies.first {
@@ -95,7 +104,8 @@ struct ThreadModel {
 }
 
 extension ThreadView {
-    /// A thread with replies that is neither listed nor opened is one that the user does not follow.
+    /// Returns the user's state in a thread, or nil if nothing is known of the thread. If the thread has replies but is
+    /// neither listed nor opened, the user does not follow it.
     fileprivate func thread(_ root: UInt64) -> MemberThread? {
         threads.first { $0.seq == root }
             ?? (liveReplies(to: root).isEmpty ? nil : MemberThread(conversation: conversation, seq: root))

@@ -3,12 +3,15 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// All that one member is told about the threads of one conversation.
+/// Everything that the server tells one member about the threads of one conversation.
+///
+/// A thread's *root* is the message that starts it. The *main line* is the conversation without the replies that are
+/// only in threads, and a *mark* is the seq up to which a user has read.
 struct ThreadView: Sendable, Equatable {
-    /// A thread that was asked for by its root.
+    /// A thread that was read on its own, by the seq of its root.
     struct Opened: Sendable, Equatable {
         var root: UInt64
-        /// Nil if the node knows no such thread.
+        /// The member's state in the thread, or nil if the node knows no such thread.
         var thread: MemberThread?
         var page: [Message]
     }
@@ -29,26 +32,27 @@ struct ThreadView: Sendable, Equatable {
     var threads: [MemberThread] { (listed + opened.compactMap(\.thread)).filter { $0.seq >= start } }
 
     func message(_ seq: UInt64) -> Message? { history.first { $0.seq == seq } }
-    /// They include deleted ones, and the newest comes first.
+    /// Returns a thread's replies, newest first, including deleted replies.
     func replies(to root: UInt64) -> [Message] { history.filter { $0.details?.thread?.root == root } }
     func liveReplies(to root: UInt64) -> [Message] { replies(to: root).filter { !$0.isDeleted } }
 
     // MARK: Agreement
 
-    /// Where the other answers contradict the unfiltered history, or each other.
-    /// - Parameter askedMark: the highest mark that the user has set in the thread of a root.
+    /// Describes where the results of the other reads contradict the unfiltered history, or each other.
+    /// - Parameter askedMark: returns the highest mark that the user has set in the thread of a root.
     func contradictions(askedMark: (UInt64) -> UInt64) -> [String] {
         contradictionsOfMainLine(askedMark) + contradictionsOfList + contradictionsOfThreads
     }
 
     private func contradictionsOfMainLine(_ askedMark: (UInt64) -> UInt64) -> [String] {
-        let main: [Message] = history.filter { $0.details?.thread?.isAlsoInMain ?? true }
-        // A reply is also read in its thread: certainly by a later one of the user, and perhaps by a mark on its way.
+        let main = history.filter { $0.details?.thread?.isAlsoInMain ?? true }
+        // A reply that is also in the main line can become read through its thread. It certainly is read if the user
+        // has replied there later, and it may be read if the user has sent a mark that could still be in flight.
         let unread: [Message] = main.filter { message in
             let own: Message? = message.details?.thread.flatMap { replies(to: $0.root).first { $0.sender == user } }
             return message.seq > max(reading.readSeq, own?.seq ?? 0) && !message.isDeleted && message.sender != user
         }
-        let unmarked: [Message] = unread.filter { $0.seq > $0.details?.thread.map { askedMark($0.root) } ?? 0 }
+        let unmarked = unread.filter { $0.seq > $0.details?.thread.map { askedMark($0.root) } ?? 0 }
         let least: (UInt64, UInt64) = counts(of: unmarked)
         let most: (UInt64, UInt64) = counts(of: unread)
         let isRight = (least.0...most.0).contains(reading.unread) && (least.1...most.1).contains(reading.mentions)
@@ -67,7 +71,7 @@ struct ThreadView: Sendable, Equatable {
     }
 
     private var contradictionsOfList: [String] {
-        let total: UnreadCount = reading.details?.threads.unread ?? UnreadCount()
+        let total = reading.details?.threads.unread ?? UnreadCount()
         var found: [String] = []
         if (total.messages, total.mentions) != listed.reduce((0, 0), { ($0.0 + $1.unread, $0.1 + $1.mentions) }) {
             found.append(
@@ -115,7 +119,7 @@ struct ThreadView: Sendable, Equatable {
     }
 
     private func summary(of root: UInt64) -> ThreadSummary? {
-        let replies: [Message] = liveReplies(to: root)
+        let replies = liveReplies(to: root)
         guard let last = replies.first else { return nil }
         var users: [UserID] = []
         for reply in replies where !users.contains(reply.sender) { users.append(reply.sender) }
@@ -124,12 +128,12 @@ struct ThreadView: Sendable, Equatable {
     }
 }
 
-/// The reads behind a `ThreadView`. They are those of the HTTP routes.
+/// The reads that make up a `ThreadView`. They are the same reads that the HTTP routes use.
 struct ThreadViewReads: SteadyReads {
     var user: UserID
     var conversation: ConversationID
     var partition: PartitionID
-    /// The threads to open.
+    /// The roots of the threads that are read on their own.
     var roots: [UInt64]
     /// How many of the newest messages are read.
     var limit: UInt32
@@ -156,14 +160,16 @@ struct ThreadViewReads: SteadyReads {
             opened: opened)
     }
 
-    /// The first page is short, so that the cursor is used.
+    /// Reads the user's list of threads, and returns those of this conversation. The first page is short, so that
+    /// paging is exercised.
     private func list(at node: Node) async -> [MemberThread]? {
         var read = ThreadsRead(user: user, after: nil, limit: 3, onlyUnread: false, withRoots: false)
         var threads: [MemberThread] = []
         while let page = try? await node.read(read, of: partition).get() {
             threads += page.threads.filter { $0.conversation == conversation }
             guard page.hasMore else { return threads }
-            (read.after, read.limit) = (page.threads.last?.place, ThreadsRead.maxThreads)
+            read.after = page.threads.last?.place
+            read.limit = ThreadsRead.maxThreads
         }
         return nil
     }

@@ -5,10 +5,13 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// The workload's users reply in threads, change their messages there, follow, unfollow and mark threads, and look at all
-/// of that during the faults.
+/// Checks threads. During the faults, the workload (the run's ordinary simulated users) replies in threads, changes its
+/// messages there, follows and unfollows threads, marks them as read, and reads all of that back.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// A thread's *root* is the message that starts it. The *main line* is the conversation outside of its threads, and a
+/// *mark* is the seq up to which a user has read.
+///
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     private typealias Place = ChangeWatch.Place
     private typealias Key = ThreadModel.Key
@@ -37,15 +40,17 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     private var model: ThreadModel = ThreadModel()
     private var roots: [Place] = []
     private var posts: [Post] = []
-    /// A list that is kept up to date with `since`, and so must notice every change of `thread_unread`.
+    /// One user's list of conversations. It is updated with only the changes since its last read, so those must include
+    /// every change of the unread count of threads.
     private var list: HeldList?
-    /// The views that have been judged after the faults, each under `ThreadFollow.allThreads`.
+    /// The users and conversations that have had their final check after the faults. The root of each key is
+    /// `ThreadFollow.allThreads`.
     private var finished: Set<Key> = []
 
     private var now: UInt64 { cluster.executor.now }
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
+        // The seed is altered so that this checker generates other ids than the other checkers do.
         self.workload = workload
         cluster = workload.cluster
         generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x7472))
@@ -54,8 +59,9 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     func begin() {
         list = pick(workload.regulars).map { HeldList(of: $0) }
         for device in workload.devices {
-            device.onAnswered.append { [weak self] in self?.answered($1, $2, at: $0) }
-            // The plain marks of a session without a feature that came with threads would read them too.
+            device.onAnswered.append { [weak self] in self?.noteOutcome($1, $2, at: $0) }
+            // The server assumes that a session knows threads if it names a feature that is as new as they are, such as
+            // `calls`. Otherwise, a mark in the main line would mark all threads as read too.
             device.features.append("calls")
             device.disconnect()
         }
@@ -80,11 +86,11 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
 
     // MARK: Writing
 
-    /// Either sends a root with mentions, or replies to a message that the device has.
+    /// Either sends a new root with a mention, or replies to a message that the device has received.
     private func startThread(by device: SimulationDevice) {
         guard let group = pick(workload.groups), let other = pick(workload.regulars) else { return }
         if random(0...2) == 0 { return send(nil, in: Place(conversation: group, seq: 0), by: device) }
-        let id: ConversationID = random(0...3) > 0 ? group : ConversationID(direct: device.user, other)
+        let id = random(0...3) > 0 ? group : ConversationID(direct: device.user, other)
         guard let message = pick((device.received[id] ?? []).suffix(5)) else { return }
         let root = Place(conversation: id, seq: message.details?.thread?.root ?? message.seq)
         if !roots.contains(root) { roots.append(root) }
@@ -97,7 +103,9 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         send(post?.seq ?? root.seq, in: root, by: device)
     }
 
-    /// - Parameter target: the root or a reply, or nil for a message of the main line.
+    /// Sends a message, and records in the model what should follow from it.
+    /// - Parameter target: the seq of the root or reply that the message replies to, or nil for a message of the main
+    ///   line.
     private func send(_ target: UInt64?, in root: Place, by device: SimulationDevice) {
         var details = MessageDetails()
         if target == nil || random(0...3) == 0, let user = pick(workload.regulars + [.everybody]) {
@@ -105,7 +113,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         }
         let isAlsoInMain = random(0...4) == 0
         details.thread = target.map { ThreadReply(root: $0, isAlsoInMain: isAlsoInMain) }
-        let id: MessageID = device.send(
+        let id = device.send(
             ClientSend(id: nil, conversation: root.conversation, content: text(), details: details))
         let reply: ThreadReply? = target.map { _ in ThreadReply(root: root.seq, isAlsoInMain: isAlsoInMain) }
         model.sent[id] = ThreadModel.Sent(reply: reply, mentions: details.mentions)
@@ -121,7 +129,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     private func changePost() {
         guard let post = pick(posts.suffix(10)), let other = pick(workload.devices) else { return }
         let place = Place(conversation: post.root.conversation, seq: post.seq)
-        let roll: Int = random(0...3)
+        let roll = random(0...3)
         if roll == 0, workload.mayChange(other) {
             let emoji: [String] = random(0...2) > 0 ? ["👀"] : []
             workload.changes.made(other.change(place.conversation, place.seq, .react(emoji)))
@@ -131,20 +139,20 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         let kind: ClientChange.Kind = roll == 1 ? .edit(type: "text", content: text()) : .delete
         let isNewMention =
             roll == 1 && place != post.root && model.sent[post.sent.id]?.mentions.contains(other.user) == false
-        let id: MessageID = post.device.change(
+        let id = post.device.change(
             place.conversation, place.seq, kind, mentions: isNewMention ? [other.user] : nil)
         guard isNewMention else { return }
         model.sent[post.sent.id]?.mentions.append(other.user)
         model.following.begin(id, writing: true, to: key(other.user, post.root), at: now)
     }
 
-    private func answered(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
+    private func noteOutcome(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
         switch outcome {
-        case .accepted(let answer):
+        case .accepted(let result):
             model.following.accept(id, at: now)
             guard let details = model.sent[id], let sent = device.sent.last(where: { $0.id == id }) else { return }
-            let root = Place(conversation: answer.conversation, seq: details.reply?.root ?? answer.seq)
-            posts.append(Post(device: device, sent: sent, seq: answer.seq, root: root))
+            let root = Place(conversation: result.conversation, seq: details.reply?.root ?? result.seq)
+            posts.append(Post(device: device, sent: sent, seq: result.seq, root: root))
             if !roots.contains(root) { roots.append(root) }
         case .refused(let code, let isCertain):
             if isCertain { model.following.discard(id) }
@@ -157,7 +165,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
 
     // MARK: Marking and following
 
-    /// Sometimes it marks less than before, which changes nothing.
+    /// Marks a thread, or all threads, as read up to a recent message. Sometimes the mark is lower than before, which
+    /// must change nothing.
     private func mark(by device: SimulationDevice) {
         guard let root = recentRoot(of: device.user), let post = pick(posts.filter { $0.root == root }.suffix(3)) else {
             return
@@ -171,12 +180,13 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         device.session?.say(ClientRead(key, seq: post.seq))
     }
 
-    /// Often it is the root's sender who unfollows, and somebody else replies at once.
+    /// Follows or unfollows a thread. Often the root's sender unfollows, and somebody else replies at once, which must
+    /// not make the sender follow again.
     private func follow() {
         guard let anybody = pick(workload.regulars), let root = recentRoot(of: anybody) else { return }
         let shown: Message? = workload.devices.lazy.compactMap { $0.message(root.seq, in: root.conversation) }.first
         let author: UserID? = random(0...1) == 0 ? shown?.sender : nil
-        let user: UserID = author ?? anybody
+        let user = author ?? anybody
         let key: Key = key(user, root)
         let id = MessageID(.version4(using: &generator))
         let command = FollowThreadCommand(
@@ -194,7 +204,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     private func replyWithout(_ user: UserID, in root: Place) {
-        let others: [SimulationDevice] = workload.devices.filter {
+        let others = workload.devices.filter {
             $0.user != user && isMember($0.user, of: root.conversation)
         }
         if let device = pick(others) { send(root.seq, in: root, by: device) }
@@ -214,8 +224,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     private func judge(_ view: ThreadView, since time: UInt64) {
-        let user: UserID = view.user
-        let id: ConversationID = view.conversation
+        let user = view.user
+        let id = view.conversation
         cluster.note("\(user) looks at \(view.threads.count) threads of \(id)")
         var flaws: [String] = view.contradictions { model.askedMark(Key(user: user, conversation: id, root: $0)) }
         if workload.regulars.contains(user) {
@@ -239,7 +249,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         }
     }
 
-    /// Every member who never leaves looks at all threads. Marks have no answer, so those that are missing are sent again.
+    /// Checks all threads a last time, for every member who never leaves. The server does not confirm marks, so marks
+    /// that have not taken effect are sent again.
     func missing(of devices: [SimulationDevice]) -> [Breach] {
         var found: [Breach] = []
         for (id, places) in Dictionary(grouping: roots, by: \.conversation).sorted(by: { $0.key < $1.key }) {
@@ -247,13 +258,13 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
                 let whole = Key(user: user, conversation: id, root: ThreadFollow.allThreads)
                 guard !finished.contains(whole) else { continue }
                 let reads: ThreadViewReads = reads(of: id, for: user, opening: places.suffix(4).map(\.seq), limit: .max)
-                let beganAt: UInt64 = now
+                let beganAt = now
                 guard let view = self.await(reads.read) else {
                     found.append(Breach(.available, "\(id), \(user): the threads cannot be read"))
                     continue
                 }
                 judge(view, since: beganAt)
-                let owed: [Breach] = resendMarks(missingFrom: view, by: devices.first { $0.user == user })
+                let owed = resendMarks(missingFrom: view, by: devices.first { $0.user == user })
                 if owed.isEmpty { finished.insert(whole) }
                 found += owed
             }
@@ -264,7 +275,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
     private func resendMarks(missingFrom view: ThreadView, by device: SimulationDevice?) -> [Breach] {
         view.listed.compactMap { thread in
             let key = Key(user: view.user, conversation: view.conversation, root: thread.seq)
-            let asked: UInt64 = model.askedMark(key)
+            let asked = model.askedMark(key)
             guard thread.readSeq < asked else { return nil }
             let isForAll = model.askedMarks[key] != asked
             let marked: Key =
@@ -295,6 +306,7 @@ extension ClientRead {
 }
 
 extension Promise {
-    /// Summaries, pages, counts and lists of threads agree with the history, and marks and following are as users asked.
+    /// The summaries, pages, counts and lists of threads agree with the conversation's history. Users have read and
+    /// follow exactly the threads that their actions imply.
     static let threads: Self = Self(rawValue: "threads")
 }

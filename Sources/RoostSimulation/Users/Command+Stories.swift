@@ -3,7 +3,7 @@ import RoostChat
 import RoostCore
 import RoostModel
 
-/// The commands with which checkers set their scenes.
+/// Shortcuts for the commands with which the simulation's checkers create accounts, groups and messages.
 extension Command {
     static func account(named name: String) -> Command {
         Command(
@@ -12,14 +12,14 @@ extension Command {
                 createdAt: SimulationClock.begin))
     }
 
-    /// The first of the users is the owner.
+    /// Returns a command that creates a group of these users. The first user is the owner.
     static func group(_ id: ConversationID, of users: [UserID]) -> Command {
         Command(
             CreateConversationCommand(
                 id: id, type: .group, name: nil, creator: users[0], members: users.dropFirst().sorted()))
     }
 
-    /// A message that comes from no session.
+    /// Returns a command that sends a message without any client session.
     static func send(
         _ content: ByteBuffer, to conversation: ConversationID, from sender: UserID,
         using generator: inout SeededGenerator

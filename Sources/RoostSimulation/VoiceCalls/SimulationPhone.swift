@@ -2,9 +2,10 @@ import NIOCore
 package import RoostModel
 package import RoostProtocol
 
-/// Takes part in calls through a device, as a client does: it follows their states, and shows that it is alive.
+/// Takes part in voice calls through a simulated device, as a client does: it tracks the state of each call, and
+/// regularly tells the server that it is still there. In this file, "call" means a voice call.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 package final class SimulationPhone: @unchecked Sendable {
     /// What a `call` frame says. Only `key` and `state` are set for a call that the server does not know.
     package struct View: Equatable {
@@ -20,12 +21,12 @@ package final class SimulationPhone: @unchecked Sendable {
     package let device: SimulationDevice
     /// All `call` frames, in the order of their arrival.
     package private(set) var frames: [View] = []
-    /// The last frame of each call, in the order of the first.
+    /// The latest frame of each call, in the order in which the calls first appeared.
     package private(set) var calls: [View] = []
     package private(set) var signals: [(key: VoiceCall.Key, data: String)] = []
     private let executor: SimulationExecutor
 
-    /// Call it before the device connects.
+    /// Attaches the phone to a device, which must not have connected yet.
     package init(_ device: SimulationDevice, in cluster: SimulationCluster) {
         self.device = device
         executor = cluster.executor
@@ -38,11 +39,11 @@ package final class SimulationPhone: @unchecked Sendable {
     }
 
     package var party: VoiceCall.Party { VoiceCall.Party(device.user, on: device.device) }
-    /// The call that rings here.
+    /// The call that is ringing on this device, if any.
     package var ringing: View? { calls.last { $0.state == .ringing && $0.callee == device.user } }
-    /// The call that this device has begun or taken, until it ends.
+    /// The call that this device has started or accepted, until that call ends.
     package var current: View? { calls.last { $0.state != .ended && isIn($0) } }
-    /// The messages of calls that it has received.
+    /// The messages that record calls in a conversation, as far as the device has received them, oldest first.
     package var lines: [Message] {
         device.received.values.joined().filter { $0.details?.call != nil }.sorted { $0.sentAt < $1.sentAt }
     }
@@ -51,7 +52,7 @@ package final class SimulationPhone: @unchecked Sendable {
         call.caller == party || call.callee == device.user && call.taker == device.device
     }
 
-    /// It is lost if the device is not connected.
+    /// Sends a frame about a call. The frame is lost if the device is not connected.
     package func say(_ request: ClientCall.Kind) { device.session?.say(ClientCall(request)) }
 
     private func beat() {

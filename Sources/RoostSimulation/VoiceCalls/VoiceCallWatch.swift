@@ -5,17 +5,18 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// Three users with two devices each call one another during the faults. Both devices of a callee answer at once, and
-/// some users call back at the same moment.
+/// Checks voice calls, which this file simply names calls. Three users with two devices each call one another during
+/// the faults. Both devices of a callee try to accept at once, and some users call back at the same moment.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's one thread touches it.
 final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
     static let rules: [PlantedRule] = [
         PlantedRule("last-answer-wins", .lastAnswerWins, .voiceCalls, "exactly one device takes a call", seconds: 8)
     ]
 
     static var scenario: Scenario? { .voiceCalls }
-    /// A call may still have to ring out.
+    /// How long the end of a run waits for all calls to end. A call that nobody accepts must first ring until it times
+    /// out.
     static var patienceSeconds: Int { 90 }
     static func isPart(of seed: UInt64) -> Bool { true }
     static func switchOn(in configuration: inout ClusterConfig) {}
@@ -29,7 +30,7 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
     private var isHealed: Bool = false
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
+        // The seed is altered so that this checker generates other ids than the other checkers do.
         cluster = workload.cluster
         generator = SeededGenerator(seed: StableHash.mix(seed ^ 0x6361))
     }
@@ -54,7 +55,7 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
     private func step() {
         cluster.executor.schedule(after: 250_000_000) { [weak self] in self?.step() }
         guard let phone = phones.randomElement(using: &generator) else { return }
-        let roll: Int = Int.random(in: 0..<10, using: &generator)
+        let roll = Int.random(in: 0..<10, using: &generator)
         if let call = phone.current {
             if isHealed || roll < 3 { return phone.say(.end(call.key)) }
             if roll == 3 { return phone.device.disconnect() }
@@ -79,7 +80,7 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
 
     func missing(of _: [SimulationDevice]) -> [Breach] {
         guard !phones.isEmpty else { return [Breach(.available, "the callers' accounts are not made")] }
-        let frames: [SimulationPhone.View] = phones.flatMap(\.frames)
+        let frames = phones.flatMap(\.frames)
         let byCall: [MessageID: [SimulationPhone.View]] = Dictionary(grouping: frames, by: \.key.id)
         let flaws: [String] = byCall.sorted { $0.key < $1.key }.compactMap { id, views in
             flaw(of: id, shownAs: views).map { "call \(id): \($0)" }
@@ -88,9 +89,10 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
     }
 
     private func flaw(of id: MessageID, shownAs views: [SimulationPhone.View]) -> String? {
-        let takers: Set<DeviceID> = Set(views.compactMap(\.taker))
+        let takers = Set(views.compactMap(\.taker))
         if takers.count > 1 { return "it is taken by \(takers.sorted())" }
-        // Retention may remove the message before it is delivered.
+        // The message that records the call is checked only without retention, which may remove it before it is
+        // delivered.
         guard cluster.configuration.durability.retentionSeconds == 0, let call = views.first, call.callee != nil else {
             return nil
         }
@@ -122,6 +124,7 @@ final class VoiceCallWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// One device takes a call, only its two devices get its signals, and it ends with one message.
+    /// At most one device accepts a call, only the call's two devices get its signals, and the call ends with exactly
+    /// one message in the conversation.
     static let voiceCalls: Self = Self(rawValue: "voice-calls")
 }
