@@ -2,14 +2,15 @@ import GRDB
 internal import RoostChat
 internal import RoostCore
 
-/// A row of a table whose checksum does not match.
+/// A table row whose checksum does not match its columns.
 struct DamagedRow: Sendable {
     let table: CheckedTable
     let stored: StoredRow
-    /// Nil if more than one bit has flipped.
+    /// The row as it was written, or nil if more than one bit has flipped, so that it cannot be corrected.
     let corrected: StoredRow?
 
-    /// Reads the tables whole, because a row with a damaged key may seem to belong to any partition, or to none.
+    /// Returns up to `limit` damaged rows. It scans the tables in full, because a row with a damaged key may seem to
+    /// belong to any partition, or to none.
     static func all(in tables: [CheckedTable], limit: Int, _ db: Database) throws -> [DamagedRow] {
         var found: [DamagedRow] = []
         for table in tables {
@@ -23,11 +24,12 @@ struct DamagedRow: Sendable {
         return found
     }
 
-    /// Puts the corrected rows in the place of the damaged ones, and deletes those that cannot be corrected. Returns the
-    /// rows that were still there.
+    /// Replaces the damaged rows with their corrections, and deletes the rows that cannot be corrected. Returns those
+    /// of `rows` that were still in the database.
     @discardableResult
     static func remove(_ rows: [DamagedRow], _ db: Database) throws -> [DamagedRow] {
-        // SQLite refuses to delete a row that differs from its entry in an index.
+        // The indexes are rebuilt first, because SQLite refuses to delete a row that differs from its entry in an
+        // index.
         for table in Set(rows.map(\.table.name)).sorted() {
             let sql = "SELECT name FROM pragma_index_list(?) WHERE origin != 'pk'"
             for index in try String.fetchAll(db, sql: sql, arguments: [table]) {
@@ -39,7 +41,8 @@ struct DamagedRow: Sendable {
         return removed
     }
 
-    /// The partition whose state the row is part of, as far as it can be told.
+    /// Returns the partition to which the row belongs, or nil if that cannot be told. The cluster has `count`
+    /// partitions.
     func partition(among count: Int, _ db: Database) throws -> PartitionID? {
         let row = corrected ?? stored
         var number = row.integer(table == .conversationKeys ? 1 : 0)

@@ -2,28 +2,34 @@ import GRDB
 internal import RoostChat
 internal import RoostCore
 
-/// What is wrong with a partition's log, and what can be put right without another replica.
+/// Finds the damage in a partition's log, and repairs what can be repaired without another replica.
+///
+/// The table `log` holds the entries of all partitions, each in a *slot*, in the order of their arrival. The table
+/// `log_index` maps an entry's *position* (its partition and index) to its slot.
 struct LogInspection: Sendable {
-    /// Rows in which one bit has flipped, as they were written.
+    /// The log rows in which one bit has flipped, with the values that they were written with.
     private(set) var corrected: [(slot: Int64, row: StoredRow)] = []
     /// Intact entries that `log_index` does not lead to.
     private(set) var unlisted: [(slot: Int64, entry: RaftEntry)] = []
-    /// Rows of `log_index` that lead to another entry than their own.
+    /// The rows of `log_index` that lead to the slot of a different entry.
     private(set) var misleading: [(position: Int64, slot: Int64)] = []
     /// The indexes of the entries that are beyond repair, ascending.
     private(set) var lost: [UInt64] = []
-    /// Whether a row may differ from its entry in `log_configurations`.
+    /// Whether the SQL index `log_configurations` must be rebuilt, because a damaged row may differ from its entry
+    /// there.
     private var needsReindex: Bool = false
 
     var repairs: Int { corrected.count + max(unlisted.count, misleading.count) }
 
-    /// Checks only the rows that are not indexed yet, which the log's writer needs before it can open.
+    /// Checks only the newest rows, which `log_index` does not cover yet. The log's writer reads those rows when it
+    /// opens, so they must be correct by then.
     init(ofTail db: Database) throws {
         let rows = try LogRow.unindexed(db)
         while let row = try rows.next() { _ = check(row, slot: try row.integer(LogRow.columnCount)) }
     }
 
-    /// - Parameter limit: the most entries that are looked for.
+    /// Checks the whole log of a partition.
+    /// - Parameter limit: the most missing entries that are searched for.
     init(_ partition: PartitionID, base: UInt64, applied: UInt64, limit: Int, _ db: Database) throws {
         var present: Set<UInt64> = []
         var needed = Set(try Self.missingForTables(partition, limit: limit, db))
@@ -53,7 +59,8 @@ struct LogInspection: Sendable {
         if !lost.isEmpty { needsReindex = true }
     }
 
-    /// Returns the row's true position, or nil if it is beyond repair.
+    /// Checks a log row, and records its correction if one bit has flipped. Returns the row's true position, or nil if
+    /// the row is beyond repair.
     private mutating func check(_ row: Row, slot: Int64) -> LogPosition? {
         if let claimed = try? LogPosition(rowID: row.integer(0)), claimed.rowID >= 0,
             (try? LogRow.read(row, position: claimed)) != nil
@@ -67,7 +74,7 @@ struct LogInspection: Sendable {
         return LogPosition(rowID: position)
     }
 
-    /// Reads the whole log, without its index.
+    /// Searches the whole table `log` for intact entries with these indexes, without using `log_index`.
     private mutating func search(for indexes: Set<UInt64>, of partition: PartitionID, _ db: Database) throws {
         guard !indexes.isEmpty else { return }
         let rows = try db.rows(
@@ -82,7 +89,7 @@ struct LogInspection: Sendable {
         }
     }
 
-    /// The entries that the tables point to and `log_index` lacks.
+    /// Returns the indexes of the entries that the tables point to, but that `log_index` lacks.
     private static func missingForTables(_ partition: PartitionID, limit: Int, _ db: Database) throws -> [UInt64] {
         var missing = try keptEntriesMissing(partition, db).map(\.index)
         let rows = try db.rows(
@@ -97,7 +104,8 @@ struct LogInspection: Sendable {
         return missing
     }
 
-    /// The rows of features that keep an entry which `log_index` lacks.
+    /// Returns the rows of features' tables that need a log entry which `log_index` lacks, each with that entry's
+    /// index.
     static func keptEntriesMissing(_ partition: PartitionID, _ db: Database) throws
         -> [(row: any EntryKeepingRow, index: UInt64)]
     {
@@ -124,8 +132,8 @@ struct LogInspection: Sendable {
         for (slot, row) in corrected { try row.overwriteLog(at: slot, db) }
     }
 
-    /// Makes `log_index` lead to the entries that were found without it. The plus signs make SQLite read whole tables,
-    /// because a row with a damaged key lies where no search finds it.
+    /// Repairs `log_index`, so that it leads to the entries that were found without it. The plus signs in the SQL make
+    /// SQLite scan whole tables, because a search by key cannot find a row whose key is damaged.
     func relist(in log: LogWriter, of partition: PartitionID, at time: Int64, _ db: Database) throws {
         for (position, slot) in misleading {
             try db.run("DELETE FROM log_index WHERE +position = ? AND slot = ?", position, slot)

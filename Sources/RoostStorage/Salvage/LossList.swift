@@ -2,7 +2,8 @@ import Foundation
 internal import RoostChat
 import Synchronization
 
-/// What a node had to give up, one line each, in the file `losses`. It is a report for the operator, who deletes it.
+/// The list of data that a node has lost to damage beyond repair, stored with one line for each loss in the file
+/// `losses`. The file is a report for the operator, who deletes it after reading.
 final class LossList: Sendable {
     private static let maxLines: Int = 100
     private static let overflow: String = "and more"
@@ -10,7 +11,8 @@ final class LossList: Sendable {
     private let directory: String?
     private let inMemory: Mutex<[String]> = Mutex([])
 
-    /// `directory` is nil in memory.
+    /// Creates the list of a data directory. If `directory` is nil, as for an in-memory database, the list is kept in
+    /// memory.
     init(directory: String?) { self.directory = directory }
 
     var lines: [String] {
@@ -19,7 +21,8 @@ final class LossList: Sendable {
         return String(decoding: data, as: UTF8.self).split(separator: "\n").prefix(Self.maxLines + 1).map(String.init)
     }
 
-    /// Call it before the loss is committed, so that no crash can hide one. A line that is there is not added again.
+    /// Adds lines to the list, except for lines that it already has. Call this method before the loss is committed to
+    /// the database, so that a crash cannot hide the loss.
     func add(_ new: [String]) throws(StoreError) {
         guard !new.isEmpty else { return }
         var seen: Set<String> = []

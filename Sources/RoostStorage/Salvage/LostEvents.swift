@@ -4,8 +4,9 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Puts a blank in the place of each event that has lost its row or its entry. A blank keeps the seq in use, and readers
-/// pass over it as they do over a conversation's former name.
+/// Replaces each event (a message or a change) that has lost its row in `messages` or its log entry to damage. The
+/// replacement is a *blank*: a placeholder that keeps the event's seq in use. Readers skip a blank, as they skip a
+/// renaming of the conversation that a later renaming has replaced.
 struct LostEvents {
     /// A row of `messages`.
     private struct Event {
@@ -13,7 +14,8 @@ struct LostEvents {
         var index: UInt64
         var sentAt: Int64
         var number: UInt64
-        /// 0 for a message, and `seq` for a change of the conversation itself.
+        /// The seq of the message that the event changes. It is 0 for a message, and equals `seq` for a change of the
+        /// conversation itself.
         var target: UInt64
         var lastMessageAt: Int64
 
@@ -48,9 +50,10 @@ struct LostEvents {
         rows = try StateRowWriter(db, keys: keys, log: log)
     }
 
+    /// Finds the lost events of the partition, and replaces them with blanks.
     /// - Parameters:
-    ///   - removed: the damaged rows of all tables, which are deleted already.
-    ///   - gapped: the keys of conversations that lack a seq.
+    ///   - removed: the damaged rows of all tables, which are already deleted.
+    ///   - gapped: the keys of the conversations whose seqs have a gap.
     mutating func replace(_ removed: [DamagedRow], gapped: [Int64], hasLostEntries: Bool) throws {
         let claims = try removed.filter { [.messages, .messageChanges, .expiring].contains($0.table) }
             .map { (key: try conversation(of: $0), row: $0) }
@@ -72,8 +75,9 @@ struct LostEvents {
         if losses.isEmpty, claims.contains(where: { $0.row.table != .messageChanges }) { losses.append("a message") }
     }
 
-    /// The key of the conversation that a row was part of. For a row of `messages`, an entry that has lost its row says
-    /// more than the row's own column does.
+    /// Returns the key of the conversation to which a damaged row belonged. The row's own column may be the damaged
+    /// part. So if a row of `messages` points to a log entry that now lacks a row, that entry's conversation is
+    /// preferred.
     private func conversation(of row: DamagedRow) throws -> Int64? {
         guard row.table == .messages, let index = row.stored.integer(2),
             let id = try LogRow.intact(UInt64(clamping: index), of: partition, db)?.stamped?.command
@@ -86,7 +90,7 @@ struct LostEvents {
 
     private mutating func mend(_ id: ConversationID, _ key: Int64, claims: [DamagedRow]) throws {
         guard let conversation = try StateReader(db, partition).row(of: id, key: key) else { return }
-        // Nobody knows when these were to expire, so they do now.
+        // These messages have lost their expiry time, so they are removed now.
         let expired = claims.filter { $0.table == .expiring }.compactMap { $0.stored.integer(1) }
         let reader = try MessageReader(db, partition, id, key)
         var lost = [Event]()
@@ -121,7 +125,7 @@ struct LostEvents {
             if lost.isEmpty { losses.append("the oldest message of conversation \(id)") }
         }
         for event in lost { try blank(event, id, key) }
-        // An edit has the only text of its message.
+        // An edit's entry holds the only text of the edited message, so losing the edit loses the message too.
         let sql = "SELECT target FROM message_changes WHERE conversation = ? AND kind = ? AND seq = ?"
         for event in lost {
             guard let target = try db.firstInteger(sql, key, Int64(ChangeKind.edit.rawValue), event.seq),
@@ -131,8 +135,9 @@ struct LostEvents {
         }
     }
 
-    /// Stands in for the rows between two others, or for the last row if the log shows that there may have been one. Each
-    /// takes the place of an entry that can have been its own.
+    /// Returns blanks for the missing rows between `previous` and `next`. If `next` is nil, it returns a blank for a
+    /// missing last row, provided that the log has an entry for such a row. Each blank gets a log index that the lost
+    /// event can have had.
     private func blanks(after previous: Event, before next: Event?, in id: ConversationID) throws -> [Event] {
         let last = try next.map { $0.index - 1 } ?? StateReader(db, partition).applied().index
         guard previous.index < last else { return [] }
@@ -166,11 +171,11 @@ struct LostEvents {
         try log.drop(event.index...event.index, of: partition, db)
         try log.insert(
             [RaftEntry(index: event.index, term: term, kind: .command, payload: payload)], into: partition, at: time)
-        // A change of the conversation itself is read from the tables alone.
+        // A change of the conversation itself is read from the tables alone, so its rows can stay as they are.
         guard event.target != event.seq else { return }
         try db.insert(
             .messages, key, event.seq, event.index, event.sentAt, 0, event.number, event.seq, event.lastMessageAt)
-        // Nobody could delete the message any more, so its edits must not keep their text.
+        // Nobody can delete a blank, so the lost message's edits must lose their text now.
         let sql = "SELECT seq FROM messages WHERE conversation = ?1 AND seq > ?2 AND target = ?2"
         for seq in try Int64.fetchAll(db, sql: sql, arguments: [key, Int64(clamping: event.seq)]) {
             try rows.strip(SeqRange(after: UInt64(seq) - 1, through: UInt64(seq)), of: id, partition)
@@ -181,7 +186,7 @@ struct LostEvents {
         losses.append("seq \(event.seq) of conversation \(id)")
     }
 
-    /// Makes a conversation's rows of `message_ids` anew from the log.
+    /// Rebuilds a conversation's rows of `message_ids` from the log.
     func indexIDs(of key: Int64) throws {
         let sql =
             "SELECT id_floor FROM conversations WHERE \(CheckedTable.conversations.isOfPartition) AND conversation = ?2"

@@ -5,18 +5,20 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Decides what the loss of a row means, table by table. The row is deleted already, and none of its columns can be
-/// trusted. So it is worked out from other tables where they say enough, and otherwise replaced by whatever allows least.
-/// `LostEvents` deals with the tables of messages.
+/// Repairs the tables after rows were damaged beyond correction and no other replica has a copy.
+///
+/// Such a row is already deleted, and none of its columns can be trusted. It is reconstructed from other tables if they
+/// say enough. Otherwise it is replaced by the row that grants the fewest rights. `LostEvents` deals with the tables of
+/// messages.
 struct LostRows {
-    /// Without a row of these, something is delivered or done again, or nothing happens at all.
+    /// The tables whose lost rows are not reported. At worst, such a loss makes something be delivered or done again.
     private static let harmless: Set<String> = Set(
         [
             "calls", "choice_times", "cursors", "footprint_stages", "frozen_totals", "list_changes", "mentions",
             "removals", "replaced_changes", "send_orders",
         ]
             + StateReader.deviceRows.map { $0.kind.table.name })
-    /// What goes with a row of the tables that need no replacement.
+    /// For tables whose lost rows are not replaced, the words that tell the operator what was lost.
     private static let meanings: [String: String] = [
         "api_keys": "all API keys",
         "descriptions": "the description",
@@ -38,7 +40,7 @@ struct LostRows {
     private let partitions: Int
     private let time: Int64
     private(set) var losses: [String] = []
-    /// Other partitions that have got a row back.
+    /// The other partitions into which a reconstructed row was inserted.
     private(set) var changed: [PartitionID] = []
 
     init(_ db: Database, _ partition: PartitionID, of partitions: Int, at time: Int64) {
@@ -51,7 +53,8 @@ struct LostRows {
     mutating func note(_ loss: String) { losses.append(loss) }
 
     mutating func replace(_ rows: [DamagedRow]) throws {
-        // By number, so that a conversation's key comes before its row, and that before its members.
+        // The tables are handled in the order of their numbers, so that a conversation's key is restored before its
+        // row, and its row before its members.
         for row in rows.sorted(by: { $0.table.number < $1.table.number }) { try replace(row.stored, of: row.table) }
         for (row, _) in try LogInspection.keptEntriesMissing(partition, db) {
             try db.run(type(of: row).table.delete, partition, row.keyCells)
@@ -91,7 +94,8 @@ struct LostRows {
 
     // MARK: The partition
 
-    /// The tables show the last entry that they certainly have. Those after it are applied again.
+    /// Reconstructs the index of the last applied entry, as the highest index that the tables certainly reflect. The
+    /// entries after that index are applied again.
     private mutating func replaceApplied() throws {
         var index = Int64(clamping: try db.base(of: partition).index)
         for table in CheckedTable.all where ["messages", "calls", "send_orders"].contains(table.name) {
@@ -125,8 +129,9 @@ struct LostRows {
 
     // MARK: Users
 
-    /// Whoever registered the name again would get the same id, and with it all conversations. So the account stays, but
-    /// disabled, and without password and tokens. If its name cannot be confirmed by its id, it counts as deleted.
+    /// Replaces a lost account with a disabled account that has no password and no valid tokens. The account must not
+    /// vanish: user ids are derived from usernames, so whoever registered the name again would get all its
+    /// conversations. If the damaged row's username does not yield its id, the account counts as deleted.
     private mutating func lockAccount(_ row: StoredRow) throws {
         let claimed: AccountRecord? = row.decoded(2)
         let name = claimed?.username ?? ""
@@ -154,7 +159,7 @@ struct LostRows {
         }
     }
 
-    /// A device that starts at the beginning misses nothing.
+    /// Replaces a lost device with a device that receives messages from the beginning, so that it misses nothing.
     private mutating func replaceDevice(_ row: StoredRow) throws {
         guard let user = row.uuid(1).map({ UserID($0) }), let device = row.text(2).flatMap({ DeviceID($0) }),
             try StateReader(db, partition).account(user)?.isDeleted == false,
@@ -165,7 +170,8 @@ struct LostRows {
         note("the push subscription and the list of tokens of a device of the account \(user)")
     }
 
-    /// A footprint may say too much, but never too little.
+    /// Gives each account that has lost its footprint a footprint of all partitions. A footprint lists the partitions
+    /// in which a user has conversations, and may list too many, but never too few.
     private func replaceFootprints() throws {
         let sql = CheckedTable.accounts.select(
             "partition = ?1 AND user NOT IN (SELECT user FROM footprints WHERE partition = ?1)")
@@ -192,8 +198,9 @@ struct LostRows {
         return values
     }
 
-    /// A key without an id belongs to the id without a key. If there are several, their rows must go, or a new
-    /// conversation could inherit them.
+    /// Restores a lost row of `conversation_keys`, which maps a conversation's local key to its id. If exactly one key
+    /// lacks an id and exactly one id lacks a key, they belong together. Otherwise those conversations' rows are
+    /// deleted, because a new conversation could get the same key and inherit them.
     private mutating func replaceKey() throws {
         let keys = try Int64.fetchAll(
             db, sql: "SELECT conversation FROM conversations EXCEPT SELECT key FROM conversation_keys")
@@ -226,7 +233,8 @@ struct LostRows {
             let isGroup = writer != nil || claimedType == Int64(ConversationType.group.rawValue)
             let isOwn = id == ConversationID(direct: creator, creator)
             let type: ConversationType = isOwn ? .`self` : id.isDerived ? .direct : isGroup ? .group : .channel
-            // The last message whose id is forgotten keeps its row.
+            // Of the messages whose ids retention has forgotten, only the last keeps its row. So the lowest stored seq
+            // tells up to where ids are forgotten.
             let first = try db.firstInteger("SELECT min(seq) FROM messages WHERE conversation = ?", key) ?? 0
             let idFloor = first > 1 ? first : 0
             let floor = max(
@@ -239,8 +247,9 @@ struct LostRows {
         }
     }
 
-    /// Nobody knows what they could read, so it is nothing that was sent so far. They have left a group. Nobody can be
-    /// added to a direct conversation, so they stay in that.
+    /// Replaces lost rows of `members`. It is unknown which messages such a member could read, so they may read nothing
+    /// that was sent so far. In a group, they count as having left. In a direct conversation they stay, because nobody
+    /// can be added to one.
     private mutating func replaceMembers() throws {
         let sql = """
             SELECT k.key, k.id, m.user FROM memberships m CROSS JOIN conversation_keys k USING (partition, id)
@@ -261,7 +270,8 @@ struct LostRows {
         }
     }
 
-    /// If the owner has left, an admin follows, or in a group any member.
+    /// Appoints a new owner if no current member owns the conversation. An admin is chosen if there is one, and
+    /// otherwise any member, unless the conversation is a channel.
     private func appointOwner(of key: Int64) throws {
         let isChannel = try db.row(.conversations, of: partition, key: key)?.tag(1) == ConversationType.channel
         let rows = try db.rows(CheckedTable.members.select("conversation = ? ORDER BY role DESC, user"), key)
@@ -286,7 +296,8 @@ struct LostRows {
         }
     }
 
-    /// The row may have been a ban, unless its user is a member.
+    /// Replaces a lost row of `restraints`, which held a ban or a silence. It becomes a ban, unless its user is a
+    /// current member and so cannot have been banned.
     private mutating func ban(_ row: StoredRow, in table: CheckedTable) throws {
         guard let key = row.integer(0), let id = try conversation(key) else { return note("a ban or a silence") }
         let claimed: Restraint? = row.decoded(2)
@@ -298,7 +309,8 @@ struct LostRows {
         note("a ban or a silence in conversation \(id), which is now a ban unless it was for a member")
     }
 
-    /// Without rules, a conversation is private and newcomers read no history.
+    /// Removes a conversation that has lost its rules from the directory. Without rules, a conversation is private, and
+    /// new members cannot read its earlier history.
     private mutating func closeConversation(_ row: StoredRow) throws {
         guard let id = try conversation(row.integer(0)) else { return note("the rules of a conversation") }
         try db.run("DELETE FROM listings WHERE partition = ? AND id = ?", partition, id)

@@ -2,11 +2,12 @@ import GRDB
 package import RoostChat
 package import RoostCore
 
-/// The repair of a partition that has no other copy
-/// ([0042](../../../docs/internals/decisions/0042-the-only-copy-is-salvaged.md)). A reader plans it while the replica
-/// is stopped, and the writer carries it out in one transaction.
+/// The repair of a damaged partition that has no other copy
+/// ([0042](../../../docs/internals/decisions/0042-the-only-copy-is-salvaged.md)). Rows with one flipped bit are
+/// corrected, and rows with more damage are given up. A reader thread plans the repair while the replica is stopped,
+/// and the writer thread carries it out in one transaction.
 struct Salvage: SalvagePlan {
-    /// The most rows of tables, and the most entries, that one salvage deals with.
+    /// The most table rows, and also the most log entries, that one salvage deals with.
     private static let limit: Int = 10_000
 
     private let partition: PartitionID
@@ -14,13 +15,14 @@ struct Salvage: SalvagePlan {
     private let correctable: [DamagedRow]
     private let lostRows: [DamagedRow]
     private let log: LogInspection
-    /// The keys of the conversations that lack a row of `messages` between two others.
+    /// The keys of the conversations whose seqs in the table `messages` have a gap.
     private let gapped: [Int64]
-    /// Whether what is beyond repair is given up. Corrections come first, because a damaged key hides intact rows.
+    /// Whether this salvage gives up the rows that are beyond repair. It does not while any table row can still be
+    /// corrected, because a damaged key can hide intact rows.
     private let givesUp: Bool
-    /// Other partitions in which damage was found. Their replicas must load their tables again.
+    /// The other partitions in which damage was found. Their replicas must load their tables again.
     private let others: [PartitionID]
-    /// How many pages had failed their check by the end of the search.
+    /// How many database pages had failed their checksum by the end of the search for damage.
     var suspectPages: Int = 0
 
     private var lostCount: Int { lostRows.count + log.lost.count + (lostRows.isEmpty ? gapped.count : 0) }
@@ -55,7 +57,8 @@ struct Salvage: SalvagePlan {
             mayGiveUp && hasTables && correctable.isEmpty && !(lostRows.isEmpty && log.lost.isEmpty && gapped.isEmpty)
     }
 
-    /// Returns what is lost, in words for the operator, and the partitions that need another salvage or a reload.
+    /// Carries out the repair. Returns the losses in words for the operator, and the partitions that need another
+    /// salvage or must reload their tables.
     func write(to writer: LogWriter, in store: SQLiteStore, _ db: Database) throws -> (
         losses: [String], unsound: [PartitionID]
     ) {
@@ -67,7 +70,7 @@ struct Salvage: SalvagePlan {
         var tables = LostRows(db, partition, of: partitions, at: time)
         var events = try LostEvents(db, partition, writer, keys: store.keys, at: time)
         if givesUp, log.lost.isEmpty, try db.base(of: partition).index == 0 {
-            // The log is whole, so applying it again brings everything back.
+            // The log is intact and was never compacted, so applying it again rebuilds all tables.
             try SQLiteStore.deleteState(of: partition, db)
             try DamagedRow.remove(lostRows, db)
         } else if givesUp {
@@ -81,7 +84,8 @@ struct Salvage: SalvagePlan {
             try moveLog(in: writer, at: time, db)
             try events.replace(removed, gapped: gapped, hasLostEntries: !log.lost.isEmpty)
         }
-        // Writes pass over a damaged row: they neither add ids to it nor erase its text.
+        // Ordinary writes skip a damaged row: they neither add message ids to it nor erase its text. The next two loops
+        // make up for that.
         for row in correctable + (givesUp ? lostRows : []) where row.table == .messageIDs {
             if let key = (row.corrected ?? row.stored).integer(0) { try events.indexIDs(of: key) }
         }
@@ -96,15 +100,17 @@ struct Salvage: SalvagePlan {
         return (losses, others + tables.changed + (givesUp || lostCount == 0 ? [] : [partition]))
     }
 
-    /// Damage and its repair change lists without a log entry, so clients with older states must get the whole list.
+    /// Clears the record of changes to users' lists of conversations, so that clients get their whole list again.
+    /// Damage and its repair change those lists without any log entry.
     private func voidListChanges(of repaired: [PartitionID], _ db: Database) throws {
-        // A row that is beyond repair may have been any partition's.
+        // A row that is beyond repair may have belonged to any partition.
         if givesUp, lostRows.contains(where: { $0.table == .listChanges }) { try db.run("DELETE FROM list_changes") }
         for partition in repaired { try db.run("DELETE FROM list_changes WHERE partition = ?", partition) }
     }
 
-    /// The tables no longer follow from the log. So the base moves beyond every index that another replica can have seen,
-    /// which makes each of them start from a snapshot. Entries that are not applied yet move behind it.
+    /// Moves the log's *base*, up to which the log counts as compacted, beyond every index that another replica can
+    /// have seen. After rows were given up, the tables no longer follow from the log, and the move makes every other
+    /// replica start from a snapshot. Entries that are not applied yet get new indexes above the new base.
     private func moveLog(in writer: LogWriter, at time: Int64, _ db: Database) throws {
         let applied = try StateReader(db, partition).applied()
         var base = try db.base(of: partition)
@@ -143,7 +149,8 @@ extension SQLiteStore {
 
     package var losses: [String] { lossList.lines }
 
-    /// Corrects the rows without which a database cannot be opened.
+    /// Corrects flipped bits in the rows that are needed to open the database: the node's own tables, and the newest
+    /// rows of the log.
     static func correctOwnRows(_ db: Database) throws {
         let rows = try DamagedRow.all(in: CheckedTable.ofNode, limit: .max, db).filter { $0.corrected != nil }
         let tail = try LogInspection(ofTail: db)

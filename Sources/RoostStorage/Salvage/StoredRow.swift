@@ -4,7 +4,8 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// A copy of a row as it is on disk, whatever its checksum says.
+/// A copy of a row as it is on disk, even if its checksum is wrong. It can work out the original row if a single bit
+/// has flipped.
 struct StoredRow: Sendable, Equatable {
     enum Value: Sendable, Equatable {
         case null
@@ -14,7 +15,8 @@ struct StoredRow: Sendable, Equatable {
         case blob([UInt8])
     }
 
-    /// What one flipped bit can do to an integer. SQLite stores it in as few bytes as possible, so the bit may be the sign.
+    /// The XOR masks by which one flipped bit can change an integer. SQLite stores an integer in as few bytes as
+    /// possible, so a lower bit may be the sign, whose flip also changes all bits above it.
     private static let integerFlips: [Int64] = (0..<64).map { 1 << $0 } + [7, 15, 23, 31, 47].map { -1 << $0 }
 
     private(set) var values: [Value]
@@ -26,7 +28,7 @@ struct StoredRow: Sendable, Equatable {
         crc = Value(row[table.columns.count])
     }
 
-    /// Copies `LogRow.columns`. The values are position, term, kind and body.
+    /// Copies a row of the log that was selected with `LogRow.columns`. Its `values` are position, term, kind and body.
     init(ofLog row: Row) {
         values = [0, 1, 2, 4].map { Value(row[$0]) }
         crc = Value(row[3])
@@ -47,7 +49,7 @@ struct StoredRow: Sendable, Equatable {
         values[column].buffer.flatMap { try? Decoded.decoded($0) }
     }
 
-    /// What a row of the log claims to be.
+    /// The partition and entry that the values describe, for a row of the log. It is nil if they are not a valid entry.
     var logged: (partition: PartitionID, entry: RaftEntry)? {
         guard let rowID = integer(0), rowID >= 0, let term = integer(1), let number = integer(2),
             let kind = UInt8(exactly: number).flatMap(RaftEntry.Kind.init),
@@ -60,7 +62,7 @@ struct StoredRow: Sendable, Equatable {
 
     // MARK: Correcting
 
-    /// The row as it was written, if at most one bit has flipped since.
+    /// Returns the table row as it was written, or nil if more than one bit has flipped since.
     func corrected(in table: CheckedTable) -> StoredRow? {
         corrected { row in
             var checksum = RowChecksum(table)
@@ -77,13 +79,13 @@ struct StoredRow: Sendable, Equatable {
         }
     }
 
-    /// The same for a row of the log.
+    /// Returns the log row as it was written, or nil if more than one bit has flipped since.
     func correctedInLog() -> StoredRow? {
         corrected { $0.logged.map { Int64(EntryChecksum.of($0.entry, partition: $0.partition)) } }
     }
 
-    /// Rows with the same CRC-32C differ in at least four bits. So one flipped bit can be told from any other, and two
-    /// are never mistaken for one.
+    /// Searches for the single flipped bit that explains the wrong checksum. Rows with the same CRC-32C differ in at
+    /// least four bits. So at most one bit can be the explanation, and two flipped bits are never mistaken for one.
     private func corrected(by checksum: (StoredRow) -> Int64?) -> StoredRow? {
         guard case .integer(let stored) = crc else { return nil }
         let actual = checksum(self)
@@ -94,7 +96,8 @@ struct StoredRow: Sendable, Equatable {
         }
         for (column, value) in values.enumerated() {
             var candidates = value.neighbours(flipping: Self.integerFlips)
-            // Trying every bit of a long value would take too long. The difference of the checksums points to the one.
+            // Recomputing the checksum for every bit of a long value would take too long. A CRC is linear, so the
+            // difference between the actual and the stored checksum identifies the flipped bit.
             if let actual, let last = value.flippingBit(beforeEnd: 0), let other = checksum(with(last, in: column)) {
                 var difference = UInt32(truncatingIfNeeded: actual ^ other)
                 for bit in 0..<value.byteCount * 8 {
@@ -119,8 +122,8 @@ struct StoredRow: Sendable, Equatable {
 
     // MARK: Writing
 
-    /// Returns false if the row is no longer there. A row with a damaged key lies where no search finds it, so this reads
-    /// the whole table.
+    /// Deletes the row, and returns false if it is no longer there. The statement scans the whole table, because a
+    /// search by key cannot find a row whose key is damaged.
     func delete(from table: CheckedTable, _ db: Database) throws -> Bool {
         var conditions = ["1"]
         var arguments = [Value]()
@@ -139,7 +142,7 @@ struct StoredRow: Sendable, Equatable {
         return db.changesCount > 0
     }
 
-    /// A row that was written under the same key in the meantime is newer, and stays.
+    /// Inserts the row, unless a row with the same key was written in the meantime. Such a row is newer, and stays.
     func insert(into table: CheckedTable, _ db: Database) throws {
         let columns = table.columns + ["crc"]
         let marks = columns.map { _ in "?" }.joined(separator: ", ")
@@ -191,7 +194,8 @@ extension StoredRow.Value {
         }
     }
 
-    /// What the value may have been before a bit flipped in an integer, or in the type that SQLite stores with it.
+    /// Returns what the value may have been before one bit flipped, either in an integer or in the type that SQLite
+    /// stores with the value.
     fileprivate func neighbours(flipping masks: [Int64]) -> [Self] {
         switch self {
         case .null: [.integer(0)]
@@ -202,7 +206,8 @@ extension StoredRow.Value {
         }
     }
 
-    /// Bits are counted in the order in which the checksum takes them, backwards. Nil if there is no such bit.
+    /// Returns the text or blob with one bit flipped, or nil if it has no such bit. Bit 0 is the last bit that the
+    /// checksum processes, and higher numbers count backwards from there.
     fileprivate func flippingBit(beforeEnd bit: Int) -> Self? {
         func flipped(_ bytes: [UInt8]) -> [UInt8] {
             var bytes = bytes
