@@ -2,31 +2,34 @@ import GRDB
 import NIOCore
 internal import RoostChat
 
-/// One conversation's rows in `search.db`. Whatever is removed is deleted in place, in steps of a bounded size.
+/// Reads and writes one conversation's rows in the search index, `search.db`. Removed words are deleted in place, in
+/// steps of a bounded size.
 ///
-/// `texts` has the words of the messages, many in a row, and a search reads through them. In a long conversation they are
-/// divided into *blocks*, each with a `WordDigest`, and a search skips the blocks that lack one of its words. Indexing a
-/// message thus takes no statement of its own.
+/// The table `texts` holds the messages' words, with many messages in each row, so indexing a message needs no SQL
+/// statement of its own. A search scans those rows. In a long conversation they are divided into *blocks*. Each block
+/// has a `WordDigest`, a compact summary of its words, by which a search skips the blocks that lack a wanted word.
 struct ConversationIndex {
     /// How far a conversation is indexed.
     struct Place: Equatable {
-        /// The last event that the index reflects. Its time tells it from an event of another history.
+        /// The seq of the last event that the index reflects. `sentAt` is that event's time, which reveals if the
+        /// conversation's history was replaced and another event now has this seq.
         var seq: UInt64 = 0
         var sentAt: Int64 = 0
-        /// The end of the last block, and the bytes of words after it.
+        /// The last seq of the last block. `looseBytes` is the size of the words after that seq, which are in no block
+        /// yet.
         fileprivate var filed: UInt64 = 0
         fileprivate var looseBytes = 0
     }
 
-    /// Its parts take effect in this order.
+    /// A change to one conversation's index. `floor`, `added` and `replaced` take effect in this order.
     struct Update {
         var key: Int64
         var place: Place
         /// Messages up to this seq are removed.
         var floor: UInt64 = 0
-        /// Messages above all that are indexed.
+        /// The words of new messages, whose seqs are above all indexed seqs.
         var added = WordList()
-        /// Other words for earlier messages. No words remove the message.
+        /// New words for messages that are already indexed, by seq. An empty buffer removes the message from the index.
         var replaced: [UInt64: ByteBuffer] = [:]
 
         var removes: Bool { floor > 0 || !replaced.isEmpty }
@@ -46,7 +49,8 @@ struct ConversationIndex {
 
     private static let seqBits: Int64 = 36
     static let maxSeq: UInt64 = 1 << seqBits - 1
-    /// The last row is extended until it has the lower size. A row that is written at once may have the upper one.
+    /// The size of a row of `texts`, in bytes. The last row is extended until it reaches the lower bound. When many
+    /// messages are written at once, a new row is begun at the upper bound.
     private static let rowBytes = 1_024...32_768
     private static let blockBytes = 256 << 10
 
@@ -61,7 +65,8 @@ struct ConversationIndex {
         } ?? Place()
     }
 
-    /// The first messages up to `last`, with about `maxBytes` of words. `through` is 0 if there are none.
+    /// Measures the oldest indexed messages, up to the seq `last` or until their words reach about `maxBytes`. Returns
+    /// the last seq and the size of those messages. `through` is 0 if there are none.
     func messages(through last: UInt64, maxBytes: Int) throws -> (through: UInt64, bytes: Int) {
         var found = (through: UInt64(0), bytes: 0)
         let rows = try rows(above: 0, through: .max)
@@ -127,7 +132,8 @@ struct ConversationIndex {
         try store(&list, ifAbove: 0)
     }
 
-    /// Rewrites the row that has the place of `seq`, or makes one. Returns the last seq that it has dealt with.
+    /// Rewrites the row of `texts` in which `seq` belongs, or creates that row. Messages up to `floor` are dropped, and
+    /// the words in `replaced` take effect. Returns the last seq that the row covers.
     @discardableResult
     private func rewriteRow(
         from seq: UInt64, through last: UInt64, without floor: UInt64,
@@ -138,7 +144,7 @@ struct ConversationIndex {
         if row != nil { try db.run("DELETE FROM texts WHERE id = ?", id(end)) }
         var list = WordList()
         var replaced = replaced
-        /// Returns whether `seq` itself was among them.
+        /// Appends the replacements up to `seq` to the list, and returns whether `seq` itself was replaced.
         func takeReplaced(through seq: UInt64) throws -> Bool {
             var taken: UInt64?
             while let next = replaced.first, next.seq <= seq {
@@ -169,7 +175,7 @@ struct ConversationIndex {
         var last: UInt64
     }
 
-    /// The first that ends at `seq` or later. Nil if `seq` is loose.
+    /// Returns the first block that ends at `seq` or later, or nil if `seq` lies after the last block.
     private func block(of seq: UInt64) throws -> Block? {
         try db.rows(
             "SELECT after, last FROM digests WHERE conversation = ? AND shard = 0 AND last >= ? ORDER BY last", key, seq
@@ -182,7 +188,7 @@ struct ConversationIndex {
         }
     }
 
-    /// Writes the block's digest anew, so that it has no trace of removed words.
+    /// Computes the block's digest from scratch and stores it, so that it keeps no trace of removed words.
     private func file(_ block: Block) throws {
         var digest = WordDigest()
         let rows = try rows(above: block.after, through: block.last)
@@ -196,8 +202,9 @@ struct ConversationIndex {
 
     // MARK: Searching
 
-    /// Seqs of messages that have a form of each of these words, within `ranges` and up to `last`, highest first.
-    /// - Parameter words: the rarest first.
+    /// Returns the seqs of the messages that contain a form of each word, within `ranges` and up to `last`, highest
+    /// first.
+    /// - Parameter words: the words to find, with the rarest first.
     func seqs(_ words: [WordForms], in ranges: [SeqRange], through last: UInt64, limit: Int) throws -> [UInt64] {
         let patterns: [WordList.Pattern] = words.map(WordList.Pattern.init)
         let first = ranges.first?.after ?? .max
@@ -222,7 +229,8 @@ struct ConversationIndex {
         guard first < filed else { return Array(seqs.prefix(limit)) }
         let prints: [[WordDigest.Place]] = words.map { $0.beginnings.map(WordDigest.place) }
         let single: [WordDigest.Place] = prints.filter { $0.count == 1 }.map { $0[0] }
-        // Looking up the forms of several words would cost more than reading the block.
+        // Of the words that have several forms, only the first is checked against the digests. Checking them all would
+        // cost more than reading the block.
         let forms: [WordDigest.Place]? = prints.first { $0.count > 1 }
         let blocks = try db.rows(
             """
@@ -245,7 +253,7 @@ struct ConversationIndex {
 }
 
 extension Row {
-    /// Of a row of `texts`.
+    /// Calls `body` for each message in this row of the table `texts`.
     fileprivate func forEachEntry(_ body: (WordList.Entry) -> Void) {
         if case .blob(let stored) = self[1] { WordList.forEach(in: stored, body) }
     }

@@ -5,7 +5,7 @@ internal import RoostCore
 internal import RoostModel
 import Synchronization
 
-/// Brings the search index up to date with the tables. Work is measured in bytes of text.
+/// Brings the search index up to date with the tables. The work of each step is limited by a budget in bytes of text.
 extension SQLiteStore {
     package func indexMessages(maxBytes: Int) throws(StoreError) -> Int {
         try searchIndex.updating.withLock { _ throws(StoreError) in
@@ -53,13 +53,15 @@ extension SQLiteStore {
         do throws(StoreError) {
             try read { db in
                 while step.bytes < maxBytes, let key = try next(db) {
-                    // Its first update is not written yet.
+                    // This step has already visited the conversation, and that update is not written yet. So the
+                    // conversation must wait for the next step.
                     guard visited.insert(key).inserted else {
                         unfinished.append(key)
                         step.bytes += IndexingStep.visitBytes
                         continue
                     }
-                    // The transaction begins after the key has left the backlog, so a commit that it misses adds it again.
+                    // The read transaction begins only after the key has left the backlog of changed conversations. So
+                    // any commit that the transaction does not see puts the key back into the backlog.
                     if try !db.transaction({ try step.visit(key, db) }) { unfinished.append(key) }
                 }
             }
@@ -73,11 +75,13 @@ extension SQLiteStore {
     }
 }
 
-/// Finds out how the index differs from the tables, a conversation at a time.
+/// One step of indexing. It works out how the index differs from the tables, one conversation at a time, and collects
+/// the updates.
 private struct IndexingStep {
-    /// What looking at a conversation costs.
+    /// The bytes that are charged to the budget for examining a conversation.
     static let visitBytes = 256
-    /// What replacing a message's words costs: its row is rewritten, and perhaps the digest of its block.
+    /// The bytes that are charged to the budget for replacing a message's words. That rewrites a row of the index, and
+    /// perhaps the digest that summarises the words of the surrounding messages.
     private static let replacementBytes = 1_024
     private static let logColumn = CheckedTable.messages.columns.count + 1
     private static let selectEvents = LogRow.selectMessages + " AND m.seq > ?3 ORDER BY m.seq"
@@ -86,10 +90,11 @@ private struct IndexingStep {
     let maxBytes: Int
     var bytes = 0
     var updates: [ConversationIndex.Update] = []
-    /// Damage is skipped: if no replica can repair it, indexing would stop for good.
+    /// The last damage that this step has met. Damaged rows are skipped, because indexing would otherwise stop for good
+    /// if no replica can repair them.
     var damage: StoreError?
 
-    /// Returns whether the conversation is up to date after this step.
+    /// Collects the update for one conversation, and returns whether its index is up to date after this step.
     mutating func visit(_ key: Int64, _ db: Database) throws -> Bool {
         do {
             return try compare(key, db)
@@ -112,15 +117,19 @@ private struct IndexingStep {
             return try add(after: max(place.seq, floor), above: floor, partition, &update, db)
         }
         guard place.seq > 0 else { return true }
-        // The conversation has left this node, or has another history. No event has this seq, so the removal goes on
-        // whatever the tables have next.
+        // The conversation has left this node, or its history was replaced, so its whole index is removed. No event has
+        // the seq `maxSeq`, so later steps continue the removal whatever the tables hold by then.
         update.place.seq = ConversationIndex.maxSeq
         try remove(through: .max, &update)
-        if update.floor == 0 { (update.place, update.floor) = (ConversationIndex.Place(), ConversationIndex.maxSeq) }
+        if update.floor == 0 {
+            update.place = ConversationIndex.Place()
+            update.floor = ConversationIndex.maxSeq
+        }
         return false
     }
 
-    /// Nil if the tables lack the conversation, or are not whole yet.
+    /// Returns the conversation's partition and its *floor*, the seq up to which retention has removed its messages.
+    /// Returns nil if the tables lack the conversation, or are still being filled.
     private static func conversation(_ key: Int64, _ db: Database) throws -> (PartitionID, floor: UInt64)? {
         let number = try db.firstInteger("SELECT partition FROM conversation_keys WHERE key = ?", key)
         guard let partition = number.map({ PartitionID(UInt16(clamping: $0)) }),
@@ -142,7 +151,8 @@ private struct IndexingStep {
         bytes += found.bytes
     }
 
-    /// Returns whether it has reached the last event.
+    /// Adds the events after `seq` to the update, until the budget is used up. Returns whether the conversation's last
+    /// event was reached.
     private mutating func add(
         after seq: UInt64, above floor: UInt64, _ partition: PartitionID, _ update: inout ConversationIndex.Update,
         _ db: Database
@@ -153,7 +163,8 @@ private struct IndexingStep {
             try row.check(.messages, of: partition)
             let seq = try row.bits(1)
             let target = try row.bits(6)
-            (update.place.seq, update.place.sentAt) = (seq, try row.integer(3))
+            update.place.sentAt = try row.integer(3)
+            update.place.seq = seq
             bytes += WordList.entryBytes
             if target == 0 {
                 let send = try send(row, partition)
@@ -168,14 +179,15 @@ private struct IndexingStep {
         return false
     }
 
-    /// Whether the event is the message's deletion or its latest edit.
+    /// Returns whether the event `seq` is the deletion or the latest edit of the message `target`.
     private static func replacesText(_ seq: UInt64, of target: UInt64, _ key: Int64, _ db: Database) throws -> Bool {
         let kind = try db.firstInteger(
             "SELECT kind FROM message_changes WHERE conversation = ? AND target = ? AND seq = ?", key, target, seq)
         return [ChangeKind.edit, .delete].contains { Int64($0.rawValue) == kind }
     }
 
-    /// Nil for a deletion, and for text that is gone.
+    /// Returns the command that holds an event's text, or nil if the event is a deletion, or its text is erased or
+    /// damaged.
     private mutating func send(_ row: Row, _ partition: PartitionID) throws -> SendCommand? {
         let position = LogPosition(partition, try row.bits(2))
         do throws(StoreError) {
@@ -192,7 +204,8 @@ private struct IndexingStep {
 extension SendCommand {
     fileprivate func writeWords(into buffer: inout ByteBuffer) {
         SearchLabels.write(of: self, into: &buffer)
-        // Most contents are a string without escapes. Its quotation marks are gaps, so it needs no decoding.
+        // Most contents are a JSON string without escapes. Such a string needs no decoding, because its quotation marks
+        // merely separate words.
         let isWritten: Bool = content.withUnsafeReadableBytes { json in
             guard details == nil, json.first == UInt8(ascii: "\""), !json.contains(UInt8(ascii: "\\")) else {
                 return false

@@ -3,7 +3,9 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostStorageAPI
 
-/// A message's sender, mentions and parts are indexed like words. Each label begins with a sign that no word has.
+/// Encodes a message's sender, its mentions and its parts (a file, poll or link) as *labels*, which the search index
+/// stores like words. So filters can use the index too. Each label begins with a control character that no word
+/// contains.
 enum SearchLabels {
     fileprivate enum Sign: UInt8 {
         case sender = 1
@@ -21,7 +23,8 @@ enum SearchLabels {
         }
     }
 
-    /// Three letters tell enough users apart, because every message that is found is checked.
+    /// Writes a label: a space, the sign, and three letters that encode 18 bits of the value. Users may share a label,
+    /// which is harmless, because every message that the index finds is checked against the filter.
     private static func write(_ sign: Sign, _ bits: UInt64, into buffer: inout ByteBuffer) {
         let letters: UInt32 = UInt32(truncatingIfNeeded: bits) & 0x3f3f3f | 0x404040
         buffer.writeMultipleIntegers(UInt8(ascii: " "), UInt32(sign.rawValue) << 24 | letters)
@@ -38,7 +41,7 @@ enum SearchLabels {
 }
 
 extension SearchFilter {
-    /// Every message that passes has each of these.
+    /// The labels that a message must have to pass the filter. For each element, the message needs one of its forms.
     var labels: [WordForms] {
         [
             part.map { SearchLabels.forms(.part, anyOf: [UInt64($0.rawValue)]) },
@@ -57,7 +60,7 @@ extension SearchFilter {
 }
 
 extension SearchFilter.Part {
-    /// JSON may have a backslash before each slash.
+    /// The ways in which a link can begin in a message's JSON, which may have a backslash before each slash.
     private static let linkStarts: [[UInt8]] = ["http:/", "https:/", "http:\\/", "https:\\/", "www."].map {
         Array($0.utf8)
     }
@@ -69,7 +72,8 @@ extension SearchFilter.Part {
         case .link:
             content.withUnsafeReadableBytes { json in
                 json.indices.dropLast(4).contains { place in
-                    // In both beginnings, the second letter is doubled.
+                    // The first comparison is a cheap filter: in both "http" and "www", the second and third letters
+                    // are equal.
                     json[place + 1] == json[place + 2]
                         && Self.linkStarts.contains { json[place...].starts(with: $0) { $0 | 0x20 == $1 | 0x20 } }
                 }

@@ -1,22 +1,25 @@
 import NIOCore
 
-/// Which beginnings of words occur in a block of messages, by 21 bits of their hashes. It errs only by claiming one too
-/// many, for ordinary text about once in a hundred times.
+/// A compact set of the word prefixes that occur in a block of messages, by which a search skips blocks. It stores 21
+/// bits of each prefix's hash. So it never misses a prefix, but may claim one that does not occur, for ordinary text
+/// about once in a hundred times.
 ///
-/// Five of the bits choose a *shard*, which is a row of its own, and the others are the *print* that is stored there. So
-/// a search reads a thirty-second of each digest.
+/// Five of the bits choose a *shard*, which is stored as a database row of its own. The other 16 bits are the *print*
+/// (fingerprint) that is stored in that row. So a search reads only a thirty-second of each digest.
 struct WordDigest {
     typealias Place = (shard: Int, print: ByteBuffer)
 
     static let shards = 32
-    /// A bit for each length that is filed, in bytes. Other beginnings are looked up by the next shorter one.
+    /// A mask with a bit for each prefix length that is stored, in bytes. A prefix of another length is cut to the next
+    /// shorter stored length before it is looked up.
     private static let lengths = [1, 2, 3, 4, 6, 8, 12, 16].reduce(UInt32(0)) { $0 | 1 << $1 }
     private static let seed: UInt32 = 0x811c_9dc5
     private static let wordsAShard = 65_536 / 64
 
     private var bits = [UInt64](repeating: 0, count: shards * wordsAShard)
 
-    /// FNV-1a, so that each beginning continues the hash of the one before.
+    /// Adds a byte to an FNV-1a hash. With this hash function, the hash of each prefix continues that of the shorter
+    /// prefix.
     private static func step(_ hash: UInt32, _ byte: UInt8) -> UInt32 { (hash ^ UInt32(byte)) &* 0x0100_0193 }
     private static func bit(_ hash: UInt32) -> Int { Int((hash &* 0x9e37_79b1) >> 11) }
 
@@ -27,16 +30,18 @@ struct WordDigest {
         return (bit >> 16, ByteBuffer(integer: UInt16(truncatingIfNeeded: bit)))
     }
 
-    /// - Parameter words: each after a space.
+    /// Adds the prefixes of some words. In `words`, each word is preceded by a space.
     mutating func insert(_ words: UnsafeRawBufferPointer) {
         let lengths = Self.lengths
         var hash = Self.seed
         var ahead = lengths
         for byte in words {
             if byte == UInt8(ascii: " ") {
-                (hash, ahead) = (Self.seed, lengths)
+                hash = Self.seed
+                ahead = lengths
             } else if ahead > 1 {
-                (hash, ahead) = (Self.step(hash, byte), ahead >> 1)
+                hash = Self.step(hash, byte)
+                ahead >>= 1
                 guard ahead & 1 == 1 else { continue }
                 let bit = Self.bit(hash)
                 bits[bit >> 6] |= 1 &<< UInt64(truncatingIfNeeded: bit)

@@ -1,12 +1,13 @@
 import Foundation
 import NIOCore
 
-/// The words of messages, ascending by seq, as they are stored: for each message its seq in five bytes, its words as
-/// `SearchWords.write` gives them, and a NUL.
+/// The words of several messages as the search index stores them, in ascending order of seq. Each message's entry has
+/// its seq in five bytes, its words with a space before each (as `SearchWords.write` produces them), and a NUL.
 struct WordList {
     struct Entry {
         var seq: UInt64
-        /// Valid during the call that gets them. A NUL follows them.
+        /// The message's words, which a NUL follows in memory. The pointer is valid only within the closure that
+        /// receives the entry.
         var words: UnsafeRawBufferPointer
 
         func has(_ patterns: [Pattern]) -> Bool {
@@ -18,11 +19,11 @@ struct WordList {
         }
     }
 
-    /// The forms of a word as C strings.
+    /// The forms in which a searched word may begin a word of a message, as C strings.
     struct Pattern {
-        /// Each begins with a space.
+        /// The forms. Each begins with a space, so that it matches only at the start of a word.
         fileprivate let beginnings: [ContiguousArray<CChar>]
-        /// If there are several beginnings, their common part rules out most entries with one look.
+        /// The part that all forms share, if there are several. One search for this part rules out most entries.
         fileprivate let core: ContiguousArray<CChar>?
 
         init(_ forms: WordForms) {
@@ -31,16 +32,16 @@ struct WordList {
         }
     }
 
-    /// What an entry takes beside its words.
+    /// The bytes that an entry takes in addition to its words.
     static let entryBytes = 6
 
     private(set) var bytes = ByteBuffer()
-    /// 0 if it is empty.
+    /// The seq of the last entry, or 0 if the list is empty.
     private(set) var lastSeq: UInt64 = 0
 
     var size: Int { bytes.readableBytes }
 
-    /// Adds nothing if there are no words.
+    /// Adds an entry with the words that the closure writes. Nothing is added if it writes no words.
     mutating func append(_ seq: UInt64, words write: (inout ByteBuffer) -> Void) {
         let start = bytes.writerIndex
         bytes.writeMultipleIntegers(UInt8(truncatingIfNeeded: seq >> 32), UInt32(truncatingIfNeeded: seq))
@@ -51,7 +52,8 @@ struct WordList {
 
     mutating func append(_ entry: Entry) { append(entry.seq) { $0.writeBytes(entry.words) } }
 
-    /// Accepts any bytes, and ignores an entry that is cut off.
+    /// Calls `body` for each entry of a stored list. Any bytes are safe to pass, and an entry that is cut off is
+    /// ignored.
     static func forEach(in stored: UnsafeRawBufferPointer, _ body: (Entry) throws -> Void) rethrows {
         guard var next = stored.baseAddress else { return }
         let end = next + stored.count

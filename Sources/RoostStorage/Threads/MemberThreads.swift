@@ -3,16 +3,21 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// The threads of one conversation, as one member sees them.
+/// Lists and counts the threads of one conversation, as one member sees them.
+///
+/// A thread's *root* is the message that starts it, and a *mark* is the seq up to which the member has read. The *main
+/// line* is the conversation outside of its threads. A reply is an *aside* if it appears only in its thread, and not in
+/// the main line too.
 struct MemberThreads {
-    /// If the member follows no more threads than this, all of them count. Otherwise only the conversation's newest
-    /// replies do (`ReplyRows.maxCounted`), and a list has the newest so many of their threads.
+    /// The most followed threads for which counts and lists are complete. If the member follows more, only the
+    /// conversation's newest `ReplyRows.maxCounted` replies are considered, and a list has at most this many of their
+    /// threads, newest first.
     private static let maxFollowed: Int = 1_000
 
     private let reader: ConversationReader
     private let replies: ReplyRows
     private let query: MessageQuery
-    /// The member's mark for all threads.
+    /// The member's mark that applies to all threads of the conversation.
     private let allRead: UInt64
     /// No reply up to this seq is unread in any thread.
     private let floor: UInt64
@@ -35,19 +40,19 @@ struct MemberThreads {
     // MARK: Which threads
 
     private func followsMany() throws -> Bool {
-        let sql: String = """
+        let sql = """
             SELECT 1 FROM thread_follows WHERE conversation = ? AND user = ? AND is_following LIMIT 1 OFFSET ?
             """
         return try replies.db.firstInteger(sql, replies.key, reader.user, Self.maxFollowed) != nil
     }
 
-    /// The roots of the threads that the member follows.
+    /// Returns the roots of the threads that the member follows, within the limit `maxFollowed`.
     func followed() throws -> [UInt64] {
         let few = "SELECT root FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following"
-        let many: String = """
+        let many = """
             SELECT r.root FROM \(Self.newestReplies) GROUP BY r.root ORDER BY max(r.seq) DESC LIMIT \(Self.maxFollowed)
             """
-        let rows: RowCursor = try replies.db.rows(followsMany() ? many : few, replies.key, reader.user)
+        let rows = try replies.db.rows(followsMany() ? many : few, replies.key, reader.user)
         var roots: [UInt64] = []
         while let row = try rows.next() { roots.append(try row.bits(0)) }
         return roots
@@ -55,7 +60,8 @@ struct MemberThreads {
 
     func lastReply(to root: UInt64) throws -> ReplyRows.Reply? {
         var last: ReplyRows.Reply?
-        // To `ReplyRows`, a query without ranges means all replies, but a member without any can read none.
+        // `ReplyRows` treats a query without readable ranges as allowing all replies, but a member without such ranges
+        // can read nothing.
         guard !reader.history.isEmpty else { return nil }
         try replies.visit(root, query) {
             last = $0
@@ -66,12 +72,13 @@ struct MemberThreads {
 
     // MARK: Counting
 
-    /// Joins the conversation's newest replies `r` with the rows `f` by which the user ?2 follows them.
+    /// SQL that joins the conversation's newest replies `r` with the rows `f` by which the user ?2 follows their
+    /// threads.
     private static let newestReplies: String = """
         (SELECT * FROM thread_replies WHERE conversation = ?1 ORDER BY seq DESC LIMIT \(ReplyRows.maxCounted)) r
         CROSS JOIN thread_follows f ON f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
         """
-    /// The same join, for all replies in the threads that the user follows.
+    /// SQL that joins `r` and `f` like `newestReplies`, but for all replies in the threads that the user follows.
     private static let followedReplies: String = """
         thread_follows f CROSS JOIN thread_replies r INDEXED BY thread_replies_by_root
         ON f.conversation = ?1 AND f.user = ?2 AND f.is_following AND r.conversation = ?1 AND r.root = f.root
@@ -86,13 +93,13 @@ struct MemberThreads {
         """
     }
 
-    /// Only the replies that are in the main line too.
+    /// SQL that joins `r` and `f` like `followedReplies`, but only for the replies that are also in the main line.
     private static let repliesInMain: String = """
         thread_replies r INDEXED BY thread_replies_in_main CROSS JOIN thread_follows f
         ON r.conversation = ?1 AND NOT r.is_aside AND r.seq > ?3
         AND f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
         """
-    /// Only the other replies that mention the user or everybody.
+    /// SQL that joins `r` and `f` like `followedReplies`, but only for the asides that mention the user or everybody.
     private static let mentioningReplies: String = """
         (SELECT DISTINCT seq FROM mentions WHERE conversation = ?1 AND user IN (?2, ?6) AND seq > ?3) m
         CROSS JOIN thread_replies r ON r.conversation = ?1 AND r.seq = m.seq AND r.is_aside
@@ -105,7 +112,8 @@ struct MemberThreads {
     private static let selectUnreadInMain: String = selectUnread(from: repliesInMain, and: "?7 IN (0, f.root)")
     private static let selectUnreadMentions: String = selectUnread(from: mentioningReplies, and: "?7 IN (0, f.root)")
 
-    /// The condition that `r` is a live reply of somebody else, outside of the main line, above the mark of the thread `f`.
+    /// Returns the SQL condition that the reply `r` is an unread aside in the followed thread `f`: it lies above the
+    /// mark, is neither deleted nor expired, and was sent by somebody else.
     private static func isUnreadAside(floor: String) -> String {
         """
         r.conversation = ?1 AND r.root = f.root AND r.seq <= ?4
@@ -114,8 +122,8 @@ struct MemberThreads {
         """
     }
 
-    /// Counts those replies in all followed threads, or selects NULL if the member follows too many. Their mark for all
-    /// threads follows.
+    /// Selects the number of unread asides in all followed threads, or NULL if the member follows too many. The
+    /// remaining columns are the row with the member's mark for all threads.
     private static let selectUnreadAsides: String = """
         SELECT iif((
             SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following
@@ -128,7 +136,7 @@ struct MemberThreads {
         ON every.conversation = ?1 AND every.user = ?2 AND every.root = \(ThreadFollow.allThreads)
         """
 
-    /// Returns `onlyInThreads` of all the member's threads, or nil if one statement cannot tell.
+    /// Returns the number of unread asides in all threads that the member follows, or nil if one statement cannot tell.
     static func unreadAsides(of reader: ConversationReader, key: Int64, _ db: Database) throws -> UInt64? {
         let rows = try db.rows(
             selectUnreadAsides, key, reader.user, reader.received.after, reader.received.through ?? 0, reader.time)
@@ -139,8 +147,8 @@ struct MemberThreads {
         return count == 0 || (count < ReplyRows.maxCounted && reader.hidden.isEmpty) ? count : nil
     }
 
-    /// For each followed thread with a reply above its mark: the root, the mark, and how many live replies of others lie
-    /// above it outside of the main line.
+    /// Returns SQL that selects a row for each followed thread with a reply above its mark. The columns are the root,
+    /// the mark, and the number of unread asides.
     private static func selectBehind(_ condition: String) -> String {
         """
         SELECT f.root, f.read, (SELECT count(*) FROM (
@@ -155,18 +163,19 @@ struct MemberThreads {
     private static let selectAllBehind: String = selectBehind("?6 = 0")
     private static let selectOneBehind: String = selectBehind("f.root = ?6")
 
-    /// Counts by root. Threads with nothing unread are left out.
-    /// - Parameter root: nil stands for all threads that the member follows.
+    /// Returns the unread counts of threads, keyed by root. Threads with nothing unread are left out.
+    /// - Parameter root: the only thread to count, or nil for all threads that the member follows.
     func counts(of root: UInt64? = nil, blocked: [UserID]) throws -> [UInt64: ThreadCounts] {
         if root == nil, try followsMany() { return try judge(Self.selectUnreadOfMany, after: floor, root, blocked) }
         return try countInIndex(of: root, blocked: blocked)
             ?? judge(root == nil ? Self.selectUnreadOfFew : Self.selectUnreadOfOne, after: floor, root, blocked)
     }
 
-    /// Most replies are simply unread if they lie above the mark, so SQLite counts them without handing them over. Nil if
-    /// the member has hidden messages there, or if the limit of counting is reached.
+    /// Computes `counts` the fast way. Most replies are unread simply because they lie above the mark, so SQLite counts
+    /// them without returning their rows. Returns nil if the member has hidden a message above a mark, or if the count
+    /// reaches `ReplyRows.maxCounted`.
     private func countInIndex(of root: UInt64?, blocked: [UserID]) throws -> [UInt64: ThreadCounts]? {
-        let rows: RowCursor = try replies.db.rows(
+        let rows = try replies.db.rows(
             root == nil ? Self.selectAllBehind : Self.selectOneBehind, replies.key, reader.user, floor,
             reader.received.through ?? 0, reader.time, root ?? 0)
         var asides: [UInt64: UInt64] = [:]
@@ -175,7 +184,8 @@ struct MemberThreads {
         while total < ReplyRows.maxCounted, let row = try rows.next() {
             let count = try row.bits(2)
             asides[try row.bits(0)] = count
-            (total, start) = (total + count, min(start, max(floor, try row.bits(1))))
+            total += count
+            start = min(start, max(floor, try row.bits(1)))
         }
         guard !asides.isEmpty else { return [:] }
         guard total < ReplyRows.maxCounted, reader.hidden.allSatisfy({ $0 <= start }) else { return nil }
@@ -188,22 +198,24 @@ struct MemberThreads {
         return counts
     }
 
-    /// Asks `Attention` about each reply that the statement selects.
+    /// Counts the replies that the statement selects one by one, keyed by root. `Attention` decides whether each reply
+    /// is unread or a mention for the member.
     private func judge(_ sql: String, after start: UInt64, _ root: UInt64?, _ blocked: [UserID]) throws
         -> [UInt64: ThreadCounts]
     {
-        let rows: RowCursor = try replies.db.rows(
+        let rows = try replies.db.rows(
             sql, replies.key, reader.user, start, reader.received.through ?? 0, reader.time, UserID.everybody, root ?? 0
         )
         var counts: [UInt64: ThreadCounts] = [:]
         var member: Attention.Member = .init(reader, blocked: blocked)
         while let row = try rows.next() {
             var reply = try Attention.Subject(seq: row.bits(1), sender: UserID(row.uuid(2)))
-            (reply.isInMainLine, reply.mentionsMember) = try (row.integer(3) == 0, row.integer(5) != 0)
+            reply.isInMainLine = try row.integer(3) == 0
+            reply.mentionsMember = try row.integer(5) != 0
             member.thread = Attention.ThreadPart(isFollowing: true, read: max(floor, try row.bits(4)))
             let attention = Attention(to: reply, of: member)
             guard attention != .nothing else { continue }
-            let root: UInt64 = try row.bits(0)
+            let root = try row.bits(0)
             counts[root, default: ThreadCounts()].unread.add(attention)
             if reply.isInMainLine { counts[root]?.alsoInMain += 1 }
             if reply.isInMainLine, attention == .mention { counts[root]?.mentionsAlsoInMain += 1 }
@@ -214,13 +226,15 @@ struct MemberThreads {
     func thread(_ root: UInt64, blocked: [UserID]) throws -> MemberThread {
         var thread = MemberThread(conversation: reader.conversation, seq: root)
         if !reader.history.isEmpty { thread.replies = try replies.summary(of: root, query) }
-        // What the member has read without following is only in their sighting.
-        let sql: String = "SELECT " + ReplyRows.sighted(by: "?2", in: "?3")
+        // How far the member has read a thread without following it is recorded only in the table `thread_sightings`.
+        let sql = "SELECT " + ReplyRows.sighted(by: "?2", in: "?3")
         thread.readSeq = try max(allRead, replies.db.rows(sql, replies.key, reader.user, root).next()?.bits(0) ?? 0)
         guard let follow = try Self.follow(root, reader, replies) else { return thread }
-        (thread.isFollowing, thread.readSeq) = (follow.isFollowing, max(follow.read, floor, thread.readSeq))
+        thread.isFollowing = follow.isFollowing
+        thread.readSeq = max(follow.read, floor, thread.readSeq)
         let unread: UnreadCount = try counts(of: root, blocked: blocked)[root]?.unread ?? UnreadCount()
-        (thread.unread, thread.mentions) = (unread.messages, unread.mentions)
+        thread.unread = unread.messages
+        thread.mentions = unread.mentions
         return thread
     }
 }

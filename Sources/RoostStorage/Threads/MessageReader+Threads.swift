@@ -3,8 +3,11 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
+/// Reads pages of a thread, and pages of the *main line*, which is the conversation without the replies that appear
+/// only in threads.
 extension MessageReader {
-    /// After this many events, the next message of the main line is found by bisection.
+    /// How many events are scanned in a row. If the page is not full by then, a binary search finds the next message of
+    /// the main line.
     private static let eventsPerScan: UInt64 = 1_024
 
     func page(_ query: MessageQuery, ofThread root: UInt64) throws -> MessagePage {
@@ -14,23 +17,23 @@ extension MessageReader {
         return page
     }
 
-    /// Its cost does not grow with the runs of replies that it passes over.
+    /// Returns a page of the main line. The cost does not grow with the length of the runs of replies that are skipped.
     func mainLine(_ query: MessageQuery, _ replies: ReplyRows) throws -> MessagePage {
         var page = MessagePage()
         var bytes = 0
         let search = SeqSearch(db, partition, key)
         guard let stored = try bounds() else { return page }
-        let start: UInt64 = max(query.after &+ 1, stored.lowerBound)
-        var low: UInt64 = start
-        var high: UInt64 = min(query.before - 1, stored.upperBound)
-        /// It rises by one with each message of the main line.
+        let start = max(query.after &+ 1, stored.lowerBound)
+        var low = start
+        var high = min(query.before - 1, stored.upperBound)
+        /// Returns a number that rises by one with each message of the main line up to `seq`.
         func rank(_ seq: UInt64) throws -> UInt64 {
             try search.row(seq).number &- replies.asides(in: start...seq)
         }
-        /// The first seq from `low` on that has this rank, or `high + 1`.
+        /// Returns the first seq from `low` on that has at least this rank, or `high + 1` if there is none.
         func first(ranked wanted: UInt64) throws -> UInt64 {
-            var below: UInt64 = low
-            var above: UInt64 = high + 1
+            var below = low
+            var above = high + 1
             while below < above {
                 let middle: UInt64 = below + (above - below) / 2
                 if try rank(middle) >= wanted { above = middle } else { below = middle + 1 }
@@ -38,8 +41,9 @@ extension MessageReader {
             return below
         }
         while low <= high {
-            let span: UInt64 = min(high - low, Self.eventsPerScan)
-            let (from, through): (UInt64, UInt64) = query.descending ? (high - span, high) : (low, low + span)
+            let span = min(high - low, Self.eventsPerScan)
+            let from = query.descending ? high - span : low
+            let through = query.descending ? high : low + span
             try read(query, from, through, &bytes, into: &page, kind: .mainLine)
             guard page.isWhole, span < high - low else { break }
             if query.descending {
@@ -53,18 +57,18 @@ extension MessageReader {
         return page
     }
 
-    /// The newest message in the query's range that is in the main line, or in a thread that its reader follows. Only
-    /// the newest replies are looked at (`ReplyRows.maxCounted`).
+    /// Returns the newest message in the query's range that is in the main line, or in a thread that the reader
+    /// follows. Only the newest `ReplyRows.maxCounted` replies are examined.
     func lastConcerning(_ query: MessageQuery) throws -> Message? {
         let main: Message? = try mainLine(query, ReplyRows(db: db, partition: partition, key: key)).messages.first?
             .message
-        let sql: String = """
+        let sql = """
             SELECT seq FROM (
                 SELECT seq, root FROM thread_replies WHERE conversation = ?1 AND seq > ?3 AND seq < ?4
                 ORDER BY seq DESC LIMIT ?5) r
             WHERE EXISTS (SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND root = r.root AND is_following)
             """
-        let seqs: RowCursor = try db.rows(
+        let seqs = try db.rows(
             sql, key, query.wanted.reader, main?.seq ?? query.after, query.before, ReplyRows.maxCounted)
         var page = MessagePage()
         var bytes = 0

@@ -3,16 +3,19 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// The replies of one conversation.
+/// Reads one conversation's rows of `thread_replies`, which say in which thread each reply is.
+///
+/// A thread's *root* is the message that starts it, and the *main line* is the conversation outside of its threads. A
+/// reply is an *aside* if it appears only in its thread, and not in the main line too.
 struct ReplyRows: StoredExtension {
-    /// A live reply, as the index `thread_replies_by_root` has it.
+    /// A reply that is neither deleted nor expired, with the columns that the index `thread_replies_by_root` holds.
     struct Reply {
         var seq: UInt64
         var sender: UserID
         var sentAt: Int64
         var isAside: Bool
 
-        /// - Parameter row: begins with these four columns, in this order.
+        /// Reads a row that begins with the columns `seq`, `sender`, `sent_at` and `is_aside`, in this order.
         init(_ row: Row) throws {
             seq = try row.bits(0)
             sender = UserID(try row.uuid(1))
@@ -21,14 +24,14 @@ struct ReplyRows: StoredExtension {
         }
     }
 
-    /// A reply that may be gone.
+    /// A reply that may have been deleted or have expired.
     struct StoredReply {
         var reply: Reply
         var goneAt: Int64
-        /// The seq of its deletion, or else its own.
+        /// The seq of the reply's deletion, or the reply's own seq if it is not deleted.
         var lastChange: UInt64
 
-        /// The columns that `init` reads, for a row `r` of `thread_replies`.
+        /// Returns the columns that `init` reads, for a row `r` of `thread_replies`.
         static func columns(conversation: String) -> [String] {
             [
                 "r.seq", "r.sender", "r.sent_at", "r.is_aside", "r.gone_at",
@@ -49,14 +52,14 @@ struct ReplyRows: StoredExtension {
         ThreadFollow.table.name: "a member's read mark and their choice to follow a thread",
         ThreadSighting.table.name: "the note of which replies a member has seen in a thread",
     ]
-    /// A count of a thread's replies stops here.
+    /// The most replies that a count examines.
     static let maxCounted: Int = 10_000
 
     let db: Database
     let partition: PartitionID
     let key: Int64
 
-    /// The seq of the last reply, or 0 if there is none.
+    /// Returns the seq of the conversation's last reply, or 0 if there is none.
     func lastSeq() throws -> UInt64 {
         let sql = "SELECT seq FROM thread_replies WHERE conversation = ? ORDER BY seq DESC LIMIT 1"
         return UInt64(clamping: try db.firstInteger(sql, key) ?? 0)
@@ -64,14 +67,15 @@ struct ReplyRows: StoredExtension {
 
     // MARK: One thread
 
-    /// Visits the replies above `after` that the query's reader can read, newest first, until `body` returns false.
+    /// Visits a thread's replies above the seq `after` that the query's reader can read, newest first, until `body`
+    /// returns false.
     func visit(_ root: UInt64, after: UInt64 = 0, _ query: MessageQuery, _ body: (Reply) throws -> Bool) throws {
-        let sql: String = """
+        let sql = """
             SELECT seq, sender, sent_at, is_aside FROM thread_replies INDEXED BY thread_replies_by_root
             WHERE conversation = ? AND root = ? AND seq > ? AND seq <= ? AND gone_at > ? ORDER BY seq DESC LIMIT ?
             """
-        let first: UInt64 = max(after, query.readable.first?.after ?? 0)
-        let rows: RowCursor = try db.rows(sql, key, root, first, Self.end(of: query), query.time, Self.maxCounted)
+        let first = max(after, query.readable.first?.after ?? 0)
+        let rows = try db.rows(sql, key, root, first, Self.end(of: query), query.time, Self.maxCounted)
         while let row = try rows.next() {
             guard Self.isReadable(try row.bits(0), query) else { continue }
             guard try body(Reply(row)) else { return }
@@ -82,8 +86,9 @@ struct ReplyRows: StoredExtension {
         (query.readable.isEmpty || query.readable.contains { $0.contains(seq) }) && !query.hidden.contains(seq)
     }
 
-    /// The tables may be ahead of the state that the query was made from. A root's replies and its revision must both stop
-    /// here, or two different copies would have the same revision.
+    /// Returns the highest seq that the query may see. The tables may be ahead of the state from which the query was
+    /// made. A root's summary of replies and its revision must both stop at this seq, or two different copies of the
+    /// root would have the same revision.
     private static func end(of query: MessageQuery) -> UInt64 {
         min(query.changesEnd, query.readable.last?.through ?? .max, UInt64(Int64.max))
     }
@@ -97,7 +102,7 @@ struct ReplyRows: StoredExtension {
         return found
     }
 
-    /// - Parameter replies: all replies of a thread, newest first.
+    /// Summarises a thread from its replies that were read ahead. `replies` must hold all of them, newest first.
     private static func summary(of replies: [StoredReply], _ query: MessageQuery) -> ThreadSummary? {
         var found: ThreadSummary?
         for stored in replies where stored.goneAt > query.time && stored.reply.seq <= end(of: query) {
@@ -106,7 +111,7 @@ struct ReplyRows: StoredExtension {
         return found
     }
 
-    /// Adds a reply that is older than those in the summary.
+    /// Adds a reply to a summary. The reply must be older than those that the summary already has.
     private static func count(_ reply: Reply, in found: inout ThreadSummary?) {
         var summary = found.take() ?? ThreadSummary(count: 0, lastSeq: reply.seq, lastAt: reply.sentAt, users: [])
         summary.count += 1
@@ -116,9 +121,10 @@ struct ReplyRows: StoredExtension {
         found = summary
     }
 
-    /// Counts the replies up to the end of what the query's reader can read, including those that are gone.
+    /// Counts a thread's replies up to the last seq that the query's reader can read, including deleted and expired
+    /// replies.
     func countEver(of root: UInt64, _ query: MessageQuery) throws -> Int {
-        let sql: String = """
+        let sql = """
             SELECT count(*) FROM (
                 SELECT 1 FROM thread_replies INDEXED BY thread_replies_by_root
                 WHERE conversation = ? AND root = ? AND seq <= ? LIMIT ?)
@@ -133,12 +139,12 @@ struct ReplyRows: StoredExtension {
         let summary: ThreadSummary? = try known.map { Self.summary(of: $0, query) } ?? summary(of: message.seq, query)
         if query.maxRevision > 0 { message.revisedAt = try lastChange(ofThread: message.seq, query, known) }
         guard let summary else { return }
-        var details: MessageDetails = message.details ?? MessageDetails()
+        var details = message.details ?? MessageDetails()
         details.replies = summary
         message.details = details
     }
 
-    /// An SQL expression for `StoredReply.lastChange` of the row `r`.
+    /// Returns an SQL expression for `StoredReply.lastChange` of the row `r`.
     private static func lastChangeOfReply(conversation: String) -> String {
         """
         iif(r.gone_at > 0, r.seq, coalesce((
@@ -155,13 +161,15 @@ struct ReplyRows: StoredExtension {
         HAVING count(*) > 0
         """
 
-    /// The seq of the last event that has added a reply to the thread, or has deleted one for the query's reader.
+    /// Returns the seq of the last event that has added a reply to the thread, or has deleted a reply for the query's
+    /// reader.
     /// - Parameter known: all replies of the thread, if they were read ahead.
     private func lastChange(ofThread root: UInt64, _ query: MessageQuery, _ known: [StoredReply]?) throws -> UInt64 {
-        // A reader is not told of changes to the replies that came while they were away.
+        // Only the reader's readable ranges count, because a reader is not told of changes to replies that were sent
+        // while they were not a member.
         var shared: Int64 = 0
         for range in query.readable.isEmpty ? [SeqRange(after: 0, through: nil)] : query.readable {
-            let end: UInt64 = min(range.through ?? .max, Self.end(of: query))
+            let end = min(range.through ?? .max, Self.end(of: query))
             guard end > root else { continue }
             let newest: Int64? =
                 if let known {
@@ -181,21 +189,24 @@ struct ReplyRows: StoredExtension {
 
     // MARK: The main line
 
-    /// An SQL expression for `asides` in the conversation ?1, from the seq ?2 through ?3. It is NULL without replies.
+    /// An SQL expression for the result of `asides(in:)` in the conversation ?1, from the seq ?2 through ?3. It is NULL
+    /// if that range has no replies.
     private static let asidesInRange: String = """
         (SELECT asides FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq DESC LIMIT 1)
         - (SELECT asides - is_aside FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 ORDER BY seq LIMIT 1)
         """
     private static let selectAsides: String = "SELECT " + asidesInRange
 
-    /// A reply that is in the main line too does not count for its sender, or for those who have seen it in its thread.
+    /// An SQL expression for the number of asides in the conversation ?1, from the seq ?2 through ?3. It is NULL if a
+    /// reply there is also in the main line. Unread counts then differ between users, because such a reply is not
+    /// unread for its sender, or for those who have seen it in its thread.
     static let uncountedForAll: String = """
         iif(EXISTS (
             SELECT 1 FROM thread_replies INDEXED BY thread_replies_in_main
             WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3 AND NOT is_aside), NULL, max(0, coalesce(\(asidesInRange), 0)))
         """
 
-    /// How many replies in the range are missing from the main line, deleted ones included.
+    /// Returns the number of asides in the range, including deleted asides.
     func asides(in range: ClosedRange<UInt64>) throws -> UInt64 {
         guard let row = try db.rows(Self.selectAsides, key, range.lowerBound, range.upperBound).next(), !row.isNull(0)
         else {
@@ -206,16 +217,17 @@ struct ReplyRows: StoredExtension {
 
     func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool { try uncounted(in: seq...seq, for: user) == 0 }
 
-    /// Besides the replies that are aside, these are the user's own, and those that they have seen in their thread.
+    /// Returns how many replies in the range do not count as unread in the user's main line. These are the asides, the
+    /// user's own replies, and the replies that the user has seen in their threads.
     func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
-        let sql: String = """
+        let sql = """
             SELECT r.seq, r.sender, \(Self.seen(by: "?2", in: "r.root"))
             FROM thread_replies r INDEXED BY thread_replies_in_main
             WHERE r.conversation = ?1 AND r.seq BETWEEN ?3 AND ?4 AND NOT r.is_aside ORDER BY r.seq DESC LIMIT ?5
             """
-        var count: UInt64 = try asides(in: range)
+        var count = try asides(in: range)
         var member = Attention.Member(user)
-        let rows: RowCursor = try db.rows(sql, key, user, range.lowerBound, range.upperBound, Self.maxCounted)
+        let rows = try db.rows(sql, key, user, range.lowerBound, range.upperBound, Self.maxCounted)
         while let row = try rows.next() {
             member.thread.seen = try row.bits(2)
             let reply = try Attention.Subject(seq: row.bits(0), sender: UserID(row.uuid(1)))
@@ -224,8 +236,8 @@ struct ReplyRows: StoredExtension {
         return count
     }
 
-    /// An SQL expression for `Attention.ThreadPart.seen` in the conversation ?1. The mark for all threads counts only in
-    /// those that the user follows.
+    /// Returns an SQL expression for the seq up to which the user has seen a thread of the conversation ?1
+    /// (`Attention.ThreadPart.seen`). The user's read mark for all threads counts only if the user follows this thread.
     static func seen(by user: String, in root: String) -> String {
         """
         max(\(sighted(by: user, in: root)), coalesce((
@@ -235,12 +247,13 @@ struct ReplyRows: StoredExtension {
         """
     }
 
-    /// An SQL expression for the last seq that the user has read or written in the thread itself.
+    /// Returns an SQL expression for the last seq that the user has read or written in the thread itself.
     static func sighted(by user: String, in root: String) -> String {
         "coalesce((SELECT seen FROM thread_sightings WHERE conversation = ?1 AND user = \(user) AND root = \(root)), 0)"
     }
 
-    /// A thread's followers are forgotten once its root and all its replies are gone.
+    /// Deletes the rows of the messages in the range. A thread's followers and read marks are deleted once its root and
+    /// all its replies are gone.
     func forget(_ range: ClosedRange<UInt64>) throws {
         for table in [ThreadFollow.table.name, ThreadSighting.table.name] {
             try db.run(

@@ -3,6 +3,7 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
+/// The store's reads for threads: their unread counts, their followers, and pages of their replies.
 extension TableStore {
     package func threadCounts(for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> ThreadCounts {
         try withReplies(for: reader) { threads in
@@ -40,7 +41,7 @@ extension TableStore {
     package func participants(
         in root: UInt64, of conversation: ConversationID, partition: PartitionID
     ) throws(StoreError) -> [UserID: Attention.ThreadPart] {
-        let sql: String = """
+        let sql = """
             SELECT p.user, coalesce(f.is_following, 0), coalesce(f.read, 0), \(ReplyRows.seen(by: "p.user", in: "?2"))
             FROM (
                 SELECT user FROM thread_follows INDEXED BY thread_follows_by_root
@@ -50,10 +51,10 @@ extension TableStore {
             LEFT JOIN thread_follows f ON f.conversation = ?1 AND f.user = p.user AND f.root = ?2
             """
         return try withRows(of: conversation, partition) { replies in
-            let rows: RowCursor = try replies.db.rows(sql, replies.key, root)
+            let rows = try replies.db.rows(sql, replies.key, root)
             var found: [UserID: Attention.ThreadPart] = [:]
             while let row = try rows.next() {
-                let seen: UInt64 = try row.bits(3)
+                let seen = try row.bits(3)
                 found[UserID(try row.uuid(0))] = try Attention.ThreadPart(
                     isFollowing: row.integer(1) != 0, read: max(row.bits(2), seen), seen: seen)
             }
@@ -76,7 +77,7 @@ extension TableStore {
         }
     }
 
-    /// Reads a page of a table whose key is a conversation, a user and a root.
+    /// Reads a page of a table whose key is a conversation, a user and the seq of a thread's root.
     private func page<Value>(
         of table: CheckedTable, in conversation: ConversationID, _ partition: PartitionID, for user: UserID?,
         after: (user: UserID, root: UInt64)?, _ value: (Row) throws -> Value
@@ -106,7 +107,7 @@ extension TableStore {
         } ?? MessagePage()
     }
 
-    /// Nil if the tables lack the conversation.
+    /// Runs `body` on the threads of the reader's conversation. Returns nil if the tables lack the conversation.
     private func withReplies<Value>(
         for reader: ConversationReader, _ body: (MemberThreads) throws -> Value
     ) throws(StoreError) -> Value? {
