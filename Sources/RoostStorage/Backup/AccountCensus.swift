@@ -2,20 +2,23 @@ package import RoostChat
 internal import RoostCore
 internal import RoostModel
 
-/// Finds the accounts that a snapshot lacks, in the same memory however many it has. It keeps a sum of hashes for each
-/// range of ids. Where a later list of all accounts gives another sum, it takes the whole range.
+/// Finds the accounts that a snapshot lacks, with a fixed amount of memory however many accounts the snapshot has.
+///
+/// The census divides the user ids into ranges, and keeps the sum of the hashes of the snapshot's ids in each range. It
+/// is then given a later list of all accounts. If that list has a different sum in a range, all accounts of the range
+/// are reported.
 package struct AccountCensus: Sendable {
     private static let rangeBits = 10
 
     private var sums = [UInt64](repeating: 0, count: 1 << rangeBits)
-    /// The listed accounts of one range.
+    /// The accounts from the later list that lie in the range which is being summed.
     private var pending: [AccountRecord] = []
-    /// No later piece of the snapshot has accounts.
+    /// Whether all the snapshot's accounts have been counted, so that its remaining pieces are not needed.
     package private(set) var isComplete = false
 
     package init() {}
 
-    /// Call it with the snapshot's pieces in order.
+    /// Adds the accounts in a piece of the snapshot to the sums. The pieces must be passed in order.
     package mutating func count(_ piece: SnapshotPiece) {
         for item in piece.items where !isComplete {
             guard case .row(let table, let cells) = item, table.number <= CheckedTable.accounts.number else {
@@ -26,8 +29,9 @@ package struct AccountCensus: Sendable {
         }
     }
 
-    /// Returns all new accounts, and some others. A few may come with a later page.
-    /// - Parameter page: the next accounts of the list, by id.
+    /// Returns the accounts of each range whose sum differs: all accounts that the snapshot lacks, and some that it
+    /// has. The accounts of the page's last range are held back until a later page completes that range.
+    /// - Parameter page: the next accounts of the later list, sorted by id.
     package mutating func newcomers(in page: [AccountRecord], isLast: Bool) -> [AccountRecord] {
         var found: [AccountRecord] = []
         for account in page {

@@ -2,12 +2,14 @@ package import RoostChat
 internal import RoostCore
 internal import RoostModel
 
+/// Changes the accounts of a partition that is being restored from a backup.
 extension LogReplay {
-    /// How far an account's `createdAt` may lie before the stamps of earlier entries, in microseconds.
+    /// How much earlier an account's `createdAt` may be than the timestamps of log entries that precede its creation,
+    /// in microseconds.
     private static let registrationMargin: Int64 = 60_000_000
 
-    /// Adds the accounts that were created after the partition's snapshot, and deletes those that were deleted after it.
-    /// Otherwise an account that the snapshot has stays as it is there.
+    /// Adds the accounts that were created after the partition's snapshot, and deletes the accounts that were deleted
+    /// after the snapshot. Other changes to an account that the snapshot contains are ignored.
     package mutating func add(lateAccounts accounts: [AccountRecord]) throws(StoreError) {
         try apply(accounts.flatMap { commands(for: $0) })
     }
@@ -23,13 +25,14 @@ extension LogReplay {
     }
 
     private func commands(for account: AccountRecord) -> [Command] {
-        let known: AccountRecord? = state.account(account.user)
+        let known = state.account(account.user)
         var commands: [Command] = [Command(account)]
         if known == nil, account.hidesReceipts {
             commands.append(Command(HideReceiptsCommand(account.user, true, in: state.partition)))
         }
-        // A backup of version 1.1 does not say what a finished deletion asked for. If the account is newer than the
-        // snapshot, and not an imported one, the backup promises none of its messages, so they are removed.
+        // A backup of version 1.1 does not record whether a finished deletion asked to remove the account's messages.
+        // If the account was created after the snapshot, the backup need not contain any of its messages, so they are
+        // removed. An imported account has an older `createdAt`, and keeps its messages.
         let isShortLived =
             known == nil && account.isDeleted && account.createdAt > state.lastStamp - Self.registrationMargin
         if known?.isDeleted != true, let cleanup = account.cleanup ?? (isShortLived ? .removeMessages : nil) {

@@ -2,8 +2,9 @@ internal import RoostChat
 internal import RoostCore
 
 extension SnapshotPiece {
-    /// The piece as another cluster needs it. That has nodes of its own, and must refuse this one's tokens: it does not
-    /// know which of them were revoked after the backup.
+    /// The piece as it is restored into another cluster: without the list of nodes, Raft's configurations and the keys
+    /// that sign tokens. The new cluster has nodes of its own. It must also refuse the old cluster's tokens, because it
+    /// does not know which of them were revoked after the backup.
     package var portable: SnapshotPiece {
         SnapshotPiece(
             items: items.filter { item in

@@ -1,14 +1,15 @@
 package import RoostChat
 package import RoostCore
 
-/// Installs a backup's snapshot in a new database, for a group with one voter.
+/// Installs a backup's snapshot of one partition in a new database, as the only voter of the partition's Raft group.
 package struct SnapshotRestore {
     private let database: SQLiteStore
     private let header: SnapshotHeader
     private var pieces: UInt32 = 0
     private var lastEntry: UInt64 = 0
 
-    /// Nil if no log can end like that.
+    /// Begins the installation. Returns nil if the header's index, term or timestamp is outside the range of a valid
+    /// log.
     package init?(_ header: SnapshotHeader, into database: SQLiteStore, voter: RaftPeer) throws(StoreError) {
         let index = header.base.index
         let term = header.base.term
@@ -24,7 +25,8 @@ package struct SnapshotRestore {
         ])
     }
 
-    /// Returns false, and installs nothing, if the piece's entries cannot follow those before it.
+    /// Installs the next piece. Returns false, and installs nothing, if the piece's entries are out of order or lie
+    /// beyond the snapshot's last index.
     package mutating func add(_ piece: SnapshotPiece) throws(StoreError) -> Bool {
         for case .entry(let entry) in piece.items {
             guard entry.index > lastEntry, entry.index <= header.base.index else { return false }

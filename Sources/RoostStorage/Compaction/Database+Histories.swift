@@ -3,9 +3,14 @@ import NIOCore
 internal import RoostChat
 internal import RoostCore
 
-/// What a node stores to tell two histories apart, and to keep the one that has lost: see decision 0043.
+/// Stores what a node needs when a partition's log has forked into two histories, as it can after old copies of data
+/// directories were put back ([0043](../../../docs/internals/decisions/0043-two-histories.md)).
+///
+/// The Raft terms of the entries up to a log's *base* (the index up to which it is compacted) tell the histories apart.
+/// The table `set_aside` lists the replicas that hold the losing history, which are stopped but kept.
 extension Database {
-    /// A base without terms leaves the stored ones, which still fit it unless a new term has begun.
+    /// Stores the terms of a base. If the base comes without terms, the stored terms are kept, because they still
+    /// describe it unless a new term has begun.
     func writeTerms(of base: RaftBase, _ partition: PartitionID) throws {
         guard !base.terms.isEmpty else { return }
         var blob = ByteBuffer()
@@ -18,7 +23,8 @@ extension Database {
         try run("DELETE FROM base_terms WHERE partition = ?", partition)
     }
 
-    /// Empty if the row is damaged, because a log that remembers fewer terms only detects less.
+    /// Returns the stored terms, or an empty list if their row is damaged. That is safe, because with fewer terms a
+    /// node merely detects fewer forks.
     func terms(of partition: PartitionID) throws -> [RaftTermRun] {
         guard let row = try rows("SELECT terms FROM base_terms WHERE partition = ?", partition).next(),
             var blob = try? row.buffer(0), let terms = try? blob.readArray(of: RaftTermRun.self),
@@ -43,7 +49,7 @@ extension Database {
 
     func setAside() throws -> [PartitionID] {
         var partitions: [PartitionID] = []
-        let cursor: RowCursor = try rows("SELECT partition FROM set_aside ORDER BY partition")
+        let cursor = try rows("SELECT partition FROM set_aside ORDER BY partition")
         while let row = try cursor.next() { partitions.append(PartitionID(UInt16(clamping: try row.integer(0)))) }
         return partitions
     }

@@ -3,8 +3,11 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Decides from the tables what stays of applied entries at or below a base. The sweep and snapshots both ask it, so a
-/// replica keeps the same rows however it was filled. It is fastest when asked in the order of the log.
+/// Decides what remains of an applied log entry once the log is compacted past it: nothing, the whole entry, or a
+/// *remnant* that is reduced to ids and times. The decision depends on whether the tables still need the entry.
+///
+/// Compaction and snapshots both use this type, so a replica keeps the same rows whether it was filled from the log or
+/// from a snapshot. It is fastest when asked about entries in the order of the log.
 struct EntryFates {
     /// The row of `messages` that points to an entry.
     struct Event {
@@ -19,7 +22,8 @@ struct EntryFates {
         case remnant(RaftEntry, Event?)
     }
 
-    /// A conversation's first row above the entry `after`. If there is none, `index` is the largest number.
+    /// A conversation's first row in `messages` whose log index is above `after`. If there is no such row, `index` is
+    /// `UInt64.max`.
     private struct Place {
         var key: Int64
         var after: UInt64
@@ -27,7 +31,7 @@ struct EntryFates {
         var index: UInt64
     }
 
-    /// Conversations whose place is remembered.
+    /// The most conversations whose `Place` is cached.
     private static let maxPlaces = 65_536
 
     private let db: Database
@@ -39,14 +43,17 @@ struct EntryFates {
         self.partition = partition
     }
 
-    /// Throws `.damagedEntry` for a damaged row that may be needed.
+    /// Returns what remains of the entry in a row of the log. Throws `.damagedEntry` if the row is damaged and may be
+    /// needed.
     mutating func fate(of row: Row, at position: LogPosition) throws -> Fate {
         let entry: RaftEntry
         do throws(StoreError) {
             entry = try LogRow.read(row, position: position)
         } catch {
-            // No other replica may have it any more. If it is needed after all, a table points to it and the scrub
-            // misses it. Nothing points to an event without a seq.
+            // A damaged row that looks unneeded is dropped, because no other replica may still have it for a repair. If
+            // it is needed after all, a table points to it, so the scrub (the periodic check of the database) finds it
+            // missing. No table points to an event without a seq, such as a new account, so such a row is never dropped
+            // here.
             guard let entry = LogRow.unchecked(row, position: position),
                 entry.stamped?.command.eventWithoutSeq == nil, case .dead = try fate(of: entry)
             else { throw error }
@@ -77,7 +84,8 @@ struct EntryFates {
         return place.index == index ? Event(conversation: id, key: place.key, seq: place.seq) : nil
     }
 
-    /// The place that was found last, or the one after it.
+    /// Returns the conversation's cached place or the place right after it, if either is the right one for `index`.
+    /// This saves a search.
     private func nearPlace(of index: UInt64, in id: ConversationID) throws -> Place? {
         guard let last = places[id], last.after < index else { return nil }
         if index <= last.index { return last }

@@ -3,13 +3,13 @@ import NIOCore
 internal import RoostChat
 internal import RoostCore
 
-/// Drops the dead rows at or below a log's base
-/// ([0030](../../../docs/internals/decisions/0030-rows-below-the-base.md)).
+/// Deletes or reduces the log rows that are no longer needed at or below a log's *base*, the index up to which the log
+/// is compacted ([0030](../../../docs/internals/decisions/0030-rows-below-the-base.md)).
 ///
-/// It looks only at the ranges in `unswept`, so a message that stays costs it nothing. They may say too much and may
-/// overlap, because `EntryFates` decides.
+/// The sweep examines only the ranges of entries that the table `unswept` lists, so a message that stays costs it
+/// nothing. Those ranges may overlap and may include needed entries, because `EntryFates` decides about each entry.
 struct LogSweep {
-    /// Bodies that one step reads.
+    /// The most bytes of entries' bodies that one step reads.
     static let maxBytes = 2 << 20
 
     private let db: Database
@@ -20,17 +20,17 @@ struct LogSweep {
         self.partition = partition
     }
 
-    /// Has these entries looked at once the base has passed them.
+    /// Adds a range of entries to `unswept`, so that they are examined once the base has passed them.
     func note(_ indexes: ClosedRange<UInt64>) throws {
         try db.run("INSERT OR IGNORE INTO unswept VALUES (?, ?, ?)", partition, indexes.lowerBound, indexes.upperBound)
     }
 
-    /// - Parameter indexes: ascending.
+    /// Adds single entries to `unswept`. Their indexes must be ascending.
     func note(each indexes: [UInt64]) throws {
         for run in indexes.runs { try note(run) }
     }
 
-    /// Notes the entries that `changes` come from, except those that became messages.
+    /// Adds the applied entries that produced `changes` to `unswept`, except the entries that became messages.
     func note(applied indexes: ClosedRange<UInt64>, with changes: [StateChange]) throws {
         var next = indexes.lowerBound
         for case .message(let row) in changes where row.target == 0 && row.index >= next {
@@ -42,7 +42,8 @@ struct LogSweep {
 
     func isDue() throws -> Bool { try firstRange(through: end()) != nil }
 
-    /// Changes nothing in a range whose tables turn out to be damaged.
+    /// Sweeps about `rows` rows or `bytes` bytes of the log. If the tables turn out to be damaged, it throws, and
+    /// leaves the current range unchanged.
     func step(rows: Int, bytes: Int, in log: LogWriter, planted: PlantedFaults) throws {
         let end = try end()
         var fates = EntryFates(db, partition)
@@ -60,7 +61,8 @@ struct LogSweep {
                     case .whole: break
                     }
                 } catch StoreError.damagedEntry {
-                    // The scrub finds it, and its repair notes it again.
+                    // The damaged entry is skipped. The scrub (the periodic check of the database) finds it, and its
+                    // repair adds it to `unswept` again.
                 }
                 left = (left.rows - 1, left.bytes - LogRow.bodyBytes(row))
                 guard left.rows <= 0 || left.bytes <= 0 else { return true }
@@ -77,7 +79,8 @@ struct LogSweep {
         }
     }
 
-    /// The tables must know what became of an entry.
+    /// Returns the last index that may be swept. That is the base, or 0 while the tables have not reached the base,
+    /// because only the tables can say whether an entry is needed.
     private func end() throws -> UInt64 {
         let base = try db.base(of: partition)
         return try db.hasState(of: partition, at: base) ? base.index : 0
@@ -90,7 +93,7 @@ struct LogSweep {
 }
 
 extension [UInt64] {
-    /// Consecutive numbers as ranges.
+    /// The numbers grouped into ranges of consecutive numbers.
     fileprivate var runs: [ClosedRange<UInt64>] {
         reduce(into: []) { runs, number in
             guard let last = runs.last, last.upperBound + 1 == number else { return runs.append(number...number) }

@@ -3,6 +3,8 @@ package import RoostChat
 package import RoostCore
 import Synchronization
 
+/// Reads a log's *base*, the index up to which it is compacted, and sweeps the rows that are no longer needed up to
+/// there.
 extension SQLiteStore {
     package func base(of partition: PartitionID) throws(StoreError) -> RaftBase {
         try read { try $0.base(of: partition) }
@@ -15,7 +17,8 @@ extension SQLiteStore {
         }
     }
 
-    /// One step. Damaged tables cannot say what is dead, so they stop it.
+    /// Does one step of deleting a partition's unneeded rows. The sweep stops while the partition's tables are damaged,
+    /// because they cannot say which entries are still needed.
     /// - Parameter shares: how many partitions this commit sweeps. Together they do the work of one step.
     func sweep(_ partition: PartitionID, sharedBy shares: Int, in log: LogWriter, _ db: Database) throws {
         let rows = (sweptRows + shares - 1) / shares
@@ -33,7 +36,8 @@ extension SQLiteStore {
 }
 
 extension Database {
-    /// Like term and vote, it exists nowhere else. It is read all the time, so a flipped bit is corrected on the way.
+    /// Returns the base of a partition's log. Like Raft's term and vote, the base cannot be rebuilt from other data. It
+    /// is read all the time, so a single flipped bit is corrected during the read.
     func base(of partition: PartitionID) throws -> RaftBase {
         guard let row = try rows(CheckedTable.bases.lookup, partition).next() else { return RaftBase() }
         if row.isWhole(.bases) { return try row.decoded(1) }
@@ -43,7 +47,8 @@ extension Database {
         return base
     }
 
-    /// Whether the tables have reached the base. If not, the log's rows up to there may be of an abandoned branch.
+    /// Returns whether the partition's tables have applied all entries up to the base. If not, the log's rows up to
+    /// there may be stale entries that Raft never committed.
     func hasState(of partition: PartitionID, at base: RaftBase) throws -> Bool {
         try base.index == 0 || StateReader(self, partition).applied().index >= base.index
     }

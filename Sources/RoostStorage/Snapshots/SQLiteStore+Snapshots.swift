@@ -4,8 +4,10 @@ package import RoostChat
 package import RoostCore
 import Synchronization
 
-/// The snapshots that can be read. Readers may share one, and their calls may come twice, so nobody counts them: a
-/// snapshot ends when it has not been used for a while. Times are in microseconds.
+/// The snapshots of partitions that other nodes or a backup are currently reading from this node.
+///
+/// Several readers may share a snapshot, and their calls may arrive twice, so readers are not counted. Instead, a
+/// snapshot expires when it has not been used for a while. Times are in microseconds.
 struct OpenSnapshots {
     typealias Made = (header: SnapshotHeader, spool: Spool)
 
@@ -13,39 +15,44 @@ struct OpenSnapshots {
         var header: SnapshotHeader
         var spool: Spool
         var usedAt: Int64
-        /// A reader is done with it, and none has come since.
+        /// Whether a reader has finished with the snapshot, and no reader has used it since.
         var isClosed = false
 
         func isOver(at now: Int64) -> Bool { abs(now - usedAt) > (isClosed ? 5_000_000 : 60_000_000) }
 
-        /// Whether it gives way to a snapshot that is asked for. A reader that has crashed never closes its own, and
-        /// at the lowest rate that can be configured a living reader comes back every 16 seconds.
+        /// Returns whether the snapshot may be dropped to make room for a new one. An idle snapshot may be dropped,
+        /// because a reader that has crashed never closes it. Even at the lowest transfer rate that can be configured,
+        /// a live reader comes back every 16 seconds.
         func givesWay(at now: Int64) -> Bool { isClosed || abs(now - usedAt) > 20_000_000 }
     }
 
     private static let maxOpen = 4
     private static let pauseWithoutRoom: Int64 = 30_000_000
-    /// The free space changes by less than this without anybody making room.
+    /// The disk's free space must grow by this many bytes to count as room that somebody has made. Smaller changes
+    /// happen by themselves.
     private static let slackBytes: Int = 1 << 20
 
     private var snapshots: [Snapshot] = []
-    /// One is made at a time, which leaves the node a reader thread.
+    /// Whether a snapshot is being made. Only one is made at a time, so that the node keeps a reader thread for other
+    /// work.
     private var isMaking = false
-    /// Partitions that found no room beside other snapshots, and wait until those have ended.
+    /// The partitions whose snapshot did not fit on the disk beside other snapshots. They wait until those snapshots
+    /// have ended.
     private var crowdedOut: Set<PartitionID> = []
-    /// Partitions that the disk had no room for. Each attempt fills it, which may stall the writer, so the next one waits,
-    /// unless room has been made.
+    /// The partitions whose snapshot did not fit on the disk even alone. Each attempt fills the disk, which may stall
+    /// the database's writer. So the next attempt waits for `pauseWithoutRoom`, unless space has been freed.
     private var tooLarge: [PartitionID: (error: StoreError, at: Int64, freeBytes: Int)] = [:]
 
     var isEmpty: Bool { snapshots.isEmpty }
 
     mutating func expire(at now: Int64) { snapshots.removeAll { $0.isOver(at: now) } }
 
-    /// The newest that is wanted.
+    /// Returns the newest snapshot that `isWanted` accepts, and marks it as used.
     mutating func use(at now: Int64, where isWanted: (SnapshotHeader) -> Bool) -> Made? {
         expire(at: now)
         guard let place = snapshots.lastIndex(where: { isWanted($0.header) }) else { return nil }
-        (snapshots[place].usedAt, snapshots[place].isClosed) = (now, false)
+        snapshots[place].usedAt = now
+        snapshots[place].isClosed = false
         return (snapshots[place].header, snapshots[place].spool)
     }
 
@@ -55,7 +62,7 @@ struct OpenSnapshots {
 
     mutating func remove(_ partition: PartitionID) { snapshots.removeAll { $0.header.partition == partition } }
 
-    /// False if too many are open, or one is being made.
+    /// Asks for permission to make a snapshot. Returns false if too many snapshots are open, or another is being made.
     mutating func beginMaking(_ partition: PartitionID, at now: Int64, freeBytes: Int) throws(StoreError) -> Bool {
         if let last = tooLarge[partition], abs(now - last.at) < Self.pauseWithoutRoom,
             freeBytes < last.freeBytes + Self.slackBytes
@@ -78,7 +85,8 @@ struct OpenSnapshots {
         return true
     }
 
-    /// Returns nil if the caller should ask again later.
+    /// Records the outcome of making a snapshot. Returns the snapshot's header, or nil if the caller should ask again
+    /// later.
     mutating func endMaking(
         _ partition: PartitionID, _ outcome: Result<Made?, StoreError>, at now: Int64, freeBytes: Int
     )
@@ -125,7 +133,8 @@ extension SQLiteStore {
         return try readSnapshot { db in
             var export = SnapshotExport(db, partition, pieceBytes: pieceBytes, into: spool)
             let made = try export.run()
-            // A damaged key may have hidden rows from it.
+            // If a page has failed its checksum meanwhile, the snapshot is dropped, because a damaged key may have
+            // hidden rows from the export.
             return hasSuspectPages ? nil : made
         }
     }
@@ -137,7 +146,7 @@ extension SQLiteStore {
 
     package func closeSnapshot(_ snapshot: SnapshotHeader) { snapshots.withLock { $0.close(snapshot) } }
 
-    /// Frees the spools that nobody uses. Returns whether any are left.
+    /// Drops the snapshots that nobody uses, which frees their temporary files. Returns whether any snapshots are left.
     @discardableResult
     func expireSnapshots() -> Bool {
         let now = wall()

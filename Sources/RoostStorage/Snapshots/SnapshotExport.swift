@@ -4,13 +4,15 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Copies a partition into a spool, within one read transaction. Damage that it meets is thrown, and so never spreads.
+/// Makes a snapshot of a partition: it copies the tables and the log entries that are still needed into a temporary
+/// file (a `Spool`), in pieces and within one read transaction. A damaged row makes it throw, so damage never spreads
+/// to other replicas or backups.
 struct SnapshotExport {
     private let db: Database
     private let partition: PartitionID
     private let pieceBytes: Int
     private var spool: Spool
-    /// Those of the piece that is being made.
+    /// The encoded items of the piece that is being built.
     private var items = ByteBuffer()
     private var digest: UInt64 = 0
 
@@ -21,7 +23,8 @@ struct SnapshotExport {
         self.spool = spool
     }
 
-    /// Nil if the partition lacks state.
+    /// Makes the snapshot. Returns nil if this replica's tables are incomplete, because they are waiting for a snapshot
+    /// themselves.
     mutating func run() throws -> (header: SnapshotHeader, spool: Spool)? {
         let applied = try StateReader(db, partition).applied()
         let own = try db.base(of: partition)
@@ -61,7 +64,8 @@ struct SnapshotExport {
         }
     }
 
-    /// Copies the rows that would stay with a base at `last`, and returns that base.
+    /// Copies the log entries that would remain if the log were compacted up to `last`. Returns the *base* of such a
+    /// log, which is the index, term and configuration at that point.
     private mutating func copyLog(through last: UInt64, above own: RaftBase) throws -> RaftBase {
         var base = own
         var fates = EntryFates(db, partition)
@@ -70,7 +74,8 @@ struct SnapshotExport {
             if position.index > own.index {
                 guard position.index == base.index + 1 else { return false }
                 let entry = try LogRow.read(row, position: position)
-                (base.index, base.term) = (entry.index, entry.term)
+                base.index = entry.index
+                base.term = entry.term
                 if entry.kind == .configuration { base.configuration = entry }
             }
             switch try fates.fate(of: row, at: position) {
@@ -100,7 +105,7 @@ struct SnapshotExport {
         SnapshotItem.row(table, conversation.map { [.uuid($0)] + cells } ?? cells).encode(into: &items)
     }
 
-    /// Every row of `messages` must have been met at its entry.
+    /// Throws unless the export has met a log entry for every row of the table `messages`.
     private func checkForLostEntries(found: Int) throws {
         let own = "FROM messages m WHERE \(CheckedTable.messages.isOfPartition)"
         guard try db.firstInteger("SELECT count(*) \(own)", partition) != Int64(found) else { return }
@@ -116,7 +121,8 @@ struct SnapshotExport {
         throw LogRow.missing(LogPosition(partition, try row.bits(2)))
     }
 
-    /// Where a piece ends depends on its last item alone, unless it is full. So a change moves hardly any other end.
+    /// Ends the piece if the hash of its last item's `mark` says so, or if the piece is full. The boundaries thus
+    /// depend on the content, and a change of the data moves hardly any other boundary.
     private mutating func cut(by mark: UInt64, weight: Int) throws {
         let isMarked = StableHash.mix(mark) % UInt64(max(1, pieceBytes / 2)) < weight
         if isMarked || items.readableBytes >= pieceBytes { try endPiece() }
@@ -132,7 +138,7 @@ struct SnapshotExport {
 }
 
 extension Cell {
-    /// Of a row that was checked, and so holds no real number.
+    /// Converts a value of a row whose checksum was verified. Such a row never holds a real number.
     fileprivate init(_ value: Row.Value) {
         switch value {
         case .null, .real: self = .blob(nil)

@@ -3,13 +3,14 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Carries an installation on, within one transaction.
+/// Continues the installation of a snapshot into a partition. An installation takes many transactions, and a value of
+/// this type is used within one of them.
 struct SnapshotInstaller {
     let installation: Installation
     private let db: Database
     private let partition: PartitionID
 
-    /// Nil if there is none.
+    /// Loads the partition's installation, or returns nil if none is under way.
     init?(_ db: Database, _ partition: PartitionID) throws {
         guard let row = try db.row(.installations, of: partition, key: partition) else { return nil }
         installation = Installation(header: try row.decoded(1), pieces: UInt32(clamping: try row.integer(2)))
@@ -25,7 +26,8 @@ struct SnapshotInstaller {
             try db.run(CheckedTable.applied.delete, partition)
             try db.insert(.bases, partition, header.base.encoded)
             try db.insert(.installations, partition, header.encoded, 0)
-            // Any range stands for all that is to be cleared.
+            // Any row in `unswept` signals that the partition's former rows must still be cleared, so the range itself
+            // does not matter.
             try LogSweep(db, partition).note(1...1)
         case .piece(let number, let piece):
             try SnapshotInstaller(db, partition)?.write(piece, number: number, to: log, at: time)
@@ -39,7 +41,7 @@ struct SnapshotInstaller {
         try installation.pieces == 0 && db.firstInteger("SELECT 1 FROM unswept WHERE partition = ?", partition) != nil
     }
 
-    /// Deletes about this many of the former rows.
+    /// Deletes about `rows` of the table rows and log entries that the partition had before the installation.
     func clear(rows: Int, in log: LogWriter) throws {
         guard try needsClearing() else { return }
         var left = rows
@@ -88,7 +90,8 @@ struct SnapshotInstaller {
     private func write(_ cells: [Cell], into table: CheckedTable, _ keys: inout [UUID128: Int64]) throws {
         guard table.isByConversation, case .uuid(let id)? = cells.first else {
             try db.insert(table, partition, cells)
-            // The words of names depend on the version that files them.
+            // The keys by which people are searched are not in snapshots, because they depend on the version of the
+            // server. So they are computed here.
             if table == .accounts, cells.count > 1, case .blob(let record?) = cells[1] {
                 try SearchKey.write(try AccountRecord.decoded(record), partition, db)
             }

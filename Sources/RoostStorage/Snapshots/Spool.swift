@@ -2,8 +2,8 @@ import Foundation
 import NIOCore
 internal import RoostChat
 
-/// The pieces of a snapshot. Their file has no name, so its space is freed with the last copy of this value, or with
-/// the process.
+/// Holds the pieces of a snapshot in a temporary file. The file is unlinked, so its space is freed when the last copy
+/// of this value is gone, or when the process ends.
 struct Spool: Sendable {
     private enum Piece {
         case inMemory(ByteBuffer)
@@ -14,13 +14,14 @@ struct Spool: Sendable {
     private var pieces: [Piece] = []
     private var bytes = 0
 
-    /// In memory without a directory.
+    /// Creates the file in `directory`. If that is nil, the pieces are kept in memory.
     init(directory: String?) throws(StoreError) {
         guard let directory else {
             file = nil
             return
         }
-        // One snapshot is made at a time, so the name is free, or was left by a kill.
+        // A fixed name is safe, because only one snapshot is made at a time. An existing file was left by a killed
+        // process.
         let path = directory + "/roost.spool"
         let descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Self.failure() }
@@ -57,7 +58,8 @@ struct Spool: Sendable {
         }
     }
 
-    /// Whatever its cause, the database is unharmed and a retry may succeed.
+    /// Returns the error for a failed system call. It is always `.full`, because whatever the cause, the database is
+    /// unharmed and a retry may succeed.
     private static func failure() -> StoreError {
         .full(
             "the temporary file of a snapshot: \(String(cString: strerror(errno))). "
