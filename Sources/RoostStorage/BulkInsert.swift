@@ -1,18 +1,19 @@
 import GRDB
 
-/// Inserts rows into one table, many with each statement. SQLite then keeps its place in the table between them, which
-/// halves the time that a small row takes.
+/// Inserts rows into one table, many with each statement. SQLite then keeps its position in the table from one row to
+/// the next, which halves the time that a small row takes.
 ///
-/// After an error some of the rows may be there, so the transaction must be rolled back.
+/// After an error, some of the rows may have been inserted, so the transaction must be rolled back.
 struct BulkInsert {
     struct Statements {
         let one: String
         let many: String
 
-        /// - Parameter replacing: whether a row replaces the one with its key. SQLite then copies every page that a
-        ///   statement changes, to be able to undo it alone.
+        /// Builds the statements that insert one row and `rowsPerStatement` rows.
+        /// - Parameter replacing: whether a new row replaces an existing row with the same key. This has a cost: SQLite
+        ///   then copies every page that a statement changes, so that it can undo that statement alone.
         init(into table: String, columns: Int, replacing: Bool = false) {
-            let row: String = "(\(repeatElement("?", count: columns).joined(separator: ", ")))"
+            let row = "(\(repeatElement("?", count: columns).joined(separator: ", ")))"
             one = "INSERT OR \(replacing ? "REPLACE" : "FAIL") INTO \(table) VALUES \(row)"
             many = one + String(repeating: ", \(row)", count: rowsPerStatement - 1)
         }
@@ -28,7 +29,8 @@ struct BulkInsert {
         many = try BoundStatement(db, sql.many)
     }
 
-    /// Calls `bind` with the number of each row, in order. It binds all columns of that row.
+    /// Inserts `count` rows. `bind` is called with the number of each row, in order, and must bind all columns of that
+    /// row.
     mutating func insert(count: Int, bind: (Int, inout BoundStatement) throws -> Void) throws {
         var next = 0
         func run(_ statement: inout BoundStatement, rows: Int) throws {

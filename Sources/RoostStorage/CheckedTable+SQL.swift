@@ -3,9 +3,10 @@ import GRDB
 internal import RoostChat
 internal import RoostCore
 
-/// The tables beside the log. Their rows end with a CRC-32C of the other columns, in the order of `columns`.
+/// The definitions and the SQL of the *checked tables*, which a node stores beside its log. Each of their rows ends
+/// with a CRC-32C of its other columns, in the order of `columns`.
 extension CheckedTable {
-    // These four are not derived from the log.
+    // The next four tables hold data that is not derived from the log.
     static let facts = CheckedTable(
         1, "facts", key: ["id"], values: ["store", "epoch", "promised", "founded", "ring", "given_back", "joins_only"])
     static let hardState = CheckedTable(
@@ -18,7 +19,7 @@ extension CheckedTable {
     static let conversationKeys = CheckedTable(8, "conversation_keys", key: ["key"], values: ["partition", "id"])
     static let installations = CheckedTable(33, "installations", key: ["partition"], values: ["header", "pieces"])
 
-    /// Ascending by number.
+    /// All checked tables, sorted by their number.
     static let all =
         (ofNode + [applied, conversationKeys, totals, installations, listChanges] + Features.tables)
         .sorted { $0.number < $1.number }
@@ -28,34 +29,36 @@ extension CheckedTable {
         all.filter { $0.columns.first == "partition" && $0 != hardState && $0 != bases }.map(\.name) + [
             "stale_names", "unswept",
         ]
-    /// The names of those that hold it under a column `conversation`.
+    /// The names of the tables that hold a partition's derived state under a column `conversation`.
     static let ofConversations = all.filter(\.isByConversation).map(\.name)
 
-    /// The condition for the rows of the partition ?1.
+    /// An SQL condition that selects this table's rows of the partition ?1.
     var isOfPartition: String {
         isByConversation ? "conversation IN (SELECT key FROM conversation_keys WHERE partition = ?1)" : "partition = ?1"
     }
 
-    /// Its columns and the checksum, for a SELECT.
+    /// Returns the table's columns and its checksum as a list for a SELECT, each qualified with `alias`.
     func selected(as alias: String) -> String { (columns + ["crc"]).map { "\(alias).\($0)" }.joined(separator: ", ") }
 
     func select(_ condition: String) -> String { "SELECT \(selected(as: "t")) FROM \(name) t WHERE \(condition)" }
 
     var insert: String { Self.statements[Int(number)].insert }
-    /// These two take the columns of the key.
+    /// The statement that selects one row. Its arguments are the columns of the key, as are those of `delete`.
     var lookup: String { Self.statements[Int(number)].lookup }
     var delete: String { Self.statements[Int(number)].delete }
 
-    /// Like `lookup`, but it finds the conversation's last row before the key if there is none with it.
+    /// A statement like `lookup`, for a table whose key begins with a conversation. If no row has the key, it selects
+    /// that conversation's last row before the key.
     var lookupOrPrevious: String {
         let rest: ArraySlice<String> = columns[1..<keyCount]
-        let names: String = rest.joined(separator: ", ")
-        let marks: String = rest.map { _ in "?" }.joined(separator: ", ")
-        let order: String = rest.map { "\($0) DESC" }.joined(separator: ", ")
+        let names = rest.joined(separator: ", ")
+        let marks = rest.map { _ in "?" }.joined(separator: ", ")
+        let order = rest.map { "\($0) DESC" }.joined(separator: ", ")
         return select("conversation = ? AND (\(names)) <= (\(marks)) ORDER BY \(order) LIMIT 1")
     }
 
-    /// By number. Built once, because the statement cache is keyed by SQL text.
+    /// The statements of each table, indexed by the table's number. They are built once, because the statement cache is
+    /// keyed by SQL text.
     private static let statements = (0...(all.last?.number ?? 0)).map { number in
         guard let table = all.first(where: { $0.number == number }) else { return (insert: "", lookup: "", delete: "") }
         let marks = Array(repeating: "?", count: table.columns.count + 1).joined(separator: ", ")
@@ -90,7 +93,7 @@ struct RowChecksum {
         case .integer(let integer): add(integer)
         case .text(let bytes): add(bytes.count, tag: 1, bytes)
         case .blob(let bytes): add(blob: bytes)
-        // No column holds a real number, so this is damage.
+        // No column is ever written with a real number, so such a value is damage.
         case .real: add(0, tag: 3, .init(start: nil, count: 0))
         }
     }
@@ -102,7 +105,7 @@ struct RowChecksum {
 }
 
 extension Row {
-    /// Whether the checksum matches. The table's columns start at `first`.
+    /// Returns whether the row's checksum matches. The table's columns start at the index `first`.
     func isWhole(_ table: CheckedTable, first: Int = 0) -> Bool {
         var checksum = RowChecksum(table)
         let end = first + table.columns.count
@@ -111,7 +114,7 @@ extension Row {
         return crc == checksum.value
     }
 
-    /// Throws `.damagedState` if the checksum does not match.
+    /// Throws `.damagedState` if the row's checksum does not match.
     func check(_ table: CheckedTable, of partition: PartitionID, first: Int = 0) throws(StoreError) {
         guard !isWhole(table, first: first) else { return }
         throw .damagedState(partition, "partition \(partition), \(table.name): a row's checksum does not match")
@@ -128,7 +131,7 @@ struct JoinedRow {
         self.partition = partition
     }
 
-    /// Checks and returns the next table's row. It is nil if an outer join has found none.
+    /// Checks and returns the next table's part of the row, or nil if an outer join has found no row in that table.
     mutating func next(_ table: CheckedTable) throws(StoreError) -> Row? {
         let row = rest
         rest = row.columns(from: table.columns.count + 1)

@@ -1,11 +1,13 @@
 import Foundation
 package import RoostCore
 
-/// A file names the node that the database belongs to, so that directories which were swapped are noticed.
+/// Keeps a file in the data directory that names the node which owns the database. A node can thus notice that it was
+/// given another node's directory.
 extension DataDirectory {
     private static let ownerFile: String = "roost.owner"
 
-    /// Nil if the file is missing, or was written for another database.
+    /// Returns the node that owns the database `store`, or nil if the file is missing or was written for another
+    /// database.
     package static func owner(of store: StoreID, in directory: String) -> NodeID? {
         guard let data = FileManager.default.contents(atPath: "\(directory)/\(ownerFile)") else { return nil }
         let prefix = "\(store) "
@@ -14,7 +16,7 @@ extension DataDirectory {
         return NodeID(String(text.dropFirst(prefix.count).dropLast()))
     }
 
-    /// Errors are ignored, because a missing file only detects less.
+    /// Records the database's owner. Errors are ignored, because without the file a mix-up merely goes undetected.
     package static func setOwner(_ node: NodeID, of store: StoreID, in directory: String) {
         guard owner(of: store, in: directory) != node else { return }
         try? Data("\(store) \(node)\n".utf8).write(to: URL(filePath: "\(directory)/\(ownerFile)"))

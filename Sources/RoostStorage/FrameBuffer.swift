@@ -1,32 +1,36 @@
 import GRDBSQLite
 
-/// Joins the writes of one commit to the write-ahead log. SQLite makes a system call for the header of each frame and
-/// another for its page, and these calls cost more than copying their bytes.
+/// Combines the writes of one commit to SQLite's write-ahead log. That log consists of *frames*, each a header and a
+/// page. SQLite makes one system call for each header and another for each page, and these calls cost more than copying
+/// their bytes.
 ///
-/// The buffer stands between SQLite and the file only from `begin` until it gets the commit's last frame. It writes all
-/// that it holds before that call returns, so SQLite sees every error, and syncs, as it would without the buffer.
+/// The buffer intercepts SQLite's writes only from `begin` until it gets the commit's last frame. It writes everything
+/// that it holds before that last write returns. So SQLite sees every error, and syncs the file, just as it would
+/// without the buffer.
 final class FrameBuffer: @unchecked Sendable {
-    // @unchecked: it is used only with `SQLiteStore.logWriter` locked.
+    // The class is `@unchecked Sendable` because it is used only while `SQLiteStore.logWriter` is locked.
     private typealias File = UnsafeMutablePointer<sqlite3_file>
 
-    /// SQLite gets a pointer to the first field, by which the callbacks find the second.
+    /// The file methods that the buffer installs. SQLite gets a pointer to `buffered`, from which the callbacks find
+    /// `owner`.
     private struct Methods {
         var buffered: sqlite3_io_methods = sqlite3_io_methods()
         var owner: Unmanaged<FrameBuffer>?
     }
 
-    /// SQLite's own file takes less than 128 KiB in one call.
+    /// The buffer's size in bytes. SQLite's own write method accepts less than 128 KiB at a time.
     private static let capacity: Int = 31 * WriteAheadLog.frameBytes
     private static let frameHeaderBytes: CInt = 24
-    /// This field of a header is zero except in a commit's last frame (https://sqlite.org/fileformat2.html#walformat).
+    /// The offset in a frame's header of the database's size, which is zero except in a commit's last frame
+    /// (https://sqlite.org/fileformat2.html#walformat).
     private static let databaseSizeOffset: Int = 4
 
     private let methods: UnsafeMutablePointer<Methods> = .allocate(capacity: 1)
     private let bytes: UnsafeMutableRawPointer = .allocate(byteCount: capacity, alignment: 8)
-    /// The log and its own methods, while the buffer stands in for them.
+    /// The log's file and its original methods, while the buffer replaces them.
     private var log: (file: File, plain: UnsafePointer<sqlite3_io_methods>)?
     private var count: Int = 0
-    /// Where the held bytes belong in the file.
+    /// The offset in the file at which the buffered bytes belong.
     private var offset: Int64 = 0
     private var isInLastFrame: Bool = false
 
@@ -37,7 +41,8 @@ final class FrameBuffer: @unchecked Sendable {
         bytes.deallocate()
     }
 
-    /// Call it right before COMMIT, and `end` afterwards. The connection must have a write-ahead log.
+    /// Starts intercepting the writes to the connection's write-ahead log, which must exist. Call this method right
+    /// before COMMIT, and `end` afterwards.
     func begin(_ connection: OpaquePointer?) {
         var pointer: File?
         sqlite3_file_control(connection, nil, SQLITE_FCNTL_JOURNAL_POINTER, &pointer)
@@ -56,7 +61,7 @@ final class FrameBuffer: @unchecked Sendable {
         file.pointee.pMethods = UnsafeRawPointer(methods).assumingMemoryBound(to: sqlite3_io_methods.self)
     }
 
-    /// Gives the file its own methods back. Bytes that are still held belong to a commit that has failed.
+    /// Restores the file's original methods. Bytes that are still buffered belong to a failed commit, and are dropped.
     func end() {
         if let log { log.file.pointee.pMethods = log.plain }
         log = nil
@@ -72,7 +77,7 @@ final class FrameBuffer: @unchecked Sendable {
     private func write(_ source: UnsafeRawPointer?, _ length: CInt, at place: Int64) -> CInt {
         guard let source, Int(length) <= Self.capacity else { return SQLITE_MISUSE }
         if place != offset + Int64(count) || count + Int(length) > Self.capacity {
-            let code: CInt = flush()
+            let code = flush()
             guard code == SQLITE_OK else { return code }
             offset = place
         }
@@ -87,7 +92,8 @@ final class FrameBuffer: @unchecked Sendable {
         return flush()
     }
 
-    /// Writes what is held. If that succeeds, it returns the result of `next`, which gets the file's own methods.
+    /// Writes the buffered bytes. If that succeeds, it calls `next` with the file's original methods, and returns its
+    /// result.
     private func flush(then next: (sqlite3_io_methods) -> CInt = { _ in SQLITE_OK }) -> CInt {
         guard let log else { return SQLITE_MISUSE }
         let code: CInt = count == 0 ? SQLITE_OK : log.plain.pointee.xWrite(log.file, bytes, CInt(count), offset)

@@ -2,11 +2,12 @@ import GRDB
 import RoostChat
 import Synchronization
 
-/// The connection on which the event loop reads the rows that a decision needs at once.
+/// The database connection on which the event loop synchronously reads the rows that it needs at once, such as an
+/// account that is not cached. Such a read is called a *lookup*.
 final class LookupConnection: Sendable {
     private let connection: DatabaseQueue
     private let directory: String?
-    /// It rises when a lookup begins and when it ends, so it is odd during one.
+    /// A counter that rises when a lookup begins and again when it ends, so it is odd during a lookup.
     private let steps = Atomic<UInt64>(0)
 
     init(_ connection: DatabaseQueue, directory: String?) {
@@ -14,9 +15,9 @@ final class LookupConnection: Sendable {
         self.directory = directory
     }
 
-    /// A number that identifies the lookup under way, or nil if there is none. Any thread may ask.
+    /// A number that identifies the lookup under way, or nil if there is none. Any thread may read this property.
     var current: UInt64? {
-        let step: UInt64 = steps.load(ordering: .relaxed)
+        let step = steps.load(ordering: .relaxed)
         return step.isMultiple(of: 2) ? nil : step
     }
 
@@ -32,6 +33,6 @@ final class LookupConnection: Sendable {
 }
 
 extension SQLiteStore {
-    /// Identifies the lookup that the event loop is waiting for, or is nil if there is none.
+    /// A number that identifies the lookup that the event loop is waiting for, or nil if there is none.
     package var currentLookup: UInt64? { lookups.current }
 }

@@ -3,12 +3,14 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// The table `mentions` lists the messages that mention a user. Only the log says who sent them and in which line, so
-/// there is a limit to how many are looked at.
+/// Counts and reads the messages that mention a user, which the table `mentions` lists. The table does not say who sent
+/// a message or whether it is in a thread, so each message must be read from the log. That is why only a limited number
+/// are examined.
 extension MessageReader {
-    /// Counts those of the main line, among the first that the query reaches.
+    /// Counts the unread mentions of the user in the main line, which is the conversation outside of its threads. Only
+    /// the first `SQLiteStore.maxMentions` mentions in the query's range are examined.
     func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws -> UInt64 {
-        let rows: RowCursor = try seqs(mentioning: user, query, limit: SQLiteStore.maxMentions)
+        let rows = try seqs(mentioning: user, query, limit: SQLiteStore.maxMentions)
         var count: UInt64 = 0
         var member = Attention.Member(user)
         member.blocked = Array(blocked)
@@ -20,9 +22,10 @@ extension MessageReader {
         return count
     }
 
-    /// The page ends early if it has to pass over too many.
+    /// Returns a page of the wanted messages that mention the user. The page ends early if more than
+    /// `SQLiteStore.maxMentions` messages have to be skipped.
     func page(_ query: MessageQuery, mentioning user: UserID, where isWanted: (Message) -> Bool) throws -> MessagePage {
-        let rows: RowCursor = try seqs(mentioning: user, query, limit: query.limit + SQLiteStore.maxMentions)
+        let rows = try seqs(mentioning: user, query, limit: query.limit + SQLiteStore.maxMentions)
         var page = MessagePage()
         var bytes = 0
         while page.isWhole, let seq = try rows.next()?.bits(0) {
@@ -35,9 +38,10 @@ extension MessageReader {
         return page
     }
 
-    /// A message that mentions both the user and everybody is listed once.
+    /// Selects the seqs of the messages that mention the user or everybody. A message that mentions both is listed
+    /// once.
     private func seqs(mentioning user: UserID, _ query: MessageQuery, limit: Int) throws -> RowCursor {
-        let sql: String = """
+        let sql = """
             SELECT seq FROM mentions WHERE conversation = ?1 AND user = ?2 AND seq > ?4 AND seq < ?5
             UNION SELECT seq FROM mentions WHERE conversation = ?1 AND user = ?3 AND seq > ?4 AND seq < ?5
             ORDER BY 1 \(query.descending ? "DESC" : "ASC") LIMIT ?6

@@ -3,9 +3,13 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Pages of a `MessageSelection`. Each has an index, so its cost does not grow with the messages that it passes over.
+/// Reads pages of history that hold a `MessageSelection`: only pinned messages, only messages with attachments, or all
+/// messages together with the changes of the conversation itself. Each selection has an index, so a page's cost does
+/// not grow with the messages that it skips.
 extension MessageReader {
-    /// - Parameter messages: reads the messages that `.events` puts between the conversation's own changes.
+    /// Returns a page of the selection.
+    /// - Parameter messages: reads the ordinary messages, which the selection `.events` merges with the changes of the
+    ///   conversation itself.
     func page(
         _ query: MessageQuery, of selection: MessageSelection, messages: (MessageQuery) throws -> MessagePage
     ) throws -> MessagePage {
@@ -15,7 +19,7 @@ extension MessageReader {
         plain.selection = nil
         let parts = [page, try messages(plain)]
         func precedes(_ a: UInt64, _ b: UInt64) -> Bool { query.descending ? a > b : a < b }
-        // Beyond the end of a part that was cut short, the other would have gaps.
+        // If either part was cut short, the merged page must end there too, or it would have gaps.
         let end = parts.filter { !$0.isWhole }.map(\.reached).min(by: precedes)
         let all = parts.flatMap(\.messages).sorted { precedes($0.message.seq, $1.message.seq) }
         page.messages = Array(all.prefix { found in end.map { !precedes($0, found.message.seq) } ?? true })
@@ -42,20 +46,22 @@ extension MessageReader {
         return page
     }
 
-    /// Imported pins are left out, because an export does not say who made them.
+    /// Returns a page of the events that have pinned or unpinned a message. Imported pins are left out, because the
+    /// export that they came from does not say who made them.
     func pinChanges(_ query: MessageQuery) throws -> MessagePage {
-        let sql: String = """
+        let sql = """
             SELECT seq, target FROM message_changes INDEXED BY pin_changes
             WHERE \(Schema.isPinChange) AND conversation = ? AND seq > ? AND seq < ?
             ORDER BY seq \(query.descending ? "DESC" : "ASC")
             """
-        var single: MessageQuery = query
+        var single = query
         single.wanted = .everything
         var page = MessagePage()
         var bytes = 0
-        let rows: RowCursor = try db.rows(sql, key, query.after, query.before)
+        let rows = try db.rows(sql, key, query.after, query.before)
         while page.isWhole, let row = try rows.next() {
-            let (seq, target): (UInt64, UInt64) = try (row.bits(0), row.bits(1))
+            let seq = try row.bits(0)
+            let target = try row.bits(1)
             guard query.readable.contains(where: { $0.contains(target) }), !query.hidden.contains(target),
                 try command(seq).0.importedTime == nil
             else { continue }
@@ -64,7 +70,8 @@ extension MessageReader {
         return page
     }
 
-    /// Version 1.0 had no table `attachments`. What is damaged is left to the scrubber, whose repair fills the gap.
+    /// Fills the table `attachments` from the log, for a database of version 1.0, which had no such table. Damaged rows
+    /// are skipped: the scrubber (the periodic check of the database) finds them, and their repair fills the gap.
     static func indexAttachments(_ db: Database) throws {
         let keys = try db.rows("SELECT key, partition FROM conversation_keys")
         while let conversation = try keys.next() {
@@ -83,7 +90,8 @@ extension MessageReader {
 }
 
 extension MessageSelection {
-    /// Where its seqs are listed: a table with the beginning of a condition, and a column.
+    /// The SQL that lists the selection's seqs: a table with the beginning of a WHERE clause, and the column that holds
+    /// the seq.
     fileprivate var index: (source: String, column: String) {
         switch self {
         case .pinned: ("message_changes INDEXED BY pins WHERE \(Schema.isPin)", "target")
@@ -92,7 +100,8 @@ extension MessageSelection {
         }
     }
 
-    /// A listed message may have expired, or have been pinned after the reader left.
+    /// Returns whether a message from the index really belongs to the selection. The message may have expired, or have
+    /// been pinned only after the reader left the conversation.
     fileprivate func includes(_ message: Message) -> Bool {
         switch self {
         case .pinned: message.state?.isPinned == true

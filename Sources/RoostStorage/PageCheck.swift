@@ -1,14 +1,17 @@
 import Foundation
 import Synchronization
 
-/// Whether a page with a wrong checksum makes a database corrupt. It does not while that holds the only copy of something,
-/// because one flipped bit would set it aside: the page is only a reason to look for damaged rows. A file in the directory
-/// remembers this, for the pages that the next start reads.
+/// Decides whether a page with a wrong checksum makes the whole database count as corrupt.
+///
+/// Normally it does, and the node is refilled from other replicas. But if the database holds the only copy of a
+/// partition, one flipped bit would then lose all its data. In that case the page is merely recorded as *suspect*,
+/// which starts a *salvage*: a search for damaged rows and their repair. A marker file in the data directory remembers
+/// this mode, so that it also applies to the first pages that the next start reads.
 final class PageCheck: Sendable {
-    /// Further pages are ignored.
+    /// The most suspect pages that are recorded. Further pages are ignored.
     private static let maxSuspects: Int = 1_000
 
-    /// The offsets of the pages that have failed, and how many of them a salvage has dealt with.
+    /// The offsets of the pages whose checksum was wrong, and how many of those pages a salvage has dealt with.
     private let suspects: Mutex<(offsets: Set<Int64>, cleared: Int)> = Mutex(([], 0))
     private let marker: String
     private let verifies: Atomic<Bool>
@@ -32,7 +35,8 @@ final class PageCheck: Sendable {
 
     func clear(mismatches: Int) { suspects.withLock { $0.cleared = max($0.cleared, mismatches) } }
 
-    /// Touches the disk only for a change. If that fails, the next call tries again.
+    /// Switches the mode, and creates or removes the marker file if the mode has changed. If that fails, the next call
+    /// tries again.
     func set(isOnlyCopy: Bool) {
         verifies.store(!isOnlyCopy, ordering: .relaxed)
         guard isMarked.load(ordering: .relaxed) != isOnlyCopy else { return }

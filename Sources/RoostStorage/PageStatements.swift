@@ -1,16 +1,16 @@
 internal import RoostChat
 
-/// The statements that read one kind of page in one direction. They are made once, because the statement cache is keyed
-/// by their text.
+/// The SQL statements that read one kind of page of a conversation's history in one direction. They are built once,
+/// because the statement cache is keyed by their text.
 ///
-/// Their arguments are the partition's position 0, the conversation's key, the lowest and the highest seq, and the root
-/// of a thread, which is 0 for other pages.
+/// Their arguments are the `LogPosition` of the partition's index 0, the conversation's key, the lowest and the highest
+/// seq, and the seq of a thread's root, which is 0 for other kinds of pages.
 struct PageStatements {
     enum Kind: Int, CaseIterable {
         case messages
-        /// Messages and changes.
+        /// All messages, and also the changes, such as edits and reactions.
         case events
-        /// The messages that are not only in a thread.
+        /// All messages except the replies that appear only in a thread.
         case mainLine
         /// The replies to one message.
         case thread
@@ -18,7 +18,8 @@ struct PageStatements {
 
     /// Selects rows of `messages`, each followed by its log row or NULLs.
     let events: String
-    /// Selects the `RelatedRows` of the first of those events.
+    /// Selects what other tables hold about the first rows that `events` selects, such as their edits and reactions.
+    /// `RelatedRows` reads the result.
     let related: String
 
     static func of(_ kind: Kind, descending: Bool) -> PageStatements { all[2 * kind.rawValue + (descending ? 1 : 0)] }

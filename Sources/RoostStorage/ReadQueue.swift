@@ -1,14 +1,16 @@
 import RoostChat
 import RoostCore
 
-/// Reads that wait for a reader thread. Those whom they are for take turns.
+/// The database reads that wait for a reader thread. The queue is fair: the users for whom the reads are made take
+/// turns.
 final class ReadQueue: Sendable {
-    /// Runs the read and returns what is to be called on the core executor.
+    /// Runs a read, and returns the completion that is then called on the node's core executor.
     typealias Job = @Sendable (any NodeStore) -> @Sendable () -> Void
 
     private struct State {
         var jobs: FairQueue<UserID?, Job>
-        /// Reads that a sleeping thread is being woken for. They wait for nobody, so they skip the dearer `jobs`.
+        /// The reads for which a sleeping thread is being woken. They need not wait for a turn, so they bypass `jobs`,
+        /// which is more expensive.
         var handedOver: [Job] = []
         var sleepingThreads: Int = 0
         var isClosed = false
@@ -16,12 +18,15 @@ final class ReadQueue: Sendable {
 
     private let state: Monitor<State>
 
-    /// - Parameter capacity: one user, or the node, can fill half of it.
+    /// Creates an empty queue.
+    /// - Parameter capacity: the most reads that may wait. One user can fill half of the queue, and so can the node's
+    ///   own reads.
     init(capacity: Int) { state = Monitor(State(jobs: FairQueue(capacity: capacity))) }
 
     var count: Int { state.withLock { $0.jobs.count + $0.handedOver.count } }
 
-    /// Returns why it is refused, if it is.
+    /// Queues a read for a user, or for the node itself if `user` is nil. Returns nil, or the reason if the read is
+    /// refused.
     func append(_ job: @escaping Job, for user: UserID?) -> StoreError? {
         let refusal = state.withLock { state -> StoreError? in
             if state.isClosed { return .failed("the storage is shut down") }
@@ -35,7 +40,7 @@ final class ReadQueue: Sendable {
         return refusal
     }
 
-    /// Blocks until there is one. Nil once the queue is closed and empty.
+    /// Blocks until a read is available, and returns it. Returns nil once the queue is closed and empty.
     func next() -> Job? {
         var hasSlept = false
         return state.wait { state in

@@ -4,21 +4,22 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// What other tables hold about a run of a page's messages. One statement reads it, where each message would need several.
+/// The changes, expiry times, reactions, votes and replies of a *run* of messages, which is a consecutive part of a
+/// page of history. One statement reads them for the whole run, where each message would otherwise need several.
 struct RelatedRows {
     /// The most messages in a run.
     static let maxMessages: Int = 128
-    /// If the threads of a run have more replies than this, each thread is read by itself.
+    /// The most replies that are read for a run. If its threads have more, each thread is read separately.
     static let maxReplies: Int = 2_048
 
-    /// The first column of a row says which part of the statement it comes from.
+    /// The parts of the statement. The first column of each row says which part the row comes from.
     private enum Part: Int64 {
         case seqs, change, expiry, reaction, vote, reply
     }
 
-    /// The seqs of the run, or nil if it is empty.
+    /// The seqs of the run, or nil if the run is empty.
     private(set) var seqs: ClosedRange<UInt64>?
-    /// These are keyed by the message's seq.
+    /// The changes of each message. Like the dictionaries below, it is keyed by the message's seq.
     private(set) var changes: [UInt64: MessageReader.Changes] = [:]
     private(set) var expiries: [UInt64: Int64] = [:]
     private var reactions: [UInt64: [String]] = [:]
@@ -26,13 +27,14 @@ struct RelatedRows {
     private var replies: [UInt64: [ReplyRows.StoredReply]] = [:]
     private var replyCount: Int = 0
 
-    /// - Parameter rows: the result of a statement from `select(forSeqs:)`.
+    /// Reads the result of a statement that `select(forSeqs:)` has built.
     init(_ rows: RowCursor, of partition: PartitionID) throws {
         while let tagged = try rows.next() {
             let row = tagged.columns(from: 1)
             switch Part(rawValue: try tagged.integer(0)) {
             case .seqs:
-                // No checksum covers these two. Damage shows when the page reads its rows.
+                // No checksum covers the lowest and the highest seq. Any damage is detected when the page reads the
+                // messages' own rows.
                 if let low = try? row.bits(0), let high = try? row.bits(1), low <= high { seqs = low...high }
             case .change:
                 try row.check(.messageChanges, of: partition)
@@ -54,7 +56,8 @@ struct RelatedRows {
         }
     }
 
-    /// Returns what the reader has chosen in a message's tally, or nil if that table was not read.
+    /// Returns the reader's own reactions or votes for a message, depending on `table`. Returns nil for any other
+    /// table, because it was not read.
     func ownChoice(in table: CheckedTable, for seq: UInt64) -> [String]? {
         switch table {
         case ReactionChange.table: reactions[seq] ?? []
@@ -63,13 +66,14 @@ struct RelatedRows {
         }
     }
 
-    /// Returns all replies to a message, newest first, or nil if the run has too many.
+    /// Returns all replies to a message, newest first, or nil if the run has more than `maxReplies` replies.
     func replies(to root: UInt64) -> [ReplyRows.StoredReply]? {
         replyCount > Self.maxReplies ? nil : replies[root]?.sorted { $0.reply.seq > $1.reply.seq } ?? []
     }
 
-    /// Returns a statement for the first ?6 of these seqs in the conversation ?2. The reader is ?7. Replies are read if ?8
-    /// is set, changes if ?9 is, and expiry times if ?10 is.
+    /// Returns the statement that reads the related rows for the first ?6 seqs that the query `seqs` selects, in the
+    /// conversation ?2 and for the reader ?7. Replies are read if ?8 is true, changes if ?9 is true, and expiry times
+    /// if ?10 is true.
     static func select(forSeqs seqs: String) -> String {
         func rows(_ table: CheckedTable, where condition: String) -> ([String], String) {
             let columns = (table.columns + ["crc"]).map { "t.\($0)" }

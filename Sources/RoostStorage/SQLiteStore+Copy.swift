@@ -3,10 +3,11 @@ package import RoostChat
 import Synchronization
 
 extension SQLiteStore {
-    /// Fills a new database in memory with everything that `source` has committed, for simulations.
+    /// Fills this new in-memory database with everything that `source` has committed. The simulator uses it to copy a
+    /// disk.
     package func copy(from source: SQLiteStore) throws(StoreError) {
         try mappingErrors(directory: nil) { try source.writer.backup(to: writer) }
-        let slot: UInt64 = source.lastSlot.withLock { $0 }
+        let slot = source.lastSlot.withLock { $0 }
         lastSlot.withLock { $0 = slot }
     }
 }

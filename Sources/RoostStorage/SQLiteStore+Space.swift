@@ -3,9 +3,9 @@ package import RoostChat
 internal import RoostCore
 import Synchronization
 
-/// Takes removed rows out of the files, and returns their space to the file system.
+/// Erases deleted rows from the database's files, and returns their space to the file system.
 extension SQLiteStore {
-    /// Fewer rewritten rows or free pages than this are not worth a sync.
+    /// The fewest rewritten rows or free pages that justify the disk sync which shrinking the files costs.
     static let worthTidying = 64
     private static let pagesAStep = 256
 
@@ -32,7 +32,8 @@ extension SQLiteStore {
             if pages > 0 { return true }
         }
         guard untidy.load(ordering: .relaxed) >= Self.worthTidying else { return false }
-        // `roost.db` shrinks only at a checkpoint, and an idle node has no other reason for one.
+        // `roost.db` shrinks only at a checkpoint of the write-ahead log, and an idle node has no other reason to make
+        // a checkpoint.
         let isDone = try checkpointing { try writeAheadLog.shrink($0) }
         if isDone { untidy.store(0, ordering: .relaxed) }
         return !isDone
@@ -48,7 +49,8 @@ extension SQLiteStore {
         guard let writeAheadLog else { return true }
         let isMoved = try checkpointing { try writeAheadLog.prepareRestart($0) }
         guard isMoved else { return false }
-        // SQLite restarts the log with the next commit, and an idle node has none.
+        // SQLite restarts the write-ahead log only with the next commit. An idle node commits nothing, so this empty
+        // transaction forces the restart.
         try writeTransaction { _, _ in [] }
         return true
     }
@@ -72,7 +74,7 @@ extension SQLiteStore {
 extension Database {
     func pragma(_ name: String) throws -> Int { try Int.fetchOne(self, sql: "PRAGMA \(name)") ?? 0 }
 
-    /// Cuts free pages off the end of the database, and returns how many.
+    /// Cuts up to `pages` free pages off the end of the database, and returns how many it has cut off.
     func giveBack(pages: Int) throws -> Int {
         guard try firstInteger("PRAGMA freelist_count") != 0 else { return 0 }
         let before = try pragma("page_count")

@@ -3,11 +3,13 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
-/// Messages are counted by their numbers. Mentions and messages that are gone are counted row by row, and others choose
-/// how many there are, so both have a limit.
+/// Counts unread messages. Each row of `messages` carries a running number, so counting a range takes one subtraction.
+/// Mentions, and deleted or expired messages, must be counted row by row. Other users decide how many of those there
+/// are, so both counts have a limit.
 extension SQLiteStore {
     static let maxMentions = 1_000
-    /// What lies before this many deleted or expired messages does not count as unread.
+    /// The most deleted or expired messages that a count examines, newest first. Messages before the last one examined
+    /// do not count as unread.
     static let maxGone = 10_000
 
     package func unread(
@@ -21,7 +23,7 @@ extension SQLiteStore {
             }
             let search = SeqSearch(db, partition, key)
             guard let bounds = try search.bounds() else { return (0, 0) }
-            // Messages below the first row were removed and do not count as unread.
+            // Messages below the conversation's first stored row were removed, and do not count as unread.
             var after = max(range.after, bounds.lowerBound - 1)
             let end = min(range.through ?? .max, bounds.upperBound)
             guard end > after else { return (0, 0) }
@@ -45,7 +47,8 @@ extension SQLiteStore {
         }
     }
 
-    /// The seqs of messages that are deleted, or have expired and will be; highest first.
+    /// Returns the seqs of up to `maxGone` messages in the range that are deleted, or have expired and are about to be
+    /// deleted. The highest seq comes first.
     private static func removed(
         after: UInt64, through end: UInt64, _ key: Int64, at time: Int64, _ db: Database
     ) throws -> [UInt64] {
@@ -61,7 +64,8 @@ extension SQLiteStore {
         return seqs
     }
 
-    /// A message that mentions both the user and everybody counts once.
+    /// Counts the messages in the range that mention the user or everybody, up to `maxMentions`. A message that
+    /// mentions both counts once.
     private static func mentions(
         of user: UserID, after: UInt64, through end: UInt64, _ key: Int64, _ db: Database,
         where counts: (UInt64) throws -> Bool

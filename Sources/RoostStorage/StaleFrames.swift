@@ -1,19 +1,21 @@
 import GRDB
 import GRDBSQLite
 
-/// What a write-ahead log holds beyond its end once it has restarted: old versions of pages, with all that was deleted
-/// from them since. They are overwritten with zeros, because the file must keep its size.
+/// Erases the stale *frames* (copies of pages) that SQLite's write-ahead log holds beyond its end once it has
+/// restarted. They are old versions of pages, with everything that has since been deleted from those pages. They are
+/// overwritten with zeros, because the file must keep its size.
 ///
-/// SQLite gives the log a new *salt* at each restart, and ignores frames that have another
-/// (https://sqlite.org/fileformat2.html#wal_file_format). Only those are touched.
+/// SQLite gives the log a new *salt* at each restart, and ignores frames with a different salt
+/// (https://sqlite.org/fileformat2.html#wal_file_format). Only such frames are overwritten.
 struct StaleFrames: Sendable {
-    /// One MiB, which the next commit syncs.
+    /// The most frames that one step overwrites. They make about one MiB, which the next commit syncs.
     private static let framesAStep = 256
     private static let saltInHeader = 16
     private static let saltInFrame = 8
 
     private let salt: [UInt8]
-    /// The frames from this one on are done. Commits work towards it from the start, and save most of the work.
+    /// The index of the first frame that is already erased. Erasing works backwards from the end of the file. New
+    /// commits overwrite frames from the start, which saves most of the work.
     private var done = Int.max
 
     init(before log: LogFile) throws { salt = try Self.salt(of: log) }
@@ -22,7 +24,7 @@ struct StaleFrames: Sendable {
 
     func areLeftBehind(in log: LogFile) throws -> Bool { try Self.salt(of: log) != salt }
 
-    /// Returns whether there may be more.
+    /// Overwrites up to `framesAStep` stale frames, and returns whether more may be left.
     mutating func overwriteSome(in log: LogFile) throws -> Bool {
         let current = try Self.salt(of: log)
         let size = try log.size()
@@ -30,8 +32,8 @@ struct StaleFrames: Sendable {
         let frameBytes = WriteAheadLog.frameBytes
         let zeros = [UInt8](repeating: 0, count: frameBytes)
         func start(_ frame: Int) -> Int { headerBytes + frame * frameBytes }
-        // Frames are written from the start and wiped from the end, so only zeros follow an empty one. The last frame may
-        // be cut off.
+        // A binary search finds the first empty frame. Frames are written from the start and erased from the end, so
+        // only zeros follow an empty frame. The file's last frame may be cut off.
         var written = 0
         var end = min(done, (size - headerBytes + frameBytes - 1) / frameBytes)
         while written < end {
@@ -48,7 +50,7 @@ struct StaleFrames: Sendable {
     }
 }
 
-/// A connection's write-ahead log, through SQLite's own handle.
+/// Gives access to a connection's write-ahead log, through SQLite's own file handle.
 struct LogFile {
     private let file: UnsafeMutablePointer<sqlite3_file>
     private let calls: sqlite3_io_methods
@@ -69,7 +71,7 @@ struct LogFile {
         return Int(size)
     }
 
-    /// Gives zeros beyond the end.
+    /// Reads `count` bytes. Bytes beyond the end of the file are returned as zeros.
     func read(_ count: Int, at offset: Int) throws -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
         let code = calls.xRead(file, &bytes, CInt(count), sqlite3_int64(offset))

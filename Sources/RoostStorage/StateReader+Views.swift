@@ -3,9 +3,10 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Reads a user's views of all their conversations in a partition (see `Memberships`) with one statement.
+/// Reads a user's *views* of all their conversations in a partition with one statement. A view is a conversation's
+/// state without the members and cursors of other users.
 extension StateReader {
-    /// Returns the views sorted by id, or nil if the user has more than `limit` conversations here.
+    /// Returns the views sorted by id, or nil if the user has more than `limit` conversations in the partition.
     func views(of user: UserID, atMost limit: Int, cost: inout Int) throws -> [ConversationState]? {
         let rows = try db.rows(Self.selectViews, partition, user, limit)
         var views: [ConversationState] = []
@@ -36,7 +37,8 @@ extension StateReader {
         return views
     }
 
-    /// Returns nil if the tables lack the conversation, as they do during a rebuild.
+    /// Builds a view from the remaining columns of a joined row. Returns nil if the tables lack the conversation, as
+    /// they do while they are being rebuilt.
     private func view(of id: ConversationID, from joined: inout JoinedRow) throws -> ConversationState? {
         guard try joined.next(.conversationKeys) != nil else {
             try checkMissingKey(of: id)
@@ -54,8 +56,9 @@ extension StateReader {
     private static let rowsInViews: [any GroupRow.Type] = Features.rows.compactMap { $0 as? any GroupRow.Type }
         .filter { $0.isInViews }
 
-    /// Selects a row for each cursor of the user ?2 in the partition ?1, and one for a conversation without a cursor. The
-    /// first column is NULL unless the user has more than ?3 conversations, and the second is the last reply's seq.
+    /// Selects a row for each cursor of the user ?2 in the partition ?1, and one row for each conversation in which the
+    /// user has no cursor. The first column is NULL unless the user has more than ?3 conversations. The second column
+    /// is the seq of the conversation's last reply in any thread.
     private static let selectViews: String = {
         let groupTables = rowsInViews.map { $0.table }
         let tables: [CheckedTable] =

@@ -2,9 +2,10 @@ package import RoostChat
 package import RoostCore
 @_exported import RoostStorageAPI
 
-/// A store whose state is in SQL tables. Extensions answer the reads of each feature through a `StateReader`.
+/// A store whose state is in SQL tables. Each feature implements its reads in an extension of this protocol, through a
+/// `StateReader`.
 package protocol TableStore: NodeStore {
-    /// Runs `body` on one snapshot of the partition's state tables.
+    /// Runs `body` on a consistent view of the partition's state tables.
     func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T
 }
 

@@ -1,6 +1,7 @@
 internal import RoostChat
 
-/// Decides when the writer wipes the write-ahead log ([0032](../../docs/internals/decisions/0032-erasing.md)).
+/// Decides when the database's writer *wipes* the write-ahead log, which erases the deleted data in its old frames
+/// ([0032](../../docs/internals/decisions/0032-erasing.md)).
 ///
 /// A wipe begins one period after a commit, by restarting the log. For another period, new commits overwrite the old
 /// frames at no extra cost. Only the frames that are left then are overwritten with zeros. So what a commit has deleted
@@ -8,9 +9,9 @@ internal import RoostChat
 struct WipeSchedule: Sendable {
     private let period: UInt64
     private let pause: UInt64
-    /// When the next step is due. It is nil while there is nothing to wipe.
+    /// When the next step is due, or nil while there is nothing to wipe.
     private(set) var dueAt: UInt64?
-    /// Whether there are commits that no wipe has begun for.
+    /// Whether anything has been committed since the last wipe began.
     private var hasNewCommits: Bool = false
     /// Whether a wipe has begun and is not finished.
     private var hasBegun: Bool = false

@@ -4,7 +4,8 @@ package import RoostCore
 internal import RoostModel
 
 extension TableStore {
-    /// A search looks at no more than this many open conversations of a partition, the largest first.
+    /// The most open conversations of a partition that one search of the directory examines. Those with the most
+    /// members are examined first.
     private static var maxListingsRead: Int { 5_000 }
 
     package func listings(partition: PartitionID, named text: String, after: DirectoryPlace?, limit: Int)

@@ -4,18 +4,21 @@ package import RoostChat
 package import RoostCore
 internal import RoostModel
 
-/// The log entries in a command's range that carry the name of one of its user's devices.
+/// Finds the log entries that an `UnsignCommand` must rewrite. An event (a message or a change) is *signed* if its
+/// entry names the device that sent it. When an account is erased, the command removes those names from the user's
+/// events in a range of one conversation's seqs.
 struct SignedEvents {
     private static let logColumn = CheckedTable.messages.columns.count + 1
     private static let select =
         LogRow.selectMessages + " AND m.seq > ?3 AND m.seq <= ?4 AND m.target != m.seq ORDER BY m.seq"
 
-    /// The entries as they are without that name, by seq.
+    /// The signed entries with the device's name removed, in the order of their seqs.
     private(set) var unsigned: [(seq: UInt64, entry: RaftEntry)] = []
-    /// Nil if the whole range was searched.
+    /// The seq at which the search stopped because it had read `maxBytes`, or nil if it covered the whole range.
     private(set) var reached: UInt64?
 
-    /// Skips damaged entries, which are repaired from replicas that have the same command.
+    /// Searches the command's range. Damaged entries are skipped, because they are repaired from other replicas, which
+    /// apply the same command.
     init(_ command: UnsignCommand, _ partition: PartitionID, maxBytes: Int = .max, _ db: Database) throws {
         let conversation = ConversationKey(partition: partition, id: command.conversation)
         guard let key = try ConversationKeys.select(conversation, db) else { return }
@@ -43,7 +46,7 @@ struct SignedEvents {
 }
 
 extension TableStore {
-    /// Bytes of entries in one search, and so in one `UnsignCommand`.
+    /// The most bytes of log entries that one search reads, and therefore that one `UnsignCommand` covers.
     private static var searchedBytes: Int { 128 << 10 }
 
     package func signatures(for command: UnsignCommand, partition: PartitionID) throws(StoreError)
@@ -61,7 +64,8 @@ extension TableStore {
             WHERE partition = ? AND \(Schema.isToErase)
             """
         return try readState(of: partition) { reader in
-            // The index also has live accounts whose record ends alike, such as those with a used reset link.
+            // The SQL index recognises a deleted account by the last byte of its record. Some live accounts end with
+            // the same byte, such as those with a used reset link, so each record is decoded and checked.
             var users: [UserID] = []
             let rows = try reader.db.rows(sql, partition)
             while users.count < limit, let row = try rows.next() {

@@ -4,11 +4,14 @@ package import RoostChat
 package import RoostCore
 internal import RoostModel
 
+/// Searches a partition's log for the accounts that were deleted in a range of entries. A backup asks for them to learn
+/// of the deletions that followed its snapshot.
 extension TableStore {
-    /// One search ends after this many rows of the log, or this many bytes of their bodies.
+    /// The most log rows that one search reads. It also ends after `searchedBodyBytes` bytes of their bodies.
     private static var searchedRows: Int { ReadLimits.accounts }
     private static var searchedBodyBytes: Int { 4 << 20 }
-    /// No entry that deletes an account is longer, even with the longest name of a node in its call.
+    /// The most bytes in the body of an entry that deletes an account, even if the entry carries the longest possible
+    /// name of the node that proposed it.
     private static var longestDeletion: Int { 512 }
 
     package func deletions(for read: DeletionsRead, partition: PartitionID) throws(StoreError) -> Deletions {
@@ -16,7 +19,7 @@ extension TableStore {
         let first = LogPosition(partition, read.after + 1)
         let last = LogPosition(partition, read.through)
         return try readState(of: partition) { reader in
-            let rows: RowCursor = try reader.db.rows(LogRow.selectIndexed + " DESC", first, last)
+            let rows = try reader.db.rows(LogRow.selectIndexed + " DESC", first, last)
             var found = Deletions(accounts: [], next: nil)
             var count = 0
             var bytes = 0
@@ -25,7 +28,8 @@ extension TableStore {
                 if let account = try Self.account(deletedBy: row, at: position, reader) {
                     found.accounts.append(account)
                 }
-                (count, bytes) = (count + 1, bytes + LogRow.bodyBytes(row))
+                count += 1
+                bytes += LogRow.bodyBytes(row)
                 if count == Self.searchedRows || bytes >= Self.searchedBodyBytes {
                     found.next = DeletionsRead(after: read.after, through: position.index - 1)
                 }
@@ -34,7 +38,8 @@ extension TableStore {
         }
     }
 
-    /// Only a row that looks like a deletion is checked, so that a damaged message does not end the search.
+    /// Returns the account that a log row has deleted, if any. The checksum is verified only if the row looks like a
+    /// deletion, so that a damaged message does not end the search.
     private static func account(deletedBy row: Row, at position: LogPosition, _ reader: StateReader) throws
         -> AccountRecord?
     {
@@ -43,7 +48,7 @@ extension TableStore {
             case .deleted(let cleanup) = command.change
         else { return nil }
         _ = try LogRow.read(row, position: position)
-        // The log does not say whether the command was accepted.
+        // The log does not say whether the command was accepted, so the account's row must confirm the deletion.
         guard var account = try reader.account(command.user), account.isDeleted else { return nil }
         account.cleanup = cleanup
         return account

@@ -5,35 +5,37 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension SearchKey {
-    /// What stands before the keys of the list of people, which no search looks at.
+    /// The prefix of the keys that sort the list of people. They share the table `names` with the keys for searching
+    /// people, and the prefix keeps searches from finding them.
     static let listShelf: String = "\u{2}"
-    /// All keys of that list are below this.
+    /// An upper bound for all keys that begin with `listShelf`.
     static let endOfList: String = "\u{3}"
-    /// In scalars. Names that agree that far are listed by id.
+    /// The most Unicode scalars of a name that its key contains. Names that agree that far are listed by id.
     private static let maxListKeyLength: Int = 64
 
-    /// The one key by which the account is sorted into the list of people. Nil if strangers cannot find it.
+    /// Returns the key by which the account is sorted in the list of people, or nil if strangers may not find the
+    /// account.
     static func listKey(of account: AccountRecord) -> String? {
         guard account.isFound(by: .everybody) else { return nil }
-        let name: String = account.profile.name ?? account.username
+        let name = account.profile.name ?? account.username
         let words: [String] = SearchWords.of(name).map { $0.isGlyph ? $0.folded : $0.folded + " " }
-        // A name may be all punctuation.
+        // A name that consists only of punctuation has no words, and is used as it is.
         return listShelf + String((words.isEmpty ? name : words.joined()).unicodeScalars.prefix(maxListKeyLength))
     }
 }
 
 extension TableStore {
-    /// One page passes at most this many people of a partition who have blocked the viewer.
+    /// The most people who have blocked the viewer that one page skips in a partition.
     private static var maxBlockersPassed: Int { 2_000 }
 
     package func people(partition: PartitionID, for viewer: UserID, after: PeoplePlace?, limit: Int)
         throws(StoreError) -> [ListedPerson]
     {
-        let sql: String = CheckedTable.names.select(
+        let sql = CheckedTable.names.select(
             "partition = ? AND (key, user) > (?, coalesce(?, x'')) AND key < ? ORDER BY key, user LIMIT ?")
-        let first: String = SearchKey.listShelf + (after?.key ?? "")
+        let first = SearchKey.listShelf + (after?.key ?? "")
         return try readState(of: partition) { reader in
-            let rows: RowCursor = try reader.db.rows(
+            let rows = try reader.db.rows(
                 sql, partition, first, after?.user, SearchKey.endOfList, limit + Self.maxBlockersPassed)
             var found: [ListedPerson] = []
             while found.count < limit, let row = try rows.next() {

@@ -3,7 +3,10 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Leaves a user's own messages above their mark out of their unread count, and the calls that they have not missed.
+/// Reads one conversation's rows of `messages_above_marks`, to correct its unread counts.
+///
+/// Sending usually moves the sender's read mark. The table lists the messages that have not done so, which still must
+/// not count as unread for their sender. The record of a voice call that was not missed counts as unread for nobody.
 struct AboveMarkRows: StoredExtension {
     static var table: CheckedTable { AboveMarkRow.table }
     static let losses: [String: String] = [table.name: "the note that a message is not unread for its sender"]
@@ -26,7 +29,7 @@ struct AboveMarkRows: StoredExtension {
     func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
         let sql =
             "SELECT seq, sender, counts_for_others FROM messages_above_marks WHERE conversation = ? AND seq BETWEEN ? AND ?"
-        let rows: RowCursor = try db.rows(sql, key, range.lowerBound, range.upperBound)
+        let rows = try db.rows(sql, key, range.lowerBound, range.upperBound)
         var count: UInt64 = 0
         while let row = try rows.next() {
             var message = try Attention.Subject(seq: row.bits(0), sender: UserID(row.uuid(1)))

@@ -1,5 +1,5 @@
-/// A search for conversations by name. Every word of the text must begin a word of the name.
-/// An empty text finds all.
+/// A search for conversations by name. Every word of the search text must begin a word of the name. An empty text
+/// matches every name.
 struct NameSearch {
     private let text: String
     private let pattern: SearchPattern
@@ -10,7 +10,7 @@ struct NameSearch {
     }
 
     func matches(_ name: String) -> Bool {
-        // Punctuation alone is no word.
+        // A text that is only punctuation has no words, so it is matched literally.
         pattern.terms.isEmpty ? text.isEmpty || name.contains(text) : pattern.matches([name])
     }
 }

@@ -4,17 +4,20 @@ package import RoostCore
 package import RoostModel
 
 extension TableStore {
-    /// The most Unicode scalars of a name that decide its place. This keeps cursors short.
+    /// The most Unicode scalars of a group's name that decide its position in the list. The limit keeps the cursors for
+    /// paging short.
     private static var sortKeyLength: Int { 64 }
 
-    /// This condition skips direct conversations in the index, by the version of their UUID.
+    /// An SQL condition that excludes direct conversations, whose ids are UUIDs of version 5. SQLite can test it in the
+    /// index.
     private static var isGroup: String { "substr(id, 7, 1) NOT BETWEEN x'50' AND x'5f'" }
 
-    /// Reads the name of every group in the partition.
+    /// Returns a page of the partition's groups whose names match `text`, in the order of their names. Each call reads
+    /// the name of every group in the partition.
     package func groups(partition: PartitionID, named text: String, after: GroupPlace?, limit: Int)
         throws(StoreError) -> [GroupPlace]
     {
-        let sql: String = CheckedTable.conversationKeys.select("partition = ? AND \(Self.isGroup)")
+        let sql = CheckedTable.conversationKeys.select("partition = ? AND \(Self.isGroup)")
         let search = NameSearch(text)
         return try readState(of: partition) { reader in
             var first: Lowest<GroupPlace> = Lowest(limit)
@@ -24,7 +27,7 @@ extension TableStore {
                 let rows = try reader.db.rows(CheckedTable.conversations.lookup, key.integer(0))
                 for name in try reader.all(.conversations, rows, { try $0.optionalText(2) ?? "" }) {
                     guard search.matches(name) else { continue }
-                    // A deleted group has no name, and a ban on everybody.
+                    // Deleted groups are skipped. Such a group has no name, and a ban on the user `everybody`.
                     let ban = "SELECT 1 FROM restraints WHERE conversation = ? AND user = ?"
                     if name.isEmpty, try reader.db.firstInteger(ban, key.integer(0), UserID.everybody) != nil {
                         continue
@@ -37,7 +40,8 @@ extension TableStore {
         }
     }
 
-    /// Reads the members of every group in the partition, each as far as its owner.
+    /// Returns a page of the partition's groups that have no owner. To find them, SQLite reads each group's members
+    /// until it meets an owner.
     package func ownerlessGroups(partition: PartitionID, after: ConversationID?, limit: Int) throws(StoreError)
         -> [ConversationID]
     {

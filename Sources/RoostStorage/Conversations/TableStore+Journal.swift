@@ -3,6 +3,8 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
+/// Reads the table `list_changes`, which records the log index at which a conversation last changed in users' lists.
+/// With it, a client that updates its list is sent only what has changed.
 extension TableStore {
     package func listChanges(
         in conversations: [ConversationID], for user: UserID, partition: PartitionID, after index: UInt64,
@@ -51,7 +53,8 @@ extension StateRowWriter {
     func write(journal rows: [JournalRow], _ partition: PartitionID) throws {
         for row in rows {
             let key = row.key
-            // A replica that restarts goes on with the table that it has left.
+            // The row `start` holds the index above which the table has every change. A replica that restarts continues
+            // the table that it wrote before, so an existing `start` is kept.
             if key == .start, try StateReader(db, partition).journalStart() != nil { continue }
             try db.insert(.listChanges, partition, key.subject, key.viewer, row.index)
         }

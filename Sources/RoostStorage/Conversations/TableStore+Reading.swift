@@ -3,13 +3,14 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
+/// Reads single facts and special pages of a conversation, such as its last message, its mentions and its pins.
 extension TableStore {
     package func lastMessage(_ query: MessageQuery, isConcerning: Bool) throws(StoreError) -> Message? {
         try read(query) { try $0.lastMessage(query, isConcerning: isConcerning) } ?? nil
     }
 
     package func lastConcerningTime(_ query: MessageQuery) throws(StoreError) -> Int64? {
-        var bare: MessageQuery = query
+        var bare = query
         bare.asksExtensions = false
         return try read(bare) { try $0.lastConcerning(bare)?.sentAt } ?? nil
     }
@@ -29,7 +30,7 @@ extension TableStore {
     }
 
     package func isPlain(_ query: MessageQuery) throws(StoreError) -> Bool {
-        let sql: String = """
+        let sql = """
             SELECT 1 WHERE EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1)
             OR EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1 AND seq > ?2) OR \(StoredExtensions.presence) != 0
             """
@@ -57,18 +58,21 @@ extension TableStore {
 }
 
 extension MessageReader {
-    /// Only its log entry says whether a deleted message had expired. After this many expired ones, all deleted messages
-    /// are passed over without reading them.
+    /// The most expired messages that the search for a conversation's last message reads. Only the log entry of a
+    /// deleted message says whether the message had expired. Beyond this limit, all deleted messages are skipped
+    /// without reading their entries.
     private static let maxExpiredReads: Int = 64
 
     fileprivate func lastMessage(_ whole: MessageQuery, isConcerning: Bool) throws -> Message? {
-        var query: MessageQuery = whole
+        var query = whole
         var expired = 0
         while let message = try isConcerning ? lastConcerning(query) : page(query).messages.first?.message {
             guard message.expiresAt ?? .max <= query.time else { return message }
-            (query.before, expired) = (message.seq, expired + 1)
+            query.before = message.seq
+            expired += 1
             guard expired >= Self.maxExpiredReads else { continue }
-            // An expired message and its deletion take two seqs. What lies further back is not unread either.
+            // The search goes back as far as unread counts do, which is `maxGone` messages. Each expired message takes
+            // two seqs: its own and that of its deletion.
             query.after = max(whole.after, whole.before - min(whole.before, 2 * UInt64(SQLiteStore.maxGone)))
             guard let seq = try lastKept(query) else { return nil }
             query.before = seq + 1
@@ -76,9 +80,9 @@ extension MessageReader {
         return nil
     }
 
-    /// The seq of the newest message that is neither deleted nor expired.
+    /// Returns the seq of the newest message in the query's range that is neither deleted nor expired.
     private func lastKept(_ query: MessageQuery) throws -> UInt64? {
-        let sql: String = """
+        let sql = """
             SELECT seq FROM messages m WHERE conversation = ?1 AND seq > ?2 AND seq < ?3 AND target = 0
             AND NOT EXISTS (
                 SELECT 1 FROM message_changes

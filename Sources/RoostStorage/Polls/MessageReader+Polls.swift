@@ -4,9 +4,10 @@ internal import RoostCore
 import RoostModel
 
 extension MessageReader {
-    /// Shows a poll that has changed since its reader left as it was then.
+    /// If the reader has left the conversation and the message's poll has changed since, replaces the poll's totals
+    /// with those that it had when the reader left.
     func showFrozenTotals(in message: inout Message, _ query: MessageQuery) throws {
-        let sql: String = FrozenTotals.table.select("conversation = ? AND target = ? AND left_at >= ? ORDER BY seq")
+        let sql = FrozenTotals.table.select("conversation = ? AND target = ? AND left_at >= ? ORDER BY seq")
         guard message.details?.poll != nil, let row = try db.rows(sql, key, message.seq, query.changesEnd).next() else {
             return
         }

@@ -4,6 +4,9 @@ package import RoostCore
 package import RoostModel
 
 extension TableStore {
+    /// Examines up to `limit` of the partition's conversations, and returns those that have had an event since `stamp`,
+    /// or for which a device may show an outdated notification or badge. `next` is where to continue, or nil at the
+    /// end.
     package func conversationsToPush(
         partition: PartitionID, activeSince stamp: Int64, after id: ConversationID?, limit: Int
     ) throws(StoreError) -> (ids: [ConversationID], next: ConversationID?) {

@@ -4,6 +4,8 @@ internal import RoostCore
 import RoostModel
 
 extension TableStore {
+    /// Counts the unread messages of each reader with few statements, for the badge on an app's icon. An element is nil
+    /// if its count needs the slower, general method.
     package func quickCounts(for readers: [ConversationReader]) throws(StoreError) -> [QuickCount?] {
         guard let partition = readers.first?.partition else { return [] }
         return try readState(of: partition) { state in
@@ -23,14 +25,15 @@ extension TableStore {
     }
 }
 
-/// The seqs of a conversation that some members have not read.
+/// A range of a conversation's seqs that is unread. Members who have the same range share one count.
 private struct UnreadRange: Hashable {
     var key: Int64
     var after: UInt64
     var through: UInt64
 
-    /// Selects how many messages from the seq ?2 through ?3 do not count, and the rows of these two seqs. The number is NULL
-    /// if any message is deleted or has expired by ?4, or if members differ.
+    /// Selects how many messages from the seq ?2 through ?3 do not count as unread, and the rows of these two seqs. The
+    /// number is NULL if any message in the range is deleted or has expired by the time ?4, or if the number differs
+    /// between members.
     private static let select: String = """
         SELECT iif(
             EXISTS (
@@ -43,7 +46,8 @@ private struct UnreadRange: Hashable {
         WHERE oldest.conversation = ?1 AND oldest.seq = ?2 AND newest.conversation = ?1 AND newest.seq = ?3
         """
 
-    /// Returns how many of its messages are unread in the main line, or nil if one statement cannot tell.
+    /// Returns how many messages in the range are unread outside of threads, or nil if the statement `select` cannot
+    /// tell.
     func count(at time: Int64, in state: StateReader) throws -> UInt64? {
         guard after < through else { return 0 }
         guard let row = try state.db.rows(Self.select, key, after + 1, through, time).next(), !row.isNull(0) else {

@@ -3,6 +3,8 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
+/// Finds out, for a range of a partition's conversations, which messages are old enough for retention to remove, and
+/// which removals are old enough for their message ids to be forgotten.
 extension TableStore {
     package func ages(in stretch: Stretch, of partition: PartitionID, by cutoffs: RetentionCutoffs) throws(StoreError)
         -> (ages: [ConversationAge], cut: ConversationID?)

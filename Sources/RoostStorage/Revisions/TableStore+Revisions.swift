@@ -3,6 +3,7 @@ package import RoostChat
 internal import RoostCore
 package import RoostModel
 
+/// Reads what a leader needs to know when it sends members their own updated copies of messages and conversations.
 extension TableStore {
     package func choosers(for seq: UInt64, among readers: [ConversationReader]) throws(StoreError) -> Set<UserID> {
         try users(among: readers) { messages in
@@ -14,8 +15,9 @@ extension TableStore {
     }
 
     package func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID> {
-        // The mark for all threads counts only in threads that have a row of their own.
-        let sql: String = """
+        // The row with a user's read mark for all threads is ignored, because that mark matters only in threads for
+        // which the user has a row too.
+        let sql = """
             SELECT 1 WHERE EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1 AND user = ?2 AND seq > ?3)
             OR EXISTS (
                 SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND root != \(ThreadFollow.allThreads))
@@ -30,7 +32,7 @@ extension TableStore {
     package func changes(withheldFrom reader: ConversationReader, after: UInt64, through: UInt64, limit: Int)
         throws(StoreError) -> [WithheldChange]
     {
-        let sql: String = """
+        let sql = """
             SELECT m.seq, m.target,
             coalesce((SELECT root FROM thread_replies WHERE conversation = ?1 AND seq = m.target), 0),
             EXISTS (SELECT 1 FROM message_changes WHERE conversation = ?1 AND target = m.target AND seq >= m.seq)
@@ -43,10 +45,11 @@ extension TableStore {
                 return []
             }
             var found: [WithheldChange] = []
-            let rows: RowCursor = try state.db.rows(sql, key, after, through, last)
+            let rows = try state.db.rows(sql, key, after, through, last)
             while found.count < limit, let row = try rows.next() {
                 let change = try WithheldChange(seq: row.bits(0), target: row.bits(1), root: row.bits(2))
-                // An event that has left no row is somebody's deletion for themselves.
+                // An event without a row in `message_changes` is a deletion that a user made only for themselves. It is
+                // reported only if this reader has hidden that message.
                 guard try row.integer(3) != 0 || reader.hidden.contains(change.target) else { continue }
                 if reader.history.contains(where: { $0.contains(change.target) }) { found.append(change) }
             }
@@ -54,7 +57,8 @@ extension TableStore {
         }
     }
 
-    /// Tests the readers of one conversation in one transaction.
+    /// Returns the users of the readers that pass a test. All readers must be of the same conversation, and are tested
+    /// in one transaction.
     private func users(
         among readers: [ConversationReader], _ test: (MessageReader) throws -> (ConversationReader) throws -> Bool
     ) throws(StoreError) -> Set<UserID> {

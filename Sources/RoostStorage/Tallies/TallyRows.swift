@@ -3,7 +3,8 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
-/// Each user's latest choice in one kind of tally, for the messages of one conversation.
+/// Reads and writes each user's latest choice for the messages of one conversation. `table` holds one kind of choice,
+/// such as reactions or votes in polls.
 struct TallyRows {
     let table: CheckedTable
     let db: Database
@@ -40,9 +41,9 @@ extension TableStore {
         try readState(of: partition) { reader in
             let id = ConversationKey(partition: partition, id: conversation)
             guard let key = try ConversationKeys.select(id, reader.db) else { return [:] }
-            let rows: RowCursor = try reader.db.rows(table.select("conversation = ? ORDER BY target DESC"), key)
+            let rows = try reader.db.rows(table.select("conversation = ? ORDER BY target DESC"), key)
             var found: [UserID: [UInt64]] = [:]
-            var room: Int = limit
+            var room = limit
             while room > 0, let row = try rows.next() {
                 try row.check(table, of: partition)
                 let user = UserID(try row.uuid(2))
@@ -60,9 +61,9 @@ extension TableStore {
     ) throws(StoreError) -> [Choice] {
         try readState(of: partition) { reader in
             let id = ConversationKey(partition: partition, id: conversation)
-            let db: Database = reader.db
+            let db = reader.db
             guard let key = try ConversationKeys.select(id, db) else { return [] }
-            let sql: String = table.select(
+            let sql = table.select(
                 "conversation = ? AND target = ? AND user > coalesce(?, x'') ORDER BY user LIMIT ?")
             return try TallyRows(table: table, db: db, partition: partition, key: key)
                 .choices(db.rows(sql, key, target, after, limit))
