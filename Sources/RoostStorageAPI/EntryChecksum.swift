@@ -1,7 +1,8 @@
 internal import NIOCore
 package import RoostCore
 
-/// The checksum of a log row. It also travels with entries sent for a repair.
+/// Computes the checksum of a row of the log. The checksum also accompanies entries that are sent to another node to
+/// repair its log.
 package enum EntryChecksum {
     package static func of(_ entry: RaftEntry, partition: PartitionID) -> UInt32 {
         var crc = CRC32C()

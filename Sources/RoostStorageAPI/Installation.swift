@@ -1,18 +1,21 @@
 package import RoostChat
 
-/// A write that brings a snapshot into the database. From `begin` to `finish` the partition has no applied entry.
+/// One of the writes that install a snapshot of a partition in the database. From `begin` until `finish`, the partition
+/// counts as having applied no entry.
 package enum InstallStep: Sendable {
-    /// Voids the tables and sets the base. The sweep then drops their rows, and those of the log up to the base.
+    /// Invalidates the partition's tables, and marks its log as compacted up to the snapshot's index. A background
+    /// sweep then deletes the tables' rows, and the log's rows up to that index.
     case begin(SnapshotHeader)
-    /// Ignored unless it is the next one. The first also drops what the sweep has left.
+    /// Installs the piece with this number, and is ignored unless that piece is the next one. The first piece also
+    /// deletes the old rows that the sweep has not reached yet.
     case piece(UInt32, SnapshotPiece)
     case finish
 }
 
-/// How far a snapshot is installed.
+/// The progress of a snapshot's installation.
 package struct Installation: Sendable, Equatable {
     package var header: SnapshotHeader
-    /// How many are in the database, and so the number of the next.
+    /// How many pieces are in the database, which is also the number of the next piece.
     package var pieces: UInt32
     package init(header: SnapshotHeader, pieces: UInt32) {
         self.header = header

@@ -1,14 +1,15 @@
 package import RoostCore
 
-/// Partition and index of a log entry in one integer, so that it can be the rowid of `log_index`.
+/// The partition and the index of a log entry in one integer, so that the pair can be the rowid of the table
+/// `log_index`.
 package struct LogPosition: Equatable {
-    /// An index has 47 bits: a million entries a second for four years.
+    /// The bits of an index, which suffice for a million entries a second for four years.
     package static let indexBits: Int64 = 47
     package static let maxIndex: UInt64 = 1 << 47 - 1
 
     package let rowID: Int64
 
-    /// Larger indexes are clamped to `maxIndex`, which is never used.
+    /// Creates a position. An index that is too large is clamped to `maxIndex`, which no entry ever has.
     package init(_ partition: PartitionID, _ index: UInt64) {
         rowID = Int64(partition.value) << Self.indexBits | Int64(min(index, Self.maxIndex))
     }

@@ -2,21 +2,23 @@ package import NIOCore
 package import RoostChat
 package import RoostCore
 
-/// A row of a table or of the log, without anything that is local to one database.
+/// One item of a partition's snapshot: a table row or a log entry, without anything that is local to one database.
 package enum SnapshotItem: Sendable, Equatable {
-    /// The cells follow the table's columns. A first column `partition` is left out, and a first column `conversation`
-    /// holds the conversation's id.
+    /// A table row, whose cells are in the order of the table's columns. If the first column is `partition`, it is left
+    /// out. If it is `conversation`, its cell holds the conversation's id instead of the local key.
     case row(CheckedTable, [Cell])
     case entry(RaftEntry)
 }
 
-/// A part of a snapshot, which one transaction installs. Tables come first, by number and key. Entries follow by index,
-/// each with its rows of `messages`, so that the pieces of old messages stay the same from one snapshot to the next.
+/// A part of a snapshot, which one transaction installs. In a snapshot, the tables come first, ordered by number and
+/// key. The log entries follow in the order of their indexes, each with its rows of `messages`, so that the pieces of
+/// old messages stay the same from one snapshot to the next.
 ///
 /// Backups store this encoding: a byte with the format, the items, and a CRC-32C of both. An item is a table's number
 /// and its cells, or 0 and an entry. A cell is a byte with its kind, and its value.
 package struct SnapshotPiece: Sendable, Equatable, BinaryCodable {
-    /// Raise it when a table's columns change, and convert the rows of older formats while decoding.
+    /// The version of the encoding. Raise it when a table's columns change, and convert the rows of older formats while
+    /// decoding.
     private static let format: UInt8 = 1
 
     package var items: [SnapshotItem]
@@ -28,7 +30,7 @@ package struct SnapshotPiece: Sendable, Equatable, BinaryCodable {
         Self.seal(encoded, into: &buffer)
     }
 
-    /// Makes a piece of encoded items, and returns its checksum.
+    /// Writes a piece that consists of already encoded items, and returns the piece's checksum.
     @discardableResult
     package static func seal(_ items: ByteBuffer, into buffer: inout ByteBuffer) -> UInt32 {
         let start = buffer.readableBytes
@@ -60,7 +62,8 @@ extension CheckedTable {
     package static let totals = CheckedTable(
         31, "totals", key: ["partition"], values: ["accounts", "conversations", "last_sent_at"])
 
-    /// What a snapshot copies. The others are local to a database, or follow from these.
+    /// The tables that a snapshot copies. All other tables are local to one database, or can be derived from the copied
+    /// tables.
     package static let inSnapshots = (Features.tables + [totals]).filter { $0 != names }
         .sorted { $0.number < $1.number }
 }

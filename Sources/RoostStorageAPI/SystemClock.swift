@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// Reads one of the system's clocks.
+/// Returns the time of one of the system's clocks, such as `CLOCK_MONOTONIC`, in nanoseconds.
 package func nanoseconds(_ clock: Int32) -> Int64 {
     var time = timespec()
     clock_gettime(clock, &time)

@@ -2,19 +2,23 @@ package import NIOCore
 package import RoostModel
 import RoostProtocol
 
-/// What a search asks for. Each term must occur in a message: a word as the beginning of a word or after its
-/// clitics, a run of glyphs anywhere, but whole and in its order.
+/// The parsed text of a search. It consists of *terms*, each of which must occur in a message.
+///
+/// A term is either a word or a run of *glyphs*, which are symbols or the characters of scripts without spaces. A word
+/// matches the beginning of a word in the message, also after the *clitics* (articles, conjunctions and prepositions)
+/// that Arabic and Hebrew join to a word. A run of glyphs matches anywhere, but only whole and in order.
 package struct SearchPattern: Sendable {
     package typealias Word = SearchWords.Word
 
-    /// The index is asked for this many tokens. The others are checked in the messages that it finds.
+    /// The most *tokens* (the units that the search index stores: words and pairs of glyphs) that are looked up in the
+    /// index. The rest of the search is checked in the messages that the index finds.
     private static let maxTokens = 16
-    /// Characters of an excerpt, and how many of them may come before the first match.
+    /// The most characters in an excerpt. `excerptLead` of them may come before the first match.
     private static let excerptLength = 160
     private static let excerptLead = 24
 
     package private(set) var terms: [[Word]] = []
-    /// The forms of each term's first word.
+    /// For each term, the forms in which its first word may occur.
     private var forms: [WordForms] = []
 
     package init(_ text: String) {
@@ -27,17 +31,18 @@ package struct SearchPattern: Sendable {
     package var termCount: Int { Set(terms.map { $0.map(\.folded) }).count }
     package var hasGlyphs: Bool { terms.joined().contains(where: \.isGlyph) }
 
-    /// Every message that matches has, for each of these, a token that begins with one of its forms.
+    /// What to look up in the search index. For each element, every matching message has a token that begins with one
+    /// of the element's forms.
     package var beginnings: [WordForms] {
-        // The last glyph of a run is in the pair before it.
+        // The last glyph of a run needs no token of its own, because the pair before it contains that glyph.
         let all = Set(terms.flatMap { SearchWords.tokens(of: $0).prefix(max(1, $0.count - 1)) })
-        // The longest is likely the rarest.
+        // The longest tokens come first, because they are likely to be the rarest.
         return all.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) }.prefix(Self.maxTokens).map {
             WordForms(String($0.unicodeScalars.prefix(SearchWords.maxToken - WordForms.maxClitics)))
         }
     }
 
-    /// What is searched of a message: its text, the names of its files, and the options of its poll.
+    /// Returns the searchable texts of a message: its content, the names of its files, and the options of its poll.
     package static func texts(_ content: ByteBuffer, _ details: MessageDetails?) -> [String] {
         var texts = [JSONBody.text(of: content) ?? ""]
         if let details { texts += details.attachments.map(\.name) + (details.poll?.options ?? []) }
@@ -50,7 +55,7 @@ package struct SearchPattern: Sendable {
     }
 
     private func occurs(term number: Int, in words: [Word], at start: Int) -> Bool {
-        let term: [Word] = terms[number]
+        let term = terms[number]
         guard term[0].isGlyph else { return forms[number].match(words[start].folded) != nil }
         return start + term.count <= words.count
             && term.indices.allSatisfy { place in
@@ -61,10 +66,12 @@ package struct SearchPattern: Sendable {
 
     // MARK: Excerpts
 
-    /// The passage around the first match, in parts. Those with an odd index are matches.
+    /// Returns the passage around the first match in a message, split into parts. The parts with an odd index are
+    /// matches.
     package func excerpt(of message: Message) -> [String] {
-        let texts: [String] = Self.texts(message.content, message.details)
-        // Markdown is searched as it is written, so a match may be in what its words leave out, such as an address.
+        let texts = Self.texts(message.content, message.details)
+        // Markdown is searched as it is written, but the excerpt prefers its plain words. A match may lie in something
+        // that the plain words leave out, such as a link's URL, so there are fallbacks.
         if message.type == MarkdownWords.type, let text = texts.first {
             if let found = excerpt(of: MarkdownWords.of(text)) { return found }
             if let found = excerpt(of: MarkdownWords.of(text, keepingAddresses: true)) { return found }
@@ -72,7 +79,8 @@ package struct SearchPattern: Sendable {
         return texts.lazy.compactMap(excerpt(of:)).first ?? []
     }
 
-    /// Nil if no term occurs. Without terms, it is the beginning of the text.
+    /// Returns the passage around the first match in a text, or nil if no term occurs. For a pattern without terms, it
+    /// returns the beginning of the text.
     func excerpt(of text: String) -> [String]? {
         let words = SearchWords.of(text)
         let ranges = words.indices.lazy.flatMap { start in
@@ -90,7 +98,7 @@ package struct SearchPattern: Sendable {
             if isMatch == (parts.count % 2 == 1) { parts.append("") }
             parts[parts.count - 1].append(character)
         }
-        // By characters, so that no accent is parted from its letter.
+        // The loop steps by whole characters, so that no accent is separated from its letter.
         for index in text[start..<end].indices {
             add(text[index], isMatch: shown.contains { $0.overlaps(index..<text.index(after: index)) })
         }
@@ -98,13 +106,14 @@ package struct SearchPattern: Sendable {
         return parts
     }
 
-    /// The part of the text that a term matches at the first of these words.
+    /// Returns the range of `text` that a term matches, starting at the first of `words`.
     private func range(ofTerm number: Int, _ words: ArraySlice<Word>, in text: String) -> Range<String.Index> {
-        let term: [Word] = terms[number]
+        let term = terms[number]
         let last = words[words.startIndex + term.count - 1].range
         let start = words[words.startIndex].range.lowerBound
         guard !term[0].isGlyph else { return start..<last.upperBound }
-        // Folding changes lengths, so the end of a beginning is found by folding scalar after scalar.
+        // The term may match only a prefix of the word. Folding away case and accents changes lengths, so the end of
+        // that prefix is found by folding the text scalar by scalar.
         var end = start
         var missing = forms[number].match(words[words.startIndex].folded)?.unicodeScalars.count ?? 0
         while missing > 0, end < last.upperBound {

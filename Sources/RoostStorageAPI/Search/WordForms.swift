@@ -5,23 +5,24 @@
 package struct WordForms: Sendable, Hashable {
     private struct Form: Sendable, Hashable {
         var text: String
-        /// Many unrelated words have a short stem after their first letter, so such a form must be the whole word.
+        /// Whether the form must match a whole word, and not just its beginning. That is so for a short stem, because
+        /// many unrelated words contain a short stem after their first letter.
         var isWhole: Bool
     }
 
-    /// A stem with fewer letters is short, and one with a single letter takes no clitics.
+    /// A stem with fewer letters than this number counts as short. A stem with a single letter gets no clitics at all.
     private static let minLetters: Int = 3
-    /// The most letters that clitics add to a word. Each takes two bytes.
+    /// The most letters that clitics add to a word. Each such letter takes two bytes in UTF-8.
     static let maxClitics: Int = 5
 
-    /// The word itself comes first.
+    /// All forms, of which the first is the query's word itself.
     private var forms: [Form]
-    /// A part that every form contains.
+    /// A substring that every form contains.
     package private(set) var core: String
 
     package var beginnings: [String] { forms.map(\.text) }
 
-    /// - Parameter word: folded by `SearchWords`.
+    /// Builds the forms of a query's word, which `SearchWords` must already have *folded* to remove case and accents.
     package init(_ word: String) {
         forms = [Form(text: word, isWhole: false)]
         core = word
@@ -32,13 +33,13 @@ package struct WordForms: Sendable, Hashable {
         }
     }
 
-    /// Stands for any of these beginnings, which all contain `core`.
+    /// Creates forms that match a word with any of these beginnings, which must all contain `core`.
     package init(anyOf beginnings: [String], core: String) {
         forms = beginnings.map { Form(text: $0, isWhole: false) }
         self.core = core
     }
 
-    /// The form with which a folded word of a text begins, if any.
+    /// Returns the form with which a folded word of a text begins, or nil if there is none.
     func match(_ word: String) -> String? {
         if word.utf8.starts(with: forms[0].text.utf8) { return forms[0].text }
         guard forms.count > 1,
@@ -50,7 +51,8 @@ package struct WordForms: Sendable, Hashable {
         .text
     }
 
-    /// The article that may stand before a name which begins with this folded word.
+    /// Returns the Arabic or Hebrew article that may be joined to the front of a name which begins with this folded
+    /// word, or nil for other scripts.
     package static func article(before word: String) -> String? {
         switch word.unicodeScalars.first?.value ?? 0 {
         case Arabic.letters: Arabic.article
@@ -62,7 +64,7 @@ package struct WordForms: Sendable, Hashable {
     private mutating func add(_ stem: String, after clitics: [String]) {
         guard stem.count > 1 else { return }
         if stem.count < core.count { core = stem }
-        let word: String = forms[0].text
+        let word = forms[0].text
         let isShort = stem.count < Self.minLetters
         forms += clitics.map { Form(text: $0 + stem, isWhole: isShort) }.filter { $0.text != word }
     }
@@ -72,16 +74,19 @@ package struct WordForms: Sendable, Hashable {
     private enum Arabic {
         static let letters: ClosedRange<UInt32> = 0x621...0x64a
         static let article: String = "ال"
-        /// "And" and "so".
+        /// The conjunctions "and" and "so". The empty string stands for no conjunction.
         static let conjunctions: [String] = ["", "و", "ف"]
-        /// "With", "like" and "for", which the article cannot come before.
+        /// The clitics without an article: a conjunction, then one of the prepositions "with", "like" and "for", each
+        /// optional. The article never precedes a preposition.
         static let indefinite: [String] = combined(conjunctions, ["", "ب", "ك", "ل"])
-        /// The article loses its alef after "for".
+        /// The clitics that end with the article. After the preposition "for", the article loses its first letter,
+        /// alef.
         static let definite: [String] = combined(conjunctions, [article, "بال", "كال", "لل"])
         static let future: [String] = combined(conjunctions, ["س"])
         /// The letters with which a verb in the present tense begins.
         static let persons: [Character] = ["ا", "ت", "ن", "ي"]
-        /// A teh marbuta, which is folded to a heh, turns into a teh before a pronoun.
+        /// The feminine ending teh marbuta, which folding turns into a heh. Before a joined pronoun, it is written as a
+        /// teh.
         static let feminine: (alone: Character, joined: String) = ("ه", "ت")
     }
 
@@ -91,7 +96,8 @@ package struct WordForms: Sendable, Hashable {
             add(word, after: Arabic.future)
         }
         let stem = String(word.dropFirst(Arabic.definite.first(where: word.hasPrefix)?.count ?? 0))
-        // What looks like the article before two letters is often part of a word, as in الله and الآن.
+        // If only two letters follow what looks like the article, it is often part of the word, as in الله and الآن. So
+        // the forms of such a stem must keep an article.
         let clitics: [String] = stem.count < Self.minLetters ? Arabic.definite : Arabic.indefinite + Arabic.definite
         if stem != word { add(stem, after: clitics) }
         guard stem.count > Self.minLetters, stem.last == Arabic.feminine.alone else { return }
@@ -104,11 +110,12 @@ package struct WordForms: Sendable, Hashable {
     private enum Hebrew {
         static let letters: ClosedRange<UInt32> = 0x5d0...0x5ea
         static let article: String = "ה"
-        /// "And".
+        /// The conjunction "and". The empty string stands for no conjunction.
         static let conjunctions: [String] = ["", "ו"]
-        /// "In", "like" and "to", which absorb the article.
+        /// The prepositions "in", "like" and "to", after which the article is not written.
         static let prepositions: [String] = ["", "ב", "כ", "ל"]
-        /// "That" and "when" come before the prepositions, among which is "from".
+        /// All combinations of clitics: "and", then "that" or "when", then a preposition or the article, each optional.
+        /// Here the prepositions also include "from", which the article may follow.
         static let all: [String] = combined(
             combined(conjunctions, ["", "ש", "כש"]), prepositions + [article, "מ", "מה"])
     }
@@ -116,7 +123,8 @@ package struct WordForms: Sendable, Hashable {
     private mutating func addHebrew(_ word: String) {
         add(word, after: Hebrew.all)
         guard word.hasPrefix(Hebrew.article), word.count > Self.minLetters else { return }
-        // Many words begin with this letter, so fewer clitics may replace it: הורים must not find מורים.
+        // Many words begin with the article's letter without having an article. So only a few clitics may replace that
+        // letter: הורים (parents) must not find מורים (teachers).
         add(String(word.dropFirst()), after: combined(Hebrew.conjunctions, Hebrew.prepositions))
     }
 }
