@@ -2,9 +2,10 @@ internal import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
-/// Computes a port's handshakes on threads of their own, because each takes as long as dozens of messages.
+/// Computes the TLS handshakes of a listening port on separate threads, because each handshake would block the event
+/// loop for as long as dozens of messages do.
 package final class HandshakeQueue: Sendable {
-    /// One step of a handshake, which can be called off while it waits.
+    /// One step of a handshake, which can be cancelled while it waits in the queue.
     final class Step: Sendable {
         fileprivate let isCancelled = Atomic(false)
 
@@ -16,9 +17,11 @@ package final class HandshakeQueue: Sendable {
     private let beforeStep: @Sendable () -> Void
     private let steps = Atomic(0)
 
+    /// Starts the threads.
     /// - Parameters:
-    ///   - capacity: no new handshake begins while so many steps wait. One that has begun may always go on.
-    ///   - beforeStep: runs on the step's thread, and may set its priority.
+    ///   - capacity: the number of waiting steps at which no new handshake begins. A handshake that has begun may
+    ///     always continue.
+    ///   - beforeStep: runs on a step's thread before the step, and may set that thread's priority.
     package init(threads: Int, capacity: Int, beforeStep: @escaping @Sendable () -> Void = {}) {
         self.capacity = capacity
         self.beforeStep = beforeStep

@@ -1,22 +1,24 @@
 internal import COpenSSL
 
-/// What is global in OpenSSL.
+/// OpenSSL's global state: its initialisation, and each thread's queue of errors.
 enum Library {
-    /// OpenSSL would free its tables at `exit`, while other threads still use them.
+    /// Whether OpenSSL was initialised. Its cleanup at `exit` is switched off, because that would free tables which
+    /// other threads still use.
     private static let isStarted = OPENSSL_init_ssl(UInt64(OPENSSL_INIT_NO_ATEXIT), nil) == 1
 
-    /// Comes before any other call.
+    /// Initialises OpenSSL if necessary, and clears this thread's errors. Call this method before any other use of
+    /// OpenSSL.
     static func start() throws(TLSError) {
         guard isStarted else { throw .failed("OpenSSL does not start: check the system's openssl.cnf") }
         ERR_clear_error()
     }
 
-    /// For the functions that return 1 on success.
+    /// Throws OpenSSL's error unless `status` is 1. Use it for the OpenSSL functions that return 1 on success.
     static func check(_ status: Int32) throws(TLSError) {
         if status != 1 { throw takeError() }
     }
 
-    /// The first error of this thread's queue, which is empty afterwards.
+    /// Returns the first error in this thread's queue of OpenSSL errors, and empties the queue.
     static func takeError() -> TLSError {
         let code = ERR_peek_error()
         ERR_clear_error()

@@ -6,7 +6,8 @@ internal import NIOCore
 package final class TLSCertificate: @unchecked Sendable {
     let x509: OpaquePointer
 
-    /// Nil for a null pointer. The caller keeps its own reference.
+    /// Wraps an OpenSSL certificate, or returns nil for a null pointer. The reference count is raised, so the caller
+    /// keeps its own reference.
     init?(sharing x509: OpaquePointer?) {
         guard let x509, X509_up_ref(x509) == 1 else { return nil }
         self.x509 = x509
@@ -14,8 +15,8 @@ package final class TLSCertificate: @unchecked Sendable {
 
     deinit { X509_free(x509) }
 
-    /// At least one. Keys and text between them are skipped.
-    /// - Throws: words that follow the file's name.
+    /// Returns all certificates of a PEM file, which must have at least one. Keys and text between them are skipped.
+    /// - Throws: an error whose text continues a sentence that begins with the file's name.
     package static func all(inPEM bytes: [UInt8]) throws(TLSError) -> [TLSCertificate] {
         try PEM(bytes).read { source throws(TLSError) in
             var all: [TLSCertificate] = []
@@ -38,7 +39,7 @@ package final class TLSCertificate: @unchecked Sendable {
         return Array(UnsafeBufferPointer(start: bytes, count: max(0, Int(count))))
     }
 
-    /// Why OpenSSL, with this code, refuses this certificate of a chain.
+    /// Translates the code with which OpenSSL's verification of a chain has refused this certificate.
     func refusal(_ code: Int32) -> TLSError.Refusal {
         switch code {
         case X509_V_ERR_HOSTNAME_MISMATCH, X509_V_ERR_IP_ADDRESS_MISMATCH: .otherHost(hosts)
@@ -52,7 +53,7 @@ package final class TLSCertificate: @unchecked Sendable {
         }
     }
 
-    /// The DNS names and IP addresses among its alternative names.
+    /// The DNS names and IP addresses among the certificate's subject alternative names.
     private var hosts: [String] {
         guard let names = OpaquePointer(X509_get_ext_d2i(x509, NID_subject_alt_name, nil, nil)) else { return [] }
         defer { GENERAL_NAMES_free(names) }
@@ -78,12 +79,14 @@ package final class TLSCertificate: @unchecked Sendable {
     }
 }
 
-/// A chain of certificates, the holder's first, and its private key. It never changes, so threads can share it.
+/// A chain of certificates, which begins with the holder's own, and the holder's private key. An identity never
+/// changes, so threads can share it.
 package final class TLSIdentity: @unchecked Sendable {
     let chain: [TLSCertificate]
     let key: OpaquePointer
 
-    /// - Throws: words that follow the name of the key's file.
+    /// Parses the private key, and checks that it belongs to the chain's first certificate.
+    /// - Throws: an error whose text continues a sentence that begins with the name of the key's file.
     package init(chain: [TLSCertificate], keyPEM: [UInt8]) throws(TLSError) {
         let pem = PEM(keyPEM)
         self.chain = chain
@@ -103,9 +106,9 @@ package final class TLSIdentity: @unchecked Sendable {
     deinit { EVP_PKEY_free(key) }
 }
 
-/// The text of a PEM file, however an editor has saved it.
+/// The text of a PEM file, cleaned of what editors may have added when they saved it.
 private struct PEM {
-    /// Without it, OpenSSL would ask at the terminal.
+    /// A password callback that always fails. Without a callback, OpenSSL would ask for a password at the terminal.
     static let noPassword:
         @convention(c) (UnsafeMutablePointer<CChar>?, Int32, Int32, UnsafeMutableRawPointer?) -> Int32 = {
             _, _, _, _ in -1
@@ -113,7 +116,8 @@ private struct PEM {
 
     let text: String
 
-    /// PEM is ASCII. This drops byte order marks, the zeros of UTF-16 and indentation, which would hide a certificate.
+    /// Keeps only the ASCII text of the file. Byte order marks, the zero bytes of UTF-16 and indentation are dropped,
+    /// because they would hide a certificate from OpenSSL.
     init(_ bytes: [UInt8]) {
         let lines = String(decoding: bytes.filter { (1..<0x80).contains($0) }, as: UTF8.self)
             .split(whereSeparator: \.isNewline).map { $0.trimmingCharacters(in: .whitespaces) }

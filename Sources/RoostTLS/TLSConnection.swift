@@ -1,8 +1,11 @@
 internal import COpenSSL
 internal import NIOCore
 
-/// One end of TLS, without I/O: it takes records and leaves its own in `takeOutput`. Its handler uses it on the event
-/// loop, and leaves it alone while a `HandshakeQueue` has it, so one thread uses it at a time.
+/// One end of a TLS connection, without any I/O: it is given the received records, and `takeOutput` returns the records
+/// to send.
+///
+/// Only one thread uses a connection at a time. Its `TLSHandler` uses it on the event loop, and leaves it alone while a
+/// thread of a `HandshakeQueue` computes a step of the handshake.
 final class TLSConnection: @unchecked Sendable {
     enum Role {
         case server
@@ -10,14 +13,15 @@ final class TLSConnection: @unchecked Sendable {
         case clientOfAnyone(serverName: String)
     }
 
-    /// Key updates, tickets and the like in a row. They take time, and no limit behind TLS sees them.
+    /// The most consecutive records without application data, such as key updates and session tickets. They cost time,
+    /// and no rate limit above the TLS layer sees them.
     private static let maxEmptyRecords = 32
 
     let role: Role
     private let context: TLSContext
-    /// Made by the first step of the handshake, so a silent connection costs nothing.
+    /// OpenSSL's connection. The first step of the handshake creates it, so a client that sends nothing costs nothing.
     private var ssl: OpaquePointer?
-    /// What OpenSSL reads next, and what it has written.
+    /// The record that OpenSSL reads next. `output` collects what OpenSSL has written.
     private var record = ByteBuffer()
     private var output = ByteBuffer()
     private var refusal: TLSError.Refusal?
@@ -44,7 +48,7 @@ final class TLSConnection: @unchecked Sendable {
 
     // MARK: The handshake
 
-    /// Takes the records that belong to the handshake, and returns whether it is complete.
+    /// Consumes the records in `input` that belong to the handshake, and returns whether the handshake is complete.
     func shakeHands(_ input: inout ByteBuffer) throws(TLSError) -> Bool {
         ERR_clear_error()
         defer { record = ByteBuffer() }
@@ -54,7 +58,8 @@ final class TLSConnection: @unchecked Sendable {
             if status == 1 { return true }
             guard SSL_get_error(ssl, status) == SSL_ERROR_WANT_READ else { throw handshakeError(status) }
             guard let next = try TLSRecord.take(from: &input) else { return false }
-            // The second is the state after a HelloRetryRequest.
+            // A server expects a ClientHello in two states: at the start, and in `TLS_ST_EARLY_DATA`, which is
+            // OpenSSL's state after a HelloRetryRequest.
             if case .server = role, [TLS_ST_BEFORE, TLS_ST_EARLY_DATA].contains(SSL_get_state(ssl)) {
                 try TLSRecord.checkHello(next)
             }
@@ -94,7 +99,7 @@ final class TLSConnection: @unchecked Sendable {
             return try Library.check(X509_VERIFY_PARAM_set1_ip_asc(checks, address))
         }
         let name = host.hasSuffix(".") ? String(host.dropLast()) : host
-        // OpenSSL takes an empty name for any host, and a leading dot for any subdomain.
+        // OpenSSL would let an empty name match any host, and a name with a leading dot match any subdomain.
         guard name.first ?? "." != "." else { throw .failed("\"\(host)\" is not a host name") }
         X509_VERIFY_PARAM_set_hostflags(checks, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
         try Library.check(X509_VERIFY_PARAM_set1_host(checks, name, name.utf8.count))
@@ -103,9 +108,10 @@ final class TLSConnection: @unchecked Sendable {
 
     // MARK: Data
 
-    /// Takes all whole records. Returns false after the other end's `close_notify`.
+    /// Decrypts all complete records in `input`. Returns false once the other end has sent `close_notify`.
     func decrypt(_ input: inout ByteBuffer, into content: inout ByteBuffer) throws(TLSError) -> Bool {
-        // Clearing visits every slot of the thread's queue of errors, even if it is empty.
+        // Peeking first saves time, because clearing visits every slot of the thread's error queue even if the queue is
+        // empty.
         if ERR_peek_error() != 0 { ERR_clear_error() }
         defer { record = ByteBuffer() }
         while let next = try TLSRecord.take(from: &input) {
@@ -135,7 +141,7 @@ final class TLSConnection: @unchecked Sendable {
         try Library.check(content.withUnsafeReadableBytes { SSL_write_ex(ssl, $0.baseAddress, count, &written) })
     }
 
-    /// Writes `close_notify`, unless it has done so.
+    /// Writes the alert `close_notify`, unless it has already been written.
     func endOutput() {
         if SSL_get_shutdown(ssl) & SSL_SENT_SHUTDOWN == 0, SSL_shutdown(ssl) < 0 { ERR_clear_error() }
     }
@@ -154,8 +160,9 @@ final class TLSConnection: @unchecked Sendable {
         return 0
     }
 
-    /// Reads `record` and writes `output`. OpenSSL's own memory BIO would keep the largest buffer that it ever needed.
-    /// It never changes, so threads can share it.
+    /// The methods of a BIO (OpenSSL's I/O interface) that reads from `record` and writes to `output`. OpenSSL's own
+    /// memory BIO would keep the largest buffer that it ever needed. The methods never change, so threads can share
+    /// them.
     private nonisolated(unsafe) static let method: OpaquePointer? = {
         guard let method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "Roost") else { return nil }
         BIO_meth_set_read(method) { bio, target, room in

@@ -1,11 +1,12 @@
 internal import COpenSSL
 internal import Foundation
 
-/// What the connections of a port or a client share: who we are, whom we trust, and what we speak. It makes their
-/// handlers. OpenSSL lets threads share a context that no longer changes.
+/// The TLS settings that all connections of a listening port or of a client share: our certificate, the CAs that we
+/// trust, and the versions and protocols that we speak. The context creates the connections' channel handlers. OpenSSL
+/// lets threads share a context that no longer changes.
 package final class TLSContext: @unchecked Sendable {
     package enum Trust {
-        /// For a server that asks for no certificates.
+        /// No CA is trusted. This suits a server that asks its clients for no certificates.
         case nobody
         case only([TLSCertificate])
         case system(and: [TLSCertificate])
@@ -15,17 +16,20 @@ package final class TLSContext: @unchecked Sendable {
         case from12, only13
     }
 
-    /// The first bundle that exists is read, and the directory is searched by hash.
+    /// The paths at which systems keep their bundle of CAs. The first bundle that exists is read, and `systemDirectory`
+    /// is also searched, by the hash of a CA's name.
     package static let systemBundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
     package static let systemDirectory = "/etc/ssl/certs"
 
     let native: OpaquePointer
     /// Whether clients must show a certificate.
     let verifiesClients: Bool
-    /// Each with its length in front.
+    /// The ALPN protocol names in their wire format, each preceded by its length.
     let protocols: [[UInt8]]
 
-    /// - Parameter protocols: for ALPN, the preferred one first. A connection goes on without one if none is shared.
+    /// Creates a context.
+    /// - Parameter protocols: the protocol names for ALPN, with the preferred name first. If the two ends share none, a
+    ///   connection continues without ALPN.
     package init(
         identity: TLSIdentity? = nil, trust: Trust, versions: Versions = .from12, protocols: [String] = []
     ) throws(TLSError) {
@@ -39,7 +43,8 @@ package final class TLSContext: @unchecked Sendable {
         if !verifiesClients { allowOwnSHA1() }
         try identity.map(show)
         try believe(trust)
-        // An idle connection gives back 33 kB of buffers. We send the chain as it is in the file.
+        // The first mode lets an idle connection free 33 kB of buffers. The second makes OpenSSL send our chain exactly
+        // as it is in the file.
         roost_SSL_CTX_set_mode(native, Int(SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN))
         SSL_CTX_set_alpn_select_cb(native, Self.selectProtocol, Unmanaged.passUnretained(self).toOpaque())
     }
@@ -48,22 +53,25 @@ package final class TLSContext: @unchecked Sendable {
 
     // MARK: Connections
 
-    /// - Parameter queue: where the handshake is computed; nil: on the event loop.
+    /// Returns a handler for the server's end of a connection.
+    /// - Parameter queue: the threads that compute the handshake, or nil to compute it on the event loop.
     package func accepting(on queue: HandshakeQueue? = nil) -> TLSHandler {
         TLSHandler(TLSConnection(self, as: .server), queue: queue)
     }
 
-    /// Accepts only a certificate for `host`, which is a name or an IP address.
+    /// Returns a handler for a client that accepts only a certificate for `host`, which is a name or an IP address.
     package func dialling(host: String) -> TLSHandler { TLSHandler(TLSConnection(self, as: .client(host: host))) }
 
-    /// Accepts any certificate from a trusted CA. The caller checks whose it is.
+    /// Returns a handler for a client that accepts any certificate from a trusted CA. The caller must check whose
+    /// certificate it is.
     package func diallingAnyone(serverName: String) -> TLSHandler {
         TLSHandler(TLSConnection(self, as: .clientOfAnyone(serverName: serverName)))
     }
 
     // MARK: Settings
 
-    /// A new context has the settings of the system's `openssl.cnf`. These replace them.
+    /// Sets the allowed versions, ciphers and key exchanges. They replace the settings from the system's `openssl.cnf`,
+    /// with which a new context starts.
     private func restrict(to versions: Versions) throws(TLSError) {
         SSL_CTX_clear_options(native, .max)
         SSL_CTX_set_options(native, ROOST_SSL_OPTIONS)
@@ -74,23 +82,24 @@ package final class TLSContext: @unchecked Sendable {
         try Library.check(
             SSL_CTX_set_ciphersuites(
                 native, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256"))
-        // No finite fields, whose cost the client would choose. ML-KEM came with OpenSSL 3.5.
+        // Finite-field groups are left out, because they would let the client choose an expensive handshake. ML-KEM
+        // needs OpenSSL 3.5, so older versions get the second list.
         if roost_SSL_CTX_set_groups(native, "*X25519MLKEM768:*X25519:P-256:P-384") != 1 {
             ERR_clear_error()
             try Library.check(roost_SSL_CTX_set_groups(native, "X25519:P-256:P-384"))
         }
     }
 
-    /// Only by a ticket of TLS 1.3, and not with a client certificate. The tickets' key lasts as long as the context,
-    /// and in TLS 1.2 it would decrypt recorded traffic.
+    /// Allows a session to be resumed only with a TLS 1.3 ticket, and never if clients must show certificates. The key
+    /// that encrypts tickets lasts as long as the context, and with TLS 1.2 that key could decrypt recorded traffic.
     private func limitResumption() {
         roost_SSL_CTX_cache_no_sessions(native)
         SSL_CTX_set_num_tickets(native, verifiesClients ? 0 : 1)
         SSL_CTX_set_not_resumable_session_callback(native) { ssl, _ in SSL_version(ssl) < TLS1_3_VERSION ? 1 : 0 }
     }
 
-    /// A public port may show a chain that is signed with SHA-1: its clients judge that. A chain that we are shown
-    /// is verified by the security level alone.
+    /// Lets a public port present a chain that is signed with SHA-1, and leaves it to the clients whether they accept
+    /// that. The other end's chain is not affected, because OpenSSL verifies it by the security level alone.
     private func allowOwnSHA1() {
         typealias Policy =
             @convention(c) (
@@ -112,12 +121,13 @@ package final class TLSContext: @unchecked Sendable {
 
     private func believe(_ trust: Trust) throws(TLSError) {
         let store = SSL_CTX_get_cert_store(native)
-        // A CA that is named counts even if it is an intermediate one, whose root is not.
+        // This flag makes a trusted intermediate CA count, even if its root CA is not trusted.
         try Library.check(X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN)))
         switch trust {
         case .nobody: break
         case .system(let authorities):
-            // Not OpenSSL's default paths: there SSL_CERT_FILE replaces the system's CAs, and in Roost it adds to them.
+            // OpenSSL's default paths are not used, because with them SSL_CERT_FILE replaces the system's CAs, whereas
+            // in Roost it adds to them.
             if let bundle = Self.systemBundles.first(where: { access($0, R_OK) == 0 }) {
                 X509_STORE_load_file(store, bundle)
             }
@@ -132,7 +142,8 @@ package final class TLSContext: @unchecked Sendable {
     private static let selectProtocol: SSL_CTX_alpn_select_cb_func = { _, chosen, length, offered, count, context in
         guard let context else { return SSL_TLSEXT_ERR_NOACK }
         for own in Unmanaged<TLSContext>.fromOpaque(context).takeUnretainedValue().protocols {
-            // The match points into the first list, which outlives this call.
+            // The match points into the first list that is passed, the client's `offered`, which outlives this
+            // callback.
             var match: UnsafeMutablePointer<UInt8>?
             if SSL_select_next_proto(&match, length, offered, count, own, UInt32(own.count)) == OPENSSL_NPN_NEGOTIATED {
                 chosen?.pointee = UnsafePointer(match)

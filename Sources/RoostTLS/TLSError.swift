@@ -1,18 +1,18 @@
 package import Foundation
 
-/// Why a connection ended, or why a certificate or key can't be used.
+/// The reason why a TLS connection ended, or why a certificate or key cannot be used.
 package enum TLSError: Error, Equatable, CustomStringConvertible {
     /// What is wrong with the other end's certificate.
     package enum Refusal: Equatable, Sendable {
         case unknownAuthority
-        /// It is for these names and addresses.
+        /// The certificate is not for the expected host, but for the listed names and IP addresses.
         case otherHost([String])
         case expired(Date)
         case notYetValid(Date)
         case other(String)
     }
 
-    /// The other end's reasons that somebody can act on (RFC 8446, section 6).
+    /// The alerts by which the other end reports a problem that somebody can act on (RFC 8446, section 6).
     package enum Alert: UInt8, Sendable {
         case badCertificate = 42
         case certificateExpired = 45
@@ -30,11 +30,11 @@ package enum TLSError: Error, Equatable, CustomStringConvertible {
     case notTLS(isHTTP: Bool)
     /// This server has no room for another handshake.
     case busy
-    /// The other end has answered the handshake with `internal_error`. A node does so when it is `busy`, and some proxies
-    /// do when they have no certificate for the name.
+    /// The other end has responded to the handshake with the alert `internal_error`. A Roost node does so when it is
+    /// `busy`, and some proxies do so when they have no certificate for the requested name.
     case handshakeDeclined
     case closedInHandshake
-    /// The connection ended without `close_notify`, so what came last may be incomplete.
+    /// The connection ended without the alert `close_notify`, so the last data received may be incomplete.
     case truncated
     case failed(String)
 

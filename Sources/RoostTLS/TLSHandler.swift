@@ -1,11 +1,11 @@
 package import NIOCore
 internal import NIOTLS
 
-/// TLS in a channel. It tells the handlers behind it of `TLSUserEvent.handshakeCompleted`, and of failure with a
-/// `TLSError`. It keeps no buffer while the connection is idle.
+/// A channel handler that speaks TLS. It reports a finished handshake to the handlers behind it with
+/// `TLSUserEvent.handshakeCompleted`, and a failure with a `TLSError`. It keeps no buffer while the connection is idle.
 ///
-/// A flush goes straight to the socket, so the channel's writability holds. Only writes before the end of the handshake
-/// wait here.
+/// A flush goes straight to the socket, so the channel's `isWritable` stays accurate. Only data that is written before
+/// the end of the handshake waits in the handler.
 package final class TLSHandler: ChannelDuplexHandler {
     package typealias InboundIn = ByteBuffer
     package typealias InboundOut = ByteBuffer
@@ -14,21 +14,22 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     private enum State {
         case shaking
-        /// The queue has the connection. The socket's next read, and its end, wait until it is back.
+        /// A thread of the `HandshakeQueue` is using the connection. A request to read from the socket, and the end of
+        /// the socket's input, are remembered until that step has finished.
         case computing(HandshakeQueue.Step, wantsRead: Bool, sawEnd: Bool)
         case open
-        /// `close_notify` is on its way to the socket.
+        /// The alert `close_notify` is being written to the socket.
         case closing
         case closed
     }
 
-    /// For the socket to take what is left at the end.
+    /// How long closing waits for the socket to accept the remaining output.
     private static let closeTimeout = TimeAmount.seconds(1)
 
     private let connection: TLSConnection
     private let queue: HandshakeQueue?
     private var state = State.shaking
-    /// Less than a record, except during the handshake.
+    /// The received bytes that are not processed yet. They are less than one record, except during the handshake.
     private var input = ByteBuffer()
     private var unflushed = ByteBuffer()
     private var unflushedPromise: EventLoopPromise<Void>?
@@ -40,7 +41,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         self.queue = queue
     }
 
-    /// Nil until the handshake is complete.
+    /// The other end's certificate. It is nil unless the handshake is complete and the connection is open.
     package var peerCertificate: TLSCertificate? { if case .open = state { connection.peerCertificate } else { nil } }
 
     // MARK: The handshake
@@ -131,7 +132,8 @@ package final class TLSHandler: ChannelDuplexHandler {
         }
     }
 
-    /// Returns whether it has passed something on, and more may follow.
+    /// Decrypts the input, and passes its content to the next handler. Returns true if content was passed on and more
+    /// may follow.
     @discardableResult
     private func deliver(_ context: ChannelHandlerContext) -> Bool {
         guard case .open = state else { return false }
@@ -140,15 +142,17 @@ package final class TLSHandler: ChannelDuplexHandler {
         if input.readableBytes == 0 { input = ByteBuffer() }
         if content.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(content)) }
         if case .success(true) = goesOn {
-            // TLS answers a few records by itself, such as an attempt to renegotiate. Answers must not pile up.
-            let answer = connection.takeOutput()
-            if answer.readableBytes > 0 {
-                context.writeAndFlush(wrapOutboundOut(answer), promise: nil)
+            // OpenSSL responds to a few records by itself, such as an attempt to renegotiate. These responses must not
+            // pile up, so the connection fails if the other end does not read them.
+            let response = connection.takeOutput()
+            if response.readableBytes > 0 {
+                context.writeAndFlush(wrapOutboundOut(response), promise: nil)
                 if !context.channel.isWritable { fail(.failed("it does not read the answers of TLS"), context) }
             }
             return content.readableBytes > 0
         }
-        // Handlers act on what they have read only now, and that comes before the end.
+        // The input has ended or failed. Handlers act on what they have read only at `channelReadComplete`, so that
+        // event must reach them before the end does.
         context.fireChannelReadComplete()
         guard case .open = state else { return false }
         hasInputEnded = true
@@ -195,7 +199,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         unflushedPromise.setOrCascade(to: promise)
     }
 
-    /// The writes since the last flush share their records.
+    /// Encrypts and sends everything that was written since the last flush. Those writes share TLS records.
     package func flush(context: ChannelHandlerContext) {
         guard case .open = state else { return }
         do {
@@ -213,7 +217,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         }
     }
 
-    /// Copies nothing if `buffer` is empty, as it mostly is.
+    /// Appends `bytes` to `buffer`. Nothing is copied if `buffer` is empty, as it mostly is.
     private func append(_ bytes: ByteBuffer, to buffer: inout ByteBuffer) {
         guard buffer.readableBytes > 0 else { return buffer = bytes }
         buffer.discardReadBytes()
@@ -231,7 +235,10 @@ package final class TLSHandler: ChannelDuplexHandler {
             abandon()
             context.close(promise: promise)
         case .open:
-            if mode == .all { (state, hasInputEnded) = (.closing, true) }
+            if mode == .all {
+                state = .closing
+                hasInputEnded = true
+            }
             hasOutputEnded = true
             connection.endOutput()
             let written = context.eventLoop.makePromise(of: Void.self)
@@ -247,7 +254,7 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     package func handlerRemoved(context: ChannelHandlerContext) { abandon() }
 
-    /// Sends OpenSSL's alert, if it has one.
+    /// Sends the alert that OpenSSL has produced, if any, reports the error, and closes the channel.
     private func fail(_ error: TLSError, _ context: ChannelHandlerContext) {
         abandon()
         sendOutput(context)
@@ -260,7 +267,8 @@ package final class TLSHandler: ChannelDuplexHandler {
         state = .closed
         hasInputEnded = true
         hasOutputEnded = true
-        (input, unflushed) = (ByteBuffer(), ByteBuffer())
+        input = ByteBuffer()
+        unflushed = ByteBuffer()
         unflushedPromise.take()?.fail(ChannelError.ioOnClosedChannel)
     }
 }
