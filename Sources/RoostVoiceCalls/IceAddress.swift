@@ -3,11 +3,11 @@ struct IceAddress: Sendable, Equatable {
     let isRelay: Bool
     let usesTLS: Bool
     let usesTCP: Bool
-    /// An IPv6 address has no brackets here.
+    /// The server's name or IP address. An IPv6 address is stored without its brackets.
     let host: String
     let port: Int
 
-    /// Returns nil for what a browser would refuse.
+    /// Parses a URL, or returns nil if a browser would refuse it.
     init?(_ url: String) {
         let pattern =
             /(stun|turn)(s?):(?:([A-Za-z0-9._-]+)|\[([0-9A-Fa-f:.]+)\])(?::([0-9]{1,5}))?(?:\?transport=(udp|tcp))?/

@@ -4,11 +4,12 @@ internal import NIOPosix
 package import RoostNode
 internal import RoostServer
 
-/// Whether one server of the section `calls` works. A TURN server must allocate a relay for credentials like those that
-/// clients get. The check cannot tell whether clients reach the server, or the relay's ports.
+/// The result of testing one of the STUN and TURN servers for voice calls, which the configuration's section `calls`
+/// names. A STUN server must report this machine's address. A TURN server must allocate a relay for credentials like
+/// those that clients get. The test cannot tell whether clients can reach the server, or the relay's ports.
 package struct IceCheck: Sendable, Equatable {
     package let finding: String
-    /// Nil if all is well.
+    /// What the operator should do, or nil if the server works.
     package let remedy: String?
 
     /// Checks all servers at once. The results are in the order of their URLs.
@@ -26,8 +27,8 @@ package struct IceCheck: Sendable, Equatable {
                 address.isRelay ? try await allocate(at: connection, secret: secret) : try await bind(at: connection)
             return IceCheck(finding: "\(url): \(finding)", remedy: remedy)
         } catch {
-            let port: String = "\(address.usesTCP ? "TCP" : "UDP") port \(address.port)"
-            let certificate: String = address.usesTLS ? ", that its certificate is valid" : ""
+            let port = "\(address.usesTCP ? "TCP" : "UDP") port \(address.port)"
+            let certificate = address.usesTLS ? ", that its certificate is valid" : ""
             return IceCheck(
                 finding: "\(url): \(reason(of: error))",
                 remedy: "Check that the server runs at \(address.host)\(certificate), and that its \(port) is open.")
@@ -55,14 +56,14 @@ package struct IceCheck: Sendable, Equatable {
         let udp: [UInt8] = [17, 0, 0, 0]
         let request = STUNMessage(.allocate, [(.requestedTransport, udp)])
         let release = STUNMessage(.refresh, [(.lifetime, [0, 0, 0, 0])])
-        let challenge: STUNMessage = try await connection.ask(request)
+        let challenge = try await connection.ask(request)
         if challenge[.relayedAddress] != nil {
             _ = try? await connection.ask(release)
             return ("it relays for anybody, without a login", "Set use-auth-secret and static-auth-secret in coturn.")
         }
         let login = RelayCredentials(
             for: "doctor", until: Int64(Date().timeIntervalSince1970) + 60, secret: secret)
-        let response: STUNMessage = try await connection.ask(request.signed(by: login, answering: challenge))
+        let response = try await connection.ask(request.signed(by: login, answering: challenge))
         if let address = response.address(.relayedAddress) {
             _ = try? await connection.ask(release.signed(by: login, answering: challenge))
             return ("it allocates a relay at \(address)", remedy(forRelayAt: address, of: connection.serverAddress))
@@ -79,8 +80,9 @@ package struct IceCheck: Sendable, Equatable {
         )
     }
 
-    /// Behind NAT, coturn hands out its private address unless it is told the public one. A server that is itself
-    /// reached at a private address may be meant for that network only.
+    /// Returns advice if a TURN server at a public address hands out a private relay address. The TURN server coturn
+    /// does so behind NAT, unless it is told its public address. A server that is itself reached at a private address
+    /// gets no advice, because it may be meant for that network only.
     static func remedy(forRelayAt relay: String, of server: String?) -> String? {
         func isPublic(_ address: String?) -> Bool? {
             address.flatMap { try? SocketAddress(ipAddress: $0, port: 0) }.map { ClientAddress($0).isPublic }

@@ -5,7 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Tells a client which STUN and TURN servers its calls may use.
+/// The HTTP route that tells a client which STUN and TURN servers its voice calls may use.
 struct IceRoutes: FeaturePart {
     let services: Services
 
@@ -14,7 +14,7 @@ struct IceRoutes: FeaturePart {
     }
 
     private func servers(for user: UserID) -> Response {
-        let calls: VoiceCallConfig = node.configuration.features.calls
+        let calls = node.configuration.features.calls
         let expiry: Int64? = calls.turn.map { node.wall() / 1_000_000 + Int64($0.ttlSeconds) }
         var servers: [(urls: [String], credentials: RelayCredentials?)] = calls.stun.isEmpty ? [] : [(calls.stun, nil)]
         if let turn = calls.turn, let expiry {
@@ -32,12 +32,13 @@ struct IceRoutes: FeaturePart {
     }
 }
 
-/// A login that a TURN server can check with the shared secret alone, as coturn does with `use-auth-secret`.
+/// A temporary login that a TURN server can verify with only the secret that it shares with Roost. The TURN server
+/// coturn does so with its option `use-auth-secret`.
 struct RelayCredentials: Sendable {
     let username: String
     let password: String
 
-    /// - Parameter expiry: UNIX seconds.
+    /// Creates a login that is valid until `expiry`, in seconds since 1970.
     init(for name: String, until expiry: Int64, secret: String) {
         username = "\(expiry):\(name)"
         let key = SymmetricKey(data: Data(secret.utf8))

@@ -24,7 +24,7 @@ struct STUNConnection: Sendable {
                 .connect(host: address.host, port: address.port).get()
             return
         }
-        let environment: [String: String] = ProcessInfo.processInfo.environment
+        let environment = ProcessInfo.processInfo.environment
         let tls: TLSContext? = address.usesTLS ? try TrustedCAs(environment: environment).makeContext() : nil
         channel = try await ClientBootstrap(group: loops).connectTimeout(Self.patience)
             .channelInitializer { Self.prepare($0, tls: tls.map { ($0, address.host) }) }
@@ -45,7 +45,8 @@ struct STUNConnection: Sendable {
     func close() { channel.close(promise: nil) }
 
     func ask(_ request: STUNMessage) async throws -> STUNMessage {
-        let (channel, loop): (any Channel, any EventLoop) = (channel, channel.eventLoop)
+        let channel = self.channel
+        let loop = channel.eventLoop
         let response: EventLoopPromise<STUNMessage> = loop.makePromise()
         let deadline: Scheduled<Void> = loop.scheduleTask(in: Self.patience) { response.fail(NoResponse()) }
         defer { deadline.cancel() }
@@ -61,7 +62,8 @@ struct STUNConnection: Sendable {
     }
 }
 
-/// Finds the response to one request at a time among datagrams, or in a stream.
+/// A channel handler that waits for the response to one request at a time, and finds it by its transaction id among
+/// datagrams or in a stream.
 private final class ResponseReader: ChannelInboundHandler {
     typealias InboundIn = Any
 

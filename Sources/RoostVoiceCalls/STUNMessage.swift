@@ -2,7 +2,8 @@ internal import Crypto
 internal import Foundation
 internal import NIOCore
 
-/// As much of STUN (RFC 8489) and TURN (RFC 8656) as it takes to ask for an address and to allocate a relay.
+/// A message of STUN (RFC 8489) or TURN (RFC 8656). Only the parts are implemented that are needed to ask for this
+/// machine's address and to allocate a relay.
 struct STUNMessage: Sendable {
     enum Method: UInt16 {
         case binding = 0x001
@@ -27,7 +28,7 @@ struct STUNMessage: Sendable {
     private static let integrityBytes: Int = 24
 
     private let type: UInt16
-    /// The cookie and the transaction's id.
+    /// STUN's magic cookie, followed by the transaction's id.
     let transaction: [UInt8]
     private var attributes: [(Attribute, [UInt8])]
 
@@ -37,7 +38,7 @@ struct STUNMessage: Sendable {
         transaction = Self.cookie + (0..<12).map { _ in UInt8.random(in: 0...255) }
     }
 
-    /// Takes a message off the front. Returns nil and takes nothing unless a whole one is there.
+    /// Reads a message from the front of `input`. Returns nil, and consumes nothing, unless a whole message is there.
     init?(from input: inout ByteBuffer) {
         guard let length = input.getInteger(at: input.readerIndex + 2, as: UInt16.self),
             var bytes = input.readSlice(length: Self.headerBytes + Int(length)),
@@ -58,14 +59,15 @@ struct STUNMessage: Sendable {
 
     var errorCode: Int? { self[.errorCode].flatMap { $0.count >= 4 ? Int($0[2] & 7) * 100 + Int($0[3]) : nil } }
 
-    /// Addresses are masked with the cookie and the transaction's id.
+    /// Returns the IP address in an attribute. On the wire, it is XORed with the cookie and the transaction's id.
     func address(_ name: Attribute) -> String? {
         guard let masked = self[name]?.dropFirst(4) else { return nil }
         let packed = ByteBuffer(bytes: zip(masked, transaction).map { $0 ^ $1 })
         return (try? SocketAddress(packedIPAddress: packed, port: 0))?.ipAddress
     }
 
-    /// The same request as a new transaction, with the login that `challenge` asks for.
+    /// Returns this request as a new transaction, signed with `login` and with the realm and nonce that the server has
+    /// sent in `challenge`.
     func signed(by login: RelayCredentials, answering challenge: STUNMessage) -> STUNMessage {
         let realm: [UInt8] = challenge[.realm] ?? []
         let added: [(Attribute, [UInt8])] = [
@@ -73,7 +75,7 @@ struct STUNMessage: Sendable {
         ]
         var request = STUNMessage(Method(rawValue: type) ?? .binding, attributes + added)
         let key = Insecure.MD5.hash(data: Array("\(login.username):".utf8) + realm + Array(":\(login.password)".utf8))
-        // The length in the signed header already counts the signature.
+        // The length in the header that is signed must already include the signature.
         let signed: [UInt8] = Array(request.encoded(adding: Self.integrityBytes).readableBytesView)
         let code = HMAC<Insecure.SHA1>.authenticationCode(for: signed, using: SymmetricKey(data: Array(key)))
         request.attributes.append((.integrity, Array(code)))

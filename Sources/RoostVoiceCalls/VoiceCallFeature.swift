@@ -6,7 +6,7 @@ extension ServerFeature {
     package static let voiceCalls: ServerFeature = ServerFeature(parts: [IceRoutes.self], readKeys: VoiceCallKeys.read)
 }
 
-/// Reads the section `calls`.
+/// Reads the section `calls` of the cluster's configuration, which holds the settings for voice calls.
 private enum VoiceCallKeys {
     private static var knobs: [ConfigKnob<VoiceCallConfig.Relay>] { [.init("ttl_seconds", \.ttlSeconds, 60...604_800)] }
 
@@ -15,7 +15,7 @@ private enum VoiceCallKeys {
     }
 
     private static func calls(_ value: ConfigValue) throws(ConfigError) -> VoiceCallConfig {
-        let section: ConfigSection = try value.section()
+        let section = try value.section()
         var calls = VoiceCallConfig()
         let rule = "must be a URL such as stun:turn.example.com:3478"
         calls.stun = try section.take("stun")?.strings(rule) { IceAddress($0)?.isRelay == false } ?? []
@@ -33,7 +33,7 @@ private enum VoiceCallKeys {
     }
 
     private static func relay(_ value: ConfigValue) throws(ConfigError) -> VoiceCallConfig.Relay {
-        let section: ConfigSection = try value.section()
+        let section = try value.section()
         var relay = VoiceCallConfig.Relay()
         let rule = "must be a URL such as turn:turn.example.com:3478?transport=udp"
         relay.urls = try section.require("urls").strings(rule) { IceAddress($0)?.isRelay == true }
