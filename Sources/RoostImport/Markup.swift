@@ -1,6 +1,7 @@
-/// The signs by which Roost's chat formats a text.
+/// Writes styles, quotations and links in the markup of Roost's chat.
 enum Markup {
-    /// Signs count only within a line, and right beside the words.
+    /// Puts `sign`, such as `*` for bold, around the words of each line. A style works only within one line, and only
+    /// if no space stands between the sign and the words.
     static func styled(_ text: String, _ sign: String) -> String {
         text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let before = line.prefix(while: \.isWhitespace)
@@ -14,16 +15,16 @@ enum Markup {
         text.split(separator: "\n", omittingEmptySubsequences: false).map { "> \($0)" }.joined(separator: "\n")
     }
 
-    /// A link always shows its address.
-    static func link(_ address: String, label: String?) -> String {
-        guard let label, !label.isEmpty else { return address }
-        if address == "mailto:" + label || address == "tel:" + label { return label }
-        let isSame = ["", "http://", "https://"].contains { address == $0 + label || address == $0 + label + "/" }
-        return isSame ? address : "\(label) (\(address))"
+    /// Returns the text for a link. The URL is shown beside the label, unless both say the same.
+    static func link(_ url: String, label: String?) -> String {
+        guard let label, !label.isEmpty else { return url }
+        if url == "mailto:" + label || url == "tel:" + label { return label }
+        let isSame = ["", "http://", "https://"].contains { url == $0 + label || url == $0 + label + "/" }
+        return isSame ? url : "\(label) (\(url))"
     }
 }
 
 extension History.Person {
-    /// What the chat recognises behind an @.
+    /// The name to write after `@` in a mention of this person: their chosen account, or else their name in the export.
     var mention: String { account ?? name }
 }

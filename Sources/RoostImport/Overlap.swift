@@ -1,15 +1,17 @@
 internal import NIOCore
 package import RoostModel
 
-/// Finds the messages of an export's chat in a conversation that was imported before.
+/// Finds the messages of an export's chat in a conversation that was imported before. Below, an *entry* is a message of
+/// the export, and a *stored message* is a message of that conversation.
 ///
-/// Only Slack gives a message the same id in every export. Two iPhones date a message a second apart, and Telegram numbers
-/// it differently for each account. Those messages are recognised by their sender, time and text.
+/// Only Slack gives a message the same id in every export. Two iPhones may date a WhatsApp message a second apart, and
+/// Telegram numbers a message differently for each account. Such messages are recognised by their sender, time and
+/// text.
 package struct Overlap {
-    /// Says whether a chat without a known id is the stored one.
+    /// Whether the export's chat is the stored conversation. It is needed when the chat's id does not settle that.
     package enum Verdict: Comparable { case other, doubtful, same }
 
-    /// The stored form of a message of the export, and what the export can add to it.
+    /// The stored message that corresponds to an entry, and what the entry can add to it.
     struct Match {
         var id: MessageID
         var seq: UInt64
@@ -18,31 +20,32 @@ package struct Overlap {
         var lacksEdit: Bool
         var lacksPin: Bool
         var lacksReactions: Bool
-        /// Whether it is an open poll without votes, whose result the export has.
+        /// Whether the stored message is an open poll without votes, while the export has the poll's final result.
         var lacksResult: Bool
 
         var isComplete: Bool { !lacksEdit && !lacksPin && !lacksReactions && !lacksResult }
     }
 
-    /// When this many stored messages wait for a looser comparison, they get it at once.
+    /// When this many stored messages are waiting in `undecided`, `finish` runs early to compare them.
     private static let maxUndecided: Int = 50_000
     /// The most messages of about the same time that one stored message is compared with.
     private static let maxNeighbours: Int = 1_000
     private static let second: Int64 = 1_000_000
 
-    /// The account of each of `History.people`. Set it before adding messages.
+    /// The account of each person in `History.people`, at the same index. Set this property before adding messages.
     package var accounts: [UserID?] = []
-    /// The number of messages that both have.
+    /// The number of stored messages that have been matched with an entry.
     package private(set) var known: Int = 0
-    /// The highest seq among those messages.
+    /// The highest seq among the matched messages.
     package private(set) var lastSeq: UInt64 = 0
-    /// What the export has beyond the stored messages, and cannot add to them.
+    /// Counts the attachments, changed texts and reactions that the export has for matched messages, but that an import
+    /// cannot add to them any more.
     package private(set) var late: (attachments: Int, texts: Int, reactions: Int) = (0, 0, 0)
-    /// The accounts that have those messages, by index in `History.people`.
+    /// The accounts under which the export's senders are stored, by the sender's index in `History.people`.
     package private(set) var senders: [Int: UserID] = [:]
-    /// One element for each entry of the chat.
+    /// The match of each entry of the chat, or nil if the entry has none.
     private(set) var matches: [Match?]
-    /// The entries whose id a stored message has, although that may be another message.
+    /// The indexes of the entries whose id belongs to a stored message that may be a different message.
     private(set) var contested: Set<Int> = []
     /// Whether any message is stored under the id that this export gives it.
     private(set) var sharesIDs: Bool = false
@@ -51,17 +54,20 @@ package struct Overlap {
     private let indexes: [MessageID?: Int32]
     private var undecided: [Message] = []
     private var lastMatched: Int = 0
-    /// The messages that are equal word for word, and a few of their texts.
+    /// The number of matched messages whose texts are identical, their senders, and up to ten different texts of
+    /// theirs.
     private var equal: (count: Int, senders: Set<Int32>, texts: Set<[UInt8]>) = (0, [], [])
-    /// How many stored ids the export has, and how many of those messages it dates in another time zone.
+    /// `shared` counts the stored messages whose id is also in the export. `shifted` counts those among them whose time
+    /// differs by whole quarters of an hour, as it does in another time zone.
     private var ids: (shared: Int, shifted: Int) = (0, 0)
-    /// Stored messages that the export lacks although it covers their time, and those that it has under another name.
+    /// The number of stored messages that have no match, although the export covers their time.
     private var missing: Int = 0
+    /// The number of `missing` messages whose text and time the export has under another sender's name.
     private var renamed: Int = 0
-    /// The number of stored messages that were added, and whether they began with the conversation's first.
+    /// The number of stored messages passed to `add`, and whether they began with the conversation's first message.
     private var added: (count: Int, fromStart: Bool) = (0, false)
 
-    /// Copy it to compare the chat with several conversations.
+    /// Indexes the chat's entries. To compare the chat with several conversations, copy the new value for each.
     package init(of chat: Chat, in history: History) throws {
         var indexes = [MessageID?: Int32](minimumCapacity: chat.count)
         for (index, entry) in chat.entries.enumerated() { indexes[try history.id(of: entry)] = Int32(index) }
@@ -71,7 +77,7 @@ package struct Overlap {
         matches = Array(repeating: nil, count: chat.count)
     }
 
-    /// Takes the stored messages in their order. Call `finish` after the last.
+    /// Compares one stored message with the export. Pass the messages in their order, and call `finish` after the last.
     package mutating func add(_ stored: Message) throws {
         added = (added.count + 1, added.count == 0 ? stored.seq == 1 : added.fromStart)
         if let index = indexes[stored.id].map(Int.init) {
@@ -87,7 +93,8 @@ package struct Overlap {
         if undecided.count >= Self.maxUndecided { try finish() }
     }
 
-    /// Compares the remaining messages by ever looser rules, so that a good match is never taken by a worse one.
+    /// Compares the undecided messages by ever looser rules, so that a poor match never takes an entry from a better
+    /// one.
     package mutating func finish() throws {
         let jitter = history.product.jitter
         let precision = history.product.precision
@@ -101,7 +108,8 @@ package struct Overlap {
             try settle { others[$1.id] }
         }
         try settle { try $0.neighbour(of: $1, within: jitter, needsText: false) }
-        // After the last known message, another text within a minute is more likely a new message.
+        // After the last matched entry, a different text within the same minute is more likely a new message than an
+        // edit.
         try settle { overlap, stored in
             try overlap.neighbour(of: stored, within: precision, needsText: false).flatMap {
                 $0 < overlap.lastMatched ? $0 : nil
@@ -122,11 +130,13 @@ package struct Overlap {
 
     // MARK: Rules
 
-    /// Whether a stored message is the entry that has its id, whatever else the export has.
+    /// Returns whether a stored message is certainly the entry at `index`, which has the same id, whatever other
+    /// entries the export has.
     private mutating func isCertain(_ stored: Message, at index: Int) throws -> Bool {
         guard history.product != .slack else { return matches[index] == nil }
         let shift = Self.wholeSeconds(stored.sentAt) - chat.entries[index].time
-        // WhatsApp's ids follow from the local time. Telegram's may be those of other messages.
+        // WhatsApp's ids are derived from the local time and the sender, so an equal id is enough. An equal id from
+        // Telegram may belong to a different message.
         let isWhatsApp = history.product == .whatsapp
         if shift != 0, shift % (900 * Self.second) == 0, try isWhatsApp || hasText(of: stored, index) {
             ids.shifted += 1
@@ -135,7 +145,8 @@ package struct Overlap {
         return try matches[index] == nil && (isWhatsApp || shift == 0) && hasText(of: stored, index)
     }
 
-    /// The entry with the same id, if it is the message with another text, or one that was stored with a later time.
+    /// Returns the index of the entry that has the stored message's id, if it is the same message with another text, or
+    /// the same message that was stored with a later time.
     private func namesake(of stored: Message) throws -> Int? {
         guard let index = indexes[stored.id].map(Int.init) else { return nil }
         guard history.product == .telegram else { return index }
@@ -144,7 +155,8 @@ package struct Overlap {
         return try entry.time == Self.wholeSeconds(stored.sentAt) || hasText(of: stored, index) ? index : nil
     }
 
-    /// The first entry without a match that has the same sender and about the same time.
+    /// Returns the index of the first unmatched entry that has the stored message's sender, and a time that differs by
+    /// at most `distance` microseconds.
     private func neighbour(of stored: Message, within distance: Int64, needsText: Bool) throws -> Int? {
         try neighbours(of: stored, within: distance).first {
             try account(of: chat.entries[$0]) == stored.sender && (!needsText || hasText(of: stored, $0))
@@ -185,7 +197,7 @@ package struct Overlap {
         let lines = try history.spooled(entry)
         let isEqual = lines[1].elementsEqual(stored.content.readableBytesView)
         let reactions = state.reactions.reduce(0) { $0 + Int($1.count) }
-        // An edit may have been stored with an earlier time than its own.
+        // An import may have stored an edit with an earlier time than the export gives, so the texts are compared too.
         let lacksEdit = entry.edited > state.editedAt ?? 0 && (!isEqual || state.editedAt == nil)
         matches[index] = Match(
             id: stored.id, seq: stored.seq, sender: stored.sender, thread: stored.details?.thread,
@@ -193,7 +205,9 @@ package struct Overlap {
             lacksPin: chat.pinned.contains(entry.number) && !state.isPinned && !state.isDeleted,
             lacksReactions: entry.reactions > 0 && reactions == 0 && !state.isDeleted,
             lacksResult: entry.isClosedPoll && stored.details?.poll.map { !$0.isClosed && $0.totals.isEmpty } == true)
-        (known, lastSeq, lastMatched) = (known + 1, max(lastSeq, stored.seq), max(lastMatched, index))
+        known += 1
+        lastSeq = max(lastSeq, stored.seq)
+        lastMatched = max(lastMatched, index)
         senders[Int(entry.sender)] = stored.sender
         if indexes[stored.id] == Int32(index) { sharesIDs = true }
         if reactions > 0 { late.reactions += max(0, Int(entry.reactions) - reactions) }
@@ -209,19 +223,22 @@ package struct Overlap {
 
     // MARK: Conclusions
 
-    /// The earlier import had another time zone.
+    /// Whether the earlier import used another time zone.
     package var isShifted: Bool { 2 * ids.shifted > ids.shared }
 
     /// Whether the export has nothing to add to the stored messages.
     package var isComplete: Bool { matches.allSatisfy { $0?.isComplete == true } }
 
-    /// Counts the messages of these times that are not stored.
+    /// Counts the entries without a stored message from `start` through `end`, in microseconds since 1970.
     package func newMessages(from start: Int64, through end: Int64 = .max) -> Int {
         (chat.firstIndex(from: start)..<chat.count).count { matches[$0] == nil && chat.entries[$0].time <= end }
     }
 
-    /// One person may send the same to two chats at once, and two may greet each other in both.
-    /// - Parameters: those of the stored conversation.
+    /// Judges whether the export's chat is the stored conversation. A few equal messages do not prove that: one person
+    /// may send the same text to two chats at once, and two people may greet each other in both.
+    /// - Parameters:
+    ///   - name: the name of the stored conversation.
+    ///   - members: the number of members of the stored conversation.
     package func verdict(name: String, members: Int) -> Verdict {
         let isConversation = equal.texts.count >= (equal.senders.count >= 2 ? 3 : 10)
         guard isShifted || known >= 3 * missing else {
@@ -239,10 +256,11 @@ package struct Overlap {
 }
 
 extension History.Product {
-    /// Two exports from phones of one kind may differ by this many microseconds in the time of a message.
+    /// The most microseconds by which a message's time differs between two exports from the same kind of phone.
     fileprivate var jitter: Int64 { self == .whatsapp ? 2_000_000 : 0 }
 
-    /// Any two exports may differ by this many microseconds. Android leaves out the seconds.
+    /// The most microseconds by which a message's time differs between any two exports. WhatsApp on Android leaves out
+    /// the seconds.
     package var precision: Int64 { self == .whatsapp ? 59_000_000 : 0 }
 }
 

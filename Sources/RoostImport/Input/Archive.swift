@@ -1,12 +1,12 @@
 internal import Foundation
 
-/// The files of an export, by their paths within it.
+/// Gives access to the files of another product's export, by their paths within the export.
 protocol Archive: AnyObject {
-    /// What the user called it.
+    /// The name of the zip, folder or file that the user has chosen.
     var name: String { get }
-    /// The files that may hold the chat itself.
+    /// The paths of the files that may hold the chat itself.
     var paths: [String] { get }
-    /// Nil if there is no such file inside the export.
+    /// Returns the size of a file in bytes, or nil if the export has no such file.
     func size(of path: String) -> Int?
     func read(_ path: String) throws -> ByteSource
     func copy(_ path: String, to destination: String) throws
@@ -14,7 +14,7 @@ protocol Archive: AnyObject {
 
 extension String {
     var lastPart: String { split(separator: "/").last.map(String.init) ?? "" }
-    /// With its closing slash, or empty.
+    /// The path up to and including its last slash. It is empty if the path names no folder.
     var folderPart: String { String(dropLast(lastPart.count)) }
 
     /// Whether a path stays inside its folder, and is not something that macOS adds.
@@ -26,7 +26,7 @@ extension String {
     }
 }
 
-/// Closes when nobody needs it any more.
+/// An open file, whose descriptor is closed when the last reference to the object goes away.
 final class OpenFile {
     let path: String
     let descriptor: Int32
@@ -37,7 +37,7 @@ final class OpenFile {
         guard descriptor >= 0 else { throw AccessFailure(path) }
     }
 
-    /// A file without a name, in `TMPDIR`.
+    /// Creates a file in `TMPDIR` and unlinks it at once, so that the file vanishes when it is closed.
     static func temporary() throws -> OpenFile {
         let file = try OpenFile(NSTemporaryDirectory() + "/roost-import-\(UUID())", O_RDWR | O_CREAT | O_EXCL)
         unlink(file.path)
@@ -48,7 +48,7 @@ final class OpenFile {
 
     var size: Int { Int(lseek(descriptor, 0, SEEK_END)) }
 
-    /// Fewer at the end of the file.
+    /// Reads `count` bytes at `offset`, or fewer if the file ends before.
     func bytes(at offset: Int, count: Int) throws -> [UInt8] {
         try [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
             let count = pread(descriptor, buffer.baseAddress, count, off_t(offset))
@@ -76,12 +76,13 @@ final class OpenFile {
     }
 }
 
-/// A folder, or one file with those beside it. Links that lead out of the folder are not followed.
+/// An export that is a folder, or a single file together with the files beside it. Symbolic links that lead out of the
+/// folder are not followed.
 final class FolderArchive: Archive {
     let name: String
     let paths: [String]
     private let root: String
-    /// The file that the user named, which may be anywhere.
+    /// The single file that the user has named, or nil for a folder. This file alone may be a link to any place.
     private let chosen: String?
 
     init(_ path: String, isFolder: Bool) {

@@ -1,12 +1,12 @@
 internal import Foundation
 
-/// The input is not what the other product writes, or leaves a question open.
+/// An error for input that is not a valid export, or that is ambiguous without a further option.
 package struct InputFlaw: Error, Equatable {
     package var message: String
     package init(_ message: String) { self.message = message }
 }
 
-/// A file cannot be read or written.
+/// An error for a file that cannot be read or written.
 package struct AccessFailure: Error {
     package var message: String
     init(_ path: String) { message = "\(path): \(String(cString: strerror(errno)))" }
@@ -22,7 +22,8 @@ struct ByteSource {
     private var piece: [UInt8] = []
     private var position = 0
 
-    /// - Parameter pieces: gives an empty one at the end, and before that only the last may have an odd length.
+    /// - Parameter pieces: returns the next piece of the input, and an empty piece at the end. Only the last piece with
+    ///   content may have an odd length, because UTF-16 is converted two bytes at a time.
     init(_ name: String, pieces: @escaping () throws -> [UInt8]) throws {
         self.name = name
         let first = try pieces()
@@ -40,9 +41,11 @@ struct ByteSource {
                 held = units.count > 1 && units.last.map(UTF16.isLeadSurrogate) == true ? [units.removeLast()] : []
                 return Array(String(decoding: units, as: UTF16.self).utf8)
             }
-            (piece, more) = (converted(first), { converted(try pieces()) })
+            piece = converted(first)
+            more = { converted(try pieces()) }
         } else {
-            (piece, more) = (first, pieces)
+            piece = first
+            more = pieces
         }
         while piece[position...].starts(with: [0xef, 0xbb, 0xbf]) { position += 3 }
     }
@@ -50,7 +53,10 @@ struct ByteSource {
     func flaw(_ text: String) -> InputFlaw { InputFlaw("\(name), line \(line): \(text)") }
 
     mutating func peek() throws -> UInt8? {
-        if position == piece.count { (piece, position) = (try more(), 0) }
+        if position == piece.count {
+            piece = try more()
+            position = 0
+        }
         return position < piece.count ? piece[position] : nil
     }
 
@@ -61,7 +67,8 @@ struct ByteSource {
         return byte
     }
 
-    /// Takes all before the next line end, or one of two further bytes.
+    /// Appends the input to `bytes`, up to but excluding the next line end or the next byte that equals `one` or
+    /// `other`.
     mutating func take(upTo one: UInt8 = 0x0a, or other: UInt8 = 0x0a, into bytes: inout [UInt8]) throws {
         while try peek() != nil {
             let start = position
@@ -90,7 +97,7 @@ struct ByteSource {
         var bytes: [UInt8] = []
         try take(into: &bytes)
         let found = (line, try text(bytes))
-        // Some programs turn CR LF into CR CR LF, which then reads as an empty line more.
+        // Some programs turn CR LF into CR CR LF, which is then read as an extra empty line.
         if try next() == 0x0d, try peek() == 0x0a { _ = try next() }
         return found
     }

@@ -1,4 +1,5 @@
-/// Numbers stay as they are written, because other products write the same id now as a number, now as a string.
+/// A JSON value from an export. Numbers keep their spelling as text, because other products write the same id sometimes
+/// as a number and sometimes as a string.
 enum JSON: Equatable {
     case null
     case literal(String)
@@ -11,7 +12,7 @@ enum JSON: Equatable {
     var integer: Int64? { text.flatMap { Int64($0) } }
     var isTrue: Bool { self == .literal("true") }
 
-    /// Nil if it is empty.
+    /// The text of a string, a number or a Boolean. It is nil for an empty string and for all other values.
     var text: String? {
         switch self {
         case .string(let text), .literal(let text): text.isEmpty ? nil : text
@@ -34,7 +35,7 @@ enum JSON: Equatable {
     }
 }
 
-/// Walks through a JSON text of any size. Only what is asked for as a `value` is held in memory.
+/// A streaming reader for a JSON text of any size. Only the part that `value()` returns is held in memory.
 final class JSONReader {
     private static let maxDepth = 64
     private static let maxParts = 500_000
@@ -45,7 +46,7 @@ final class JSONReader {
 
     init(_ source: ByteSource) { self.source = source }
 
-    /// `body` must read the field's value.
+    /// Reads an object, and calls `body` with the key of each field. `body` must read the field's value.
     func fields(_ body: (String) throws -> Void) throws {
         try list("{", "}") {
             let key = try string()
@@ -54,7 +55,7 @@ final class JSONReader {
         }
     }
 
-    /// `body` must read one item.
+    /// Reads an array, and calls `body` for each item. `body` must read exactly one item.
     func items(_ body: () throws -> Void) throws { try list("[", "]", body) }
 
     func value() throws -> JSON {
@@ -92,7 +93,8 @@ final class JSONReader {
         case "{":
             var found: [String: JSON] = [:]
             try fields { key in
-                // Telegram Desktop 4.1 writes a path there without quotes.
+                // Telegram Desktop 4.1 writes a path without quotes as the value of `document_id`. Such a path is
+                // skipped.
                 guard key == "document_id", let first = try peek(), first == "(" || first.properties.isAlphabetic,
                     first != "n"
                 else {
@@ -178,7 +180,7 @@ final class JSONReader {
         case "b": return 0x08
         case "f": return 0x0c
         case "\"", "\\", "/": return UInt16(sign.value)
-        // Telegram writes control characters with an x.
+        // Telegram escapes control characters as `\x` and two hex digits, which is not standard JSON.
         case "u", "x":
             let digits = try (0..<(sign == "u" ? 4 : 2)).map { _ in try source.next() ?? 0 }
             if let unit = UInt16(String(decoding: digits, as: UTF8.self), radix: 16) { return unit }

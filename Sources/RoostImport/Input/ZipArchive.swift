@@ -1,7 +1,7 @@
 internal import CZip
 internal import Foundation
 
-/// Unpacks an entry when it is needed, and never under a name that the zip has chosen.
+/// An export in a zip file. An entry is unpacked only when it is needed, and never to a path that comes from the zip.
 final class ZipArchive: Archive {
     let name: String
     private let file: OpenFile
@@ -43,9 +43,10 @@ final class ZipArchive: Archive {
 }
 
 extension History {
+    /// Reads another product's export.
     /// - Parameters:
     ///   - path: a zip, a folder or a single file.
-    ///   - progress: is told now and then how many messages have been read.
+    ///   - progress: is called now and then with the number of messages that have been read.
     package static func read(
         _ path: String, from product: Product, options: Options, progress: @escaping (Int) -> Void = { _ in }
     ) throws -> History {

@@ -5,7 +5,7 @@ struct ZipDirectory {
         var crc: UInt32
         var packedSize: Int
         var size: Int
-        /// Of its local header.
+        /// The position of the entry's local header in the zip, in bytes.
         var offset: Int
     }
 
@@ -17,7 +17,7 @@ struct ZipDirectory {
 
     private(set) var entries: [String: Entry] = [:]
 
-    /// - Parameter bytes: of the zip, by offset and count.
+    /// - Parameter bytes: reads a part of the zip, given an offset and a count of bytes.
     init(_ name: String, size: Int, bytes: (Int, Int) throws -> [UInt8]) throws {
         let damaged = InputFlaw("\(name) is damaged or incomplete: copy or export it again")
         let tail = try bytes(max(0, size - 66_000), 66_000)
@@ -28,9 +28,10 @@ struct ZipDirectory {
         var start = tail.number(end + 16, 4)
         if end >= 20, tail.number(end - 20, 4) == 0x0706_4b50 {
             let record = try bytes(min(size, tail.number(end - 12, 8)), 56)
-            (length, start) = (record.number(40, 8), record.number(48, 8))
+            length = record.number(40, 8)
+            start = record.number(48, 8)
         } else if size > 0xffff_ffff, start + length < size - tail.count + end {
-            // Finder has written such zips. Their offsets lack the upper bits.
+            // The macOS Finder has written zips above 4 GB without Zip64. Their offsets lack the upper bits.
             throw InputFlaw(
                 "\(name) is larger than 4 GB, but not in the format for that: unpack it, and name the folder")
         }
@@ -52,7 +53,7 @@ struct ZipDirectory {
                     "\(name) would unpack to more than \(limit >> 20) MiB: if you trust it, unpack it and name the folder"
                 )
             }
-            // Dropbox lists the folder itself.
+            // Dropbox's zips have an entry for the root folder itself.
             guard path != "/" else { continue }
             guard !path.hasPrefix("/"), !path.split(separator: "/").contains("..") else {
                 throw InputFlaw("\(name) has the entry \(JSON.quoted(path)), which leads out of its folder")
@@ -73,7 +74,7 @@ struct ZipDirectory {
         guard field(8, 2) & 1 == 0, [0, 8].contains(field(10, 2)) else {
             throw InputFlaw("\(name) is encrypted, or packed in an unusual way: unpack it, and name the folder")
         }
-        /// The content of the extra field with this id.
+        /// Returns the content of the entry's extra field that has the given id.
         func extra(_ id: Int) -> [UInt8]? {
             var position = extras.lowerBound
             while position + 4 <= extras.upperBound {
@@ -96,14 +97,15 @@ struct ZipDirectory {
         return (path, entry, extras.upperBound + field(32, 2))
     }
 
-    /// Slack writes UTF-8 without the flag that says so. Windows writes one of many code pages, and does not say which.
+    /// Decodes the path of an entry, which must be UTF-8. The zip's flag for UTF-8 is ignored, because Slack writes
+    /// UTF-8 without setting it. Windows uses one of many code pages and does not say which, so such a path is refused.
     /// - Parameter unicode: Info-ZIP's extra field, with a version, the checksum of `bytes`, and the path in UTF-8.
     private static func path(_ bytes: [UInt8], unicode: [UInt8]?, in name: String) throws -> String {
         var bytes = bytes
         if let unicode, unicode.count > 5, unicode[0] == 1, unicode.number(1, 4) == Int(bytes.crc) {
             bytes = Array(unicode.dropFirst(5))
         }
-        // Windows may write backslashes.
+        // Windows may separate folders with backslashes, which become slashes here.
         guard let path = String(validating: bytes.map { $0 == 0x5c ? 0x2f : $0 }, as: UTF8.self) else {
             let shown = JSON.quoted(String(decoding: bytes, as: UTF8.self))
             throw InputFlaw(
@@ -115,14 +117,14 @@ struct ZipDirectory {
 }
 
 extension [UInt8] {
-    /// The CRC-32 of a few bytes. zlib checks the files themselves.
+    /// The CRC-32 of the bytes. This slow computation is meant for short inputs: zlib checks the contents of files.
     var crc: UInt32 {
         ~reduce(UInt32.max) { sum, byte in
             (0..<8).reduce(sum ^ UInt32(byte)) { sum, _ in sum >> 1 ^ (sum & 1 == 1 ? 0xedb8_8320 : 0) }
         }
     }
 
-    /// Little-endian. Bytes beyond the end count as 0.
+    /// Reads a little-endian integer of `width` bytes at `offset`. Bytes beyond the end of the array count as 0.
     func number(_ offset: Int, _ width: Int) -> Int {
         Int(clamping: dropFirst(offset).prefix(width).reversed().reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
     }

@@ -1,16 +1,18 @@
-/// Reads the JSON that shell scripts paste together, so that an alert is not lost to a slip. Valid JSON keeps its meaning.
+/// Reads the sloppy JSON that shell scripts paste together for a webhook, so that a small mistake does not lose an
+/// alert. Valid JSON keeps its meaning.
 enum LenientJSON {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
     private static let pythonLiterals: [String: String] = ["True": "true", "False": "false", "None": "null"]
-    /// What the bytes 0x80 to 0x9f mean in Windows-1252. All others mean what they do in Latin-1.
+    /// The characters that the bytes 0x80 to 0x9f stand for in Windows-1252. All other bytes are the same as in
+    /// Latin-1.
     private static let windowsCharacters: [Unicode.Scalar] = Array("€?‚ƒ„…†‡ˆ‰Š‹Œ?Ž??‘’“”•–—˜™š›œ?žŸ".unicodeScalars)
     /// These bytes often begin a character in UTF-8, and hardly ever end a word in Latin-1.
     private static let commonLeadBytes: [UInt8] = [0xc2, 0xc3, 0xd0, 0xd1, 0xe2, 0xf0]
 
-    /// Returns nil unless the bytes are one object.
+    /// Parses the bytes as one JSON object. Returns nil if they are anything else.
     static func object(in bytes: [UInt8]) -> JSON? {
-        // The source converts UTF-16, and drops a byte order mark.
+        // `ByteSource` converts UTF-16 to UTF-8, and drops a byte order mark.
         guard var given = try? source(of: bytes) else { return nil }
         var narrow: [UInt8] = []
         while let byte = try? given.next() { narrow.append(byte) }
@@ -25,7 +27,8 @@ enum LenientJSON {
         return try ByteSource("payload") { exchange(&rest, with: []) }
     }
 
-    /// Reads UTF-8, in which half a character becomes U+FFFD, or else Windows-1252.
+    /// Decodes the bytes as UTF-8, in which a character that was cut off becomes U+FFFD. Bytes that do not look like
+    /// UTF-8 are decoded as Windows-1252.
     private static func decoded(_ bytes: [UInt8]) -> Text {
         let text = String(decoding: bytes, as: UTF8.self)
         let beyondASCII: [Unicode.Scalar] = text.unicodeScalars.filter { !$0.isASCII }
@@ -59,7 +62,8 @@ enum LenientJSON {
         return json
     }
 
-    /// Escapes raw line breaks, and backslashes that begin no escape.
+    /// Reads a string up to its closing `quote`, and returns it as a JSON string. Raw line breaks are escaped, and so
+    /// are backslashes that begin no escape.
     private static func string(endingWith quote: Unicode.Scalar, from rest: inout Text) -> String {
         var json = "\""
         while let scalar = rest.popFirst() {

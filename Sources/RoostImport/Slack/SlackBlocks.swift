@@ -1,13 +1,14 @@
 internal import Foundation
 
-/// Spells the blocks and cards of one message as its `text` would be.
+/// Converts the layout blocks and the attachments of a Slack message to mrkdwn, the markup of Slack's `text` field.
 struct SlackBlocks {
-    /// Is told the type of each block that has nothing to show as text.
+    /// Is called with the type of each block that has nothing to show as text.
     let unreadable: (String) -> Void
-    /// Whether titles are bold and linked, and plain texts are escaped, for `SlackMarkdown`.
+    /// Whether titles become bold and linked, and plain texts are escaped. Set it if `SlackMarkdown` will convert the
+    /// result to Markdown.
     var keepsLayout: Bool = false
 
-    /// A card is what Slack calls an attachment.
+    /// Returns the text of a card. Slack calls a card an attachment, but in Roost that word means a file.
     func text(ofCard card: JSON) -> String {
         let title = card["title"].text.map {
             keepsLayout
@@ -63,14 +64,15 @@ struct SlackBlocks {
         case "plain_text": return literal(block["text"].text ?? "")
         case "header" where keepsLayout: return bold(layout(of: block))
         case "context" where keepsLayout, "actions" where keepsLayout:
-            // Icons say nothing, and only a control with an address does anything here.
+            // Icons are left out. So are controls without a URL, because they would do nothing in Roost.
             let shown = block["elements"].items.filter { $0["url"].text != nil || $0["text"].text != nil }
             return shown.map(source).joined(separator: " · ")
         default: return block == .null ? "" : layout(of: block)
         }
     }
 
-    /// Slack keeps adding types of blocks, so this goes by the fields that they have in common.
+    /// Returns the text of a block of any type. Slack keeps adding types, so this reads the fields that they have in
+    /// common.
     private func layout(of block: JSON) -> String {
         let words = ["title", "caption", "label", "subtitle", "text", "description", "body", "placeholder", "alt_text"]
             .map {
@@ -78,13 +80,13 @@ struct SlackBlocks {
                     ? source(of: block[$0]) : block[$0].text ?? block[$0]["text"].text
             }
         let label = Self.joined(words)
-        let address = ["url", "title_url", "video_url", "image_url"].map { block[$0] }.first { $0.text != nil }
+        let url = ["url", "title_url", "video_url", "image_url"].map { block[$0] }.first { $0.text != nil }
         let rows = block["rows"].items.map { row in
             row.items.map { ($0.text ?? source(of: $0)).replacing("\n", with: " ") }.joined(separator: " | ")
         }
         let parts = ["elements", "fields", "blocks", "child_blocks", "options", "actions"].flatMap { block[$0].items }
         let inner = (parts + [block["accessory"], block["element"]]).map(source)
-        let text = Self.joined([address.map { link($0, label: label) } ?? label] + rows + inner)
+        let text = Self.joined([url.map { link($0, label: label) } ?? label] + rows + inner)
         if text.isEmpty { unreadable(block["type"].text ?? "") }
         return text
     }
@@ -92,9 +94,9 @@ struct SlackBlocks {
     private func bold(_ text: String) -> String { keepsLayout ? Markup.styled(text, "*") : text }
     private func literal(_ text: String) -> String { keepsLayout ? SlackMarkdown.literal(text) : text }
 
-    private func link(_ address: JSON, label: String?) -> String {
-        if keepsLayout, address.text?.contains(":") == false { return label ?? "" }
-        return address.text.map { "<\($0)|\((label ?? "").replacing("<", with: "&lt;").replacing(">", with: "&gt;"))>" }
+    private func link(_ url: JSON, label: String?) -> String {
+        if keepsLayout, url.text?.contains(":") == false { return label ?? "" }
+        return url.text.map { "<\($0)|\((label ?? "").replacing("<", with: "&lt;").replacing(">", with: "&gt;"))>" }
             ?? label ?? ""
     }
 

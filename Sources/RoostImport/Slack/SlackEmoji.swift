@@ -5,11 +5,13 @@ internal import RoostModel
 internal import CEmojiNames
 #endif
 
-/// Slack's names of emoji.
+/// Translates Slack's names of emoji, such as `:smile:`, to Unicode.
 package enum SlackEmoji {
-    /// The table merges the names of several products. Slack means something else by these, or is alone in having them.
+    /// Corrections to the bundled list of names (`source`), which merges the names of several products. Slack means
+    /// another emoji by these names, or is alone in having them.
     private static let exceptions: [String: String] = ["pencil": "📝", "m": "Ⓜ️", "simple_smile": "🙂"]
-    /// These sequences are newer than the table, and Swift knows only the names of single characters.
+    /// Emoji of several characters that are newer than the bundled list. Swift knows only the names of single
+    /// characters.
     private static let sequences: [String: String] = [
         "phoenix": "🐦\u{200d}🔥", "lime": "🍋\u{200d}🟩", "brown_mushroom": "🍄\u{200d}🟫",
         "broken_chain": "⛓️\u{200d}💥", "head_shaking_horizontally": "🙂\u{200d}↔️",
@@ -28,11 +30,12 @@ package enum SlackEmoji {
         }
         for line in source.utf8.split(separator: 0x0a) {
             let parts = line.split(separator: 0x22).map { String(decoding: $0, as: UTF8.self) }
-            // The second half of the file lists the names by emoji.
+            // The bundled list is a Go source file. Its second half maps emoji back to names, and is not needed.
             if parts.first?.contains("emojiRevCode") == true { break }
             guard parts.count == 5, parts[1].hasPrefix(":") else { continue }
             let name = String(parts[1].dropFirst().dropLast())
-            // The table gives a gender to some names that have none, such as `raising_hand`.
+            // The bundled list adds a gender sign to some emoji whose names have no gender, such as `raising_hand`. The
+            // sign is removed.
             let isPlain = parts[3].utf8.count < 20 || ["man", "men", "male"].contains { name.contains($0) }
             let signs = isPlain ? [] : [#"\u200d\u2640\ufe0f"#, #"\u200d\u2642\ufe0f"#]
             table[name] = unescaped(signs.reduce(parts[3]) { $0.replacingOccurrences(of: $1, with: "") })
@@ -42,7 +45,7 @@ package enum SlackEmoji {
 
     /// All names with their emoji, as a JSON object.
     package static var json: String {
-        let fields: [String] = table.map { "\(JSON.quoted($0)):\(JSON.quoted(Emoji.qualified($1)))" }
+        let fields = table.map { "\(JSON.quoted($0)):\(JSON.quoted(Emoji.qualified($1)))" }
         return "{\(fields.sorted().joined(separator: ","))}"
     }
 
@@ -50,19 +53,20 @@ package enum SlackEmoji {
         #if canImport(CEmojiNames)
         String(cString: roost_emoji_names())
         #else
-        // The fuzzer builds no C.
+        // The fuzzer is built without the C modules, so it has no bundled list.
         ""
         #endif
     }
 
-    /// Decodes a Go string, in which all but the first character of a keycap is escaped.
+    /// Decodes a Go string from the bundled list. All characters in it are escaped, except the first of a keycap emoji.
     private static func unescaped(_ text: String) -> String {
         text.split(separator: "\\").map { piece in
             UInt32(piece.dropFirst(), radix: 16).flatMap { Unicode.Scalar($0) }.map { String($0) } ?? String(piece)
         }.joined()
     }
 
-    /// Also `+1::skin-tone-3` and `flag-se`. Nil for a workspace's own emoji.
+    /// Returns the emoji for a name, which may also have a form such as `+1::skin-tone-3` or `flag-se`. Returns nil for
+    /// an unknown name, such as that of a workspace's custom emoji.
     static func named(_ name: String) -> String? {
         if let range = name.range(of: "::skin-tone-") {
             guard var scalars = named(String(name[..<range.lowerBound])).map({ Array($0.unicodeScalars) }) else {
@@ -89,7 +93,9 @@ package enum SlackEmoji {
         text.allSatisfy { $0.isLetter || $0.isNumber || "_+-".contains($0) }
     }
 
-    /// - Parameter beforeLetters: whether a name counts if a letter or a digit follows, as in `root:x:0`.
+    /// Replaces each `:name:` in the text with its emoji.
+    /// - Parameter beforeLetters: whether a name in the middle of a word is replaced although a letter or a digit
+    ///   follows it, as in `root:x:0`.
     static func replaced(in text: String, beforeLetters: Bool = true) -> String {
         guard text.utf8.contains(0x3a) else { return text }
         let parts = text.unicodeScalars.split(separator: ":", omittingEmptySubsequences: false).map { String($0) }
@@ -97,13 +103,13 @@ package enum SlackEmoji {
         var index = 1
         var isInPath = false
         while index < parts.count {
-            // Two colons that close no name begin a path, as in `std::thread::spawn`.
+            // Two colons that do not close a name begin a path in source code, as in `std::thread::spawn`.
             if parts[index].isEmpty, index == 1 || !couldBeName(parts[index - 1]) { isInPath = true }
             if !couldBeName(parts[index]) { isInPath = false }
             let hasTone =
                 index + 3 < parts.count && parts[index + 1].isEmpty && parts[index + 2].hasPrefix("skin-tone-")
             let end = index + (hasTone ? 3 : 1)
-            // A time, a ratio or a network address has digits on both sides of a colon.
+            // A time, a ratio or a network address has digits on both sides of a colon, and must not become an emoji.
             let goesOn = end < parts.count && parts[end].first?.isHexDigit == true
             let isNumber =
                 result.last?.isHexDigit == true && parts[index].allSatisfy(\.isHexDigit)

@@ -1,4 +1,5 @@
-/// Slack's export of a workspace: lists of users and conversations, and for each of those a folder with a file a day.
+/// Reads Slack's export of a workspace. The export has lists of users and of conversations, and for each conversation a
+/// folder with one file of messages per day.
 final class SlackExport {
     private static let lists: [(file: String, kind: Chat.Kind)] = [
         ("channels.json", .open), ("groups.json", .group), ("mpims.json", .group), ("dms.json", .direct),
@@ -7,7 +8,8 @@ final class SlackExport {
         "channel_", "group_", "pinned_", "unpinned_", "bot_add", "bot_remove", "bot_enable", "bot_disable",
     ]
 
-    /// Slack's marks for guests of several channels and of one, and for people of other organisations (Slack Connect).
+    /// The flags that Slack sets on multi-channel guests, single-channel guests, and people of other organisations
+    /// (Slack Connect).
     private static let guestFlags = ["is_restricted", "is_ultra_restricted", "is_stranger", "is_external"]
 
     let history: History
@@ -16,7 +18,7 @@ final class SlackExport {
     private var listed: Set<String> = []
     private var guests: Set<String> = []
     private(set) var channelNames: [String: String] = [:]
-    /// The files of days, by their folder.
+    /// The paths of the daily message files, by their conversation's folder.
     private var days: [String: [String]] = [:]
     private var readPaths: Set<String> = []
 
@@ -24,7 +26,7 @@ final class SlackExport {
 
     func read() throws {
         let paths = history.archive.paths.sorted()
-        // Enterprise Grid has such lists for each of its workspaces.
+        // An export of Enterprise Grid has a folder with lists of conversations for each of its workspaces.
         let roots = Set(paths.filter { path in Self.lists.contains { $0.file == path.lastPart } }.map(\.folderPart))
             .sorted()
         guard !roots.isEmpty, paths.count > 1 else {
@@ -53,7 +55,7 @@ final class SlackExport {
                 }
             }
         }
-        // A channel that several workspaces share is listed in each.
+        // A channel that several workspaces share appears in the list of each workspace.
         let copies = Dictionary(grouping: found) { $0.head["id"].text }
         var done: Set<String?> = []
         for (_, kind, head) in found where done.insert(head["id"].text).inserted {
@@ -98,12 +100,14 @@ final class SlackExport {
         let names = [profile["real_name"], user["real_name"], profile["display_name"], user["name"], profile["name"]]
             .compactMap(\.text)
         if let id, users[id] == nil, !names.isEmpty { users[id] = (names.first, names) }
-        // A message's copy of a profile may be older than the list.
+        // The copy of a profile in a message may be outdated, so it cannot make a guest of somebody in the list of
+        // users.
         guard let id, user != .null || !listed.contains(id) else { return }
         if Self.guestFlags.contains(where: { user[$0].isTrue || profile[$0].isTrue }) { guests.insert(id) }
     }
 
-    /// The lists have everybody of the workspace but Slackbot, so any other user is from another organisation.
+    /// Returns whether the user becomes a guest. The lists of users have everybody of the workspace except Slackbot, so
+    /// any user who is not listed is from another organisation.
     private func isGuest(_ id: String) -> Bool {
         if guests.contains(id) { return true }
         let isUser = (id.hasPrefix("U") || id.hasPrefix("W")) && id != "USLACKBOT"
@@ -118,8 +122,10 @@ final class SlackExport {
 
     private func readChat(_ head: JSON, _ kind: Chat.Kind, days: [String]) throws {
         var chat = Chat()
-        (chat.id, chat.name) = (Chat.id(.slack, head["id"].text ?? ""), head["name"].text ?? head["id"].text ?? "")
-        (chat.kind, chat.stableID) = (kind, chat.id)
+        chat.id = Chat.id(.slack, head["id"].text ?? "")
+        chat.name = head["name"].text ?? head["id"].text ?? ""
+        chat.kind = kind
+        chat.stableID = chat.id
         chat.created = Self.time(head["created"]) ?? 0
         for pin in head["pins"].items {
             if let time = Self.time(pin["id"]) {
@@ -168,14 +174,15 @@ final class SlackExport {
         if !entry["pinned_to"].items.isEmpty { chat.pinned.insert(time) }
         let written = text(of: entry, in: &draft, at: place)
         var lines = [subtype == "me_message" ? Markup.styled(written, "_") : written]
-        // It stays, because what was written during the huddle is in its thread.
+        // The notice of a huddle (Slack's voice call) is imported, because what people wrote meanwhile is in its
+        // thread.
         if subtype == "huddle_thread", written.isEmpty { lines = ["🎧 " + (entry["room"]["name"].text ?? "Huddle")] }
         let files = entry["files"].items + [entry["file"]] + entry["attachments"].items.flatMap { $0["files"].items }
         for file in files where file != .null {
             history.note("attachments that the export lacks, kept as a name", at: place)
             lines.append("📎 " + (file["name"].text ?? file["title"].text ?? "deleted file"))
         }
-        // In old exports, the words that came with a file are only here.
+        // In old exports, the text that was posted with a file appears only in these comment fields.
         for comment in [entry["comment"], entry["upload"].isTrue ? entry["file"]["initial_comment"] : .null] {
             let words = text(of: .object(["text": comment["comment"]]), in: &draft, at: place)
             if !written.contains(words) { lines.append(words) }
@@ -195,7 +202,8 @@ final class SlackExport {
         try history.add(draft, to: &chat, at: place)
     }
 
-    /// A bot may post each message under another name. Each name is then a person of its own.
+    /// Returns the sender's index in `History.people`. A bot may post each message under a different name, and each
+    /// such name becomes a separate person.
     private func sender(of entry: JSON) -> Int {
         let user = entry["user"].text ?? entry["comment"]["user"].text
         let id = user ?? entry["bot_id"].text ?? "unknown"
@@ -207,7 +215,7 @@ final class SlackExport {
         return history.persona(named: name, of: id)
     }
 
-    /// `ts` in microseconds, without going through a `Double`.
+    /// Converts a Slack timestamp (`ts`) to microseconds since 1970. It avoids `Double`, which could round the value.
     private static func time(_ value: JSON) -> Int64? {
         let parts = value.text?.split(separator: ".") ?? []
         guard (1...2).contains(parts.count), let seconds = UInt32(parts[0]),

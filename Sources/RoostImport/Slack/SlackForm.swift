@@ -5,7 +5,7 @@ enum SlackForm {
     static func payload(in body: [UInt8]) -> JSON? {
         if body.starts(with: "--".utf8) { return multipartField(in: body).flatMap(LenientJSON.object) }
         let name = Array("payload=".utf8)
-        // `curl -d` encodes nothing.
+        // `curl -d` does not URL-encode its data, so the field may hold raw JSON.
         if body.starts(with: name + "{".utf8), let json = LenientJSON.object(in: Array(body.dropFirst(name.count))) {
             return json
         }
@@ -13,7 +13,8 @@ enum SlackForm {
         return field.flatMap { LenientJSON.object(in: percentDecoded($0.dropFirst(name.count))) }
     }
 
-    /// The body's first line is the boundary, so the request's headers are not needed.
+    /// Returns the `payload` field of a multipart body. The body's first line is the boundary, so the request's headers
+    /// are not needed.
     private static func multipartField(in body: [UInt8]) -> [UInt8]? {
         let lines: [Bytes] = body.split(separator: 0x0a, omittingEmptySubsequences: false).map {
             $0.last == 0x0d ? $0.dropLast() : $0
@@ -29,10 +30,10 @@ enum SlackForm {
         return nil
     }
 
-    /// The result need not be UTF-8, and a percent sign without two digits stays.
+    /// Decodes a URL-encoded value to bytes, which need not be UTF-8. A percent sign without two hex digits is kept.
     private static func percentDecoded(_ value: Bytes) -> [UInt8] {
         var bytes: [UInt8] = []
-        var rest: Bytes = value
+        var rest = value
         while let byte = rest.popFirst() {
             let digits = rest.prefix(byte == UInt8(ascii: "%") ? 2 : 0).compactMap {
                 Character(Unicode.Scalar($0)).hexDigitValue

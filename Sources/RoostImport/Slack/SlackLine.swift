@@ -1,15 +1,16 @@
-/// Slack's text has quotations, but no lists, headings, rules or indented code. This keeps Markdown from seeing any.
+/// Escapes the beginning of a line of Slack text for Markdown. Slack's markup has quotations, but no lists, headings,
+/// horizontal rules or indented code, so Markdown must not find any of those in the line.
 enum SlackLine {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
-    /// - Parameter line: its emphasis, links and code are Markdown already.
+    /// - Parameter line: a line whose emphasis, links and code have already been converted to Markdown.
     static func escaped(_ line: String) -> String {
         let text = Text(line.unicodeScalars)
         var quoted = text
         while quoted.first == ">" { quoted = quoted.dropFirst(quoted.dropFirst().first == " " ? 2 : 1) }
         let body = quoted.drop(while: isBlank)
         var result = Array(text[..<quoted.startIndex])
-        // No-break spaces keep the indentation, and begin no code.
+        // No-break spaces keep the indentation without beginning an indented code block.
         for blank in quoted[..<body.startIndex] where !body.isEmpty {
             result += repeatElement("\u{a0}" as Unicode.Scalar, count: blank == "\t" ? 4 : 1)
         }
@@ -21,7 +22,7 @@ enum SlackLine {
         return String(String.UnicodeScalarView(result))
     }
 
-    /// Returns the signs that need a backslash, because they would begin a block.
+    /// Returns the characters that need a backslash, because they would begin a Markdown block.
     private static func blockMarker(in body: Text) -> Text {
         guard let sign = body.first else { return [] }
         let run = body.prefix { $0 == sign }
@@ -33,7 +34,7 @@ enum SlackLine {
         case "*", "_": return isRule ? run : []
         case "~": return run.count >= 3 ? run : []
         case "#": return endsWord(run) ? run.prefix(1) : []
-        // `[Build]: https://…` would vanish as a reference.
+        // Markdown would take `[Build]: https://…` for the definition of a link reference, and hide the line.
         case "[": return body.drop { $0 != "]" }.starts(with: "]:".unicodeScalars) ? run.prefix(1) : []
         case "0"..."9":
             let marker = body.drop { $0 >= "0" && $0 <= "9" }.prefix(1)

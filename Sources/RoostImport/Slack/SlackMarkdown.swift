@@ -1,5 +1,5 @@
-/// Turns Slack's mrkdwn into Markdown, in linear time. Markdown's own emphasis, links and tables, as from senders that
-/// expect Mattermost, stay as they are.
+/// Converts mrkdwn, Slack's markup, to Markdown in linear time. Emphasis, links and tables that are already Markdown
+/// stay as they are, because senders that were written for Mattermost use them.
 struct SlackMarkdown {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
@@ -11,11 +11,11 @@ struct SlackMarkdown {
     private(set) var mentionsAll: Bool = false
     private(set) var mentioned: [String] = []
 
-    /// Spells a text in mrkdwn so that none of its signs counts.
+    /// Escapes a plain text for mrkdwn, so that none of its characters is read as formatting.
     static func literal(_ text: String) -> String {
         let scalars = Array(SlackEmoji.replaced(in: text, beforeLetters: false).unicodeScalars)
         return zip(["\n"] + scalars, scalars).map { (before: Unicode.Scalar, scalar: Unicode.Scalar) -> String in
-            // At the start of a line, `&gt;` begins a quotation.
+            // At the start of a line, `&gt;` would begin a quotation, so the numeric entity is used there.
             if before == "\n", scalar == ">" { return "&#62;" }
             return entities.dropFirst().first { $0.sign == scalar }?.name ?? String(scalar)
         }.joined()
@@ -33,8 +33,8 @@ struct SlackMarkdown {
                 continue
             }
             for written in body.split(separator: "\n", omittingEmptySubsequences: body.isEmpty) {
-                let line: String = SlackLine.escaped(spans(of: written))
-                // In Markdown, a line would continue the quotation above it.
+                let line = SlackLine.escaped(spans(of: written))
+                // In Markdown, this line would continue the quotation above it unless an empty line comes between.
                 if lines.last?.first == ">", line.first != ">", !line.isEmpty { lines.append("") }
                 lines.append(line)
             }
@@ -42,13 +42,13 @@ struct SlackMarkdown {
         return lines.joined(separator: "\n")
     }
 
-    private static func isAddress(_ text: Text) -> Bool {
+    private static func isURL(_ text: Text) -> Bool {
         text.starts(with: "http://".unicodeScalars) || text.starts(with: "https://".unicodeScalars)
     }
 
     private mutating func spans(of line: Text) -> String {
         var pieces: [String] = []
-        var rest: Text = line
+        var rest = line
         var openers: [Unicode.Scalar: Int] = [:]
         while let sign = rest.first {
             var length = 1
@@ -58,7 +58,7 @@ struct SlackMarkdown {
                 pieces.append("`\(Self.decoded(inner))`")
                 length = inner.count + 2
             } else if !inner.isEmpty, rest[inner.endIndex...].first == ">", let shown = reference(inner) {
-                // After an exclamation mark, a link would be an image.
+                // Directly after an exclamation mark, Markdown would read a link as an image, so a space is added.
                 pieces.append((pieces.last?.last == "!" ? " " : "") + shown)
                 length = inner.count + 2
             } else if sign == "*" || sign == "~" {
@@ -76,18 +76,18 @@ struct SlackMarkdown {
                 } else if isMarker, !after.properties.isWhitespace, !before.isInWord {
                     openers[sign] = pieces.count - 1
                 }
-            } else if Self.isAddress(rest) {
-                // The signs in an address mean nothing, but one at its end may close a span.
-                var address: Text = rest.prefix { $0.isASCII && $0 > " " && $0 != "<" && $0 != "`" }
-                while let last = address.last, "*~.,".unicodeScalars.contains(last) { address.removeLast() }
-                pieces.append(Self.decoded(address))
-                length = address.count
+            } else if Self.isURL(rest) {
+                // Formatting characters inside a URL have no effect, but one at the URL's end may close a span.
+                var url = rest.prefix { $0.isASCII && $0 > " " && $0 != "<" && $0 != "`" }
+                while let last = url.last, "*~.,".unicodeScalars.contains(last) { url.removeLast() }
+                pieces.append(Self.decoded(url))
+                length = url.count
             } else {
                 length +=
                     rest.indices.dropFirst().prefix {
-                        let next: Unicode.Scalar = rest[$0]
+                        let next = rest[$0]
                         return next != "`" && next != "<" && next != "*" && next != "~"
-                            && (next != "h" || !Self.isAddress(rest[$0...]))
+                            && (next != "h" || !Self.isURL(rest[$0...]))
                     }.count
                 pieces.append(Self.words(rest.prefix(length)))
             }
@@ -96,11 +96,11 @@ struct SlackMarkdown {
         return pieces.joined()
     }
 
-    /// What stands between `<` and `>`. Returns nil if it is neither a link nor a mention, as in `a < b > c`.
+    /// Converts the text between `<` and `>` to a link or a mention. Returns nil if it is neither, as in `a < b > c`.
     private mutating func reference(_ text: Text) -> String? {
-        let target: Text = text.prefix { $0 != "|" }
-        let id: String = Self.words(target.dropFirst())
-        let label: String = Self.words(text.dropFirst(target.count + 1))
+        let target = text.prefix { $0 != "|" }
+        let id = Self.words(target.dropFirst())
+        let label = Self.words(text.dropFirst(target.count + 1))
         switch target.first {
         case "!" where ["channel", "here", "everyone"].contains(id):
             mentionsAll = true
@@ -111,18 +111,18 @@ struct SlackMarkdown {
             return "@" + (label.isEmpty ? id : label)
         case "#": return "#" + (label.isEmpty ? id : label)
         default:
-            let address: String = Self.decoded(target).unicodeScalars.map {
+            let url = Self.decoded(target).unicodeScalars.map {
                 " ()<>\\".unicodeScalars.contains($0) ? "%" + String($0.value, radix: 16) : String($0)
             }.joined()
-            guard ["http://", "https://", "mailto:"].contains(where: address.lowercased().hasPrefix) else { return nil }
-            return label.isEmpty ? "<\(address)>" : "[\(Self.withPairedBrackets(label))](\(address))"
+            guard ["http://", "https://", "mailto:"].contains(where: url.lowercased().hasPrefix) else { return nil }
+            return label.isEmpty ? "<\(url)>" : "[\(Self.withPairedBrackets(label))](\(url))"
         }
     }
 
-    /// A bracket without a partner would end a link's label.
+    /// Escapes the brackets in a link's label unless they are paired, because a single bracket would end the label.
     private static func withPairedBrackets(_ label: String) -> String {
         let brackets: [UInt8] = label.utf8.filter { "[]".utf8.contains($0) }
-        let arePaired: Bool = brackets.elementsEqual(String(repeating: "[]", count: brackets.count / 2).utf8)
+        let arePaired = brackets.elementsEqual(String(repeating: "[]", count: brackets.count / 2).utf8)
         return arePaired && !label.contains("](")
             ? label : label.replacing("[", with: "&#91;").replacing("]", with: "&#93;")
     }
@@ -131,19 +131,21 @@ struct SlackMarkdown {
         SlackEmoji.replaced(in: decoded(text, escaping: true), beforeLetters: false)
     }
 
-    /// - Parameter escaping: whether signs that only Markdown would act on get a backslash.
+    /// Replaces entities such as `&amp;` with their characters.
+    /// - Parameter escaping: whether to put a backslash before characters that are plain text in Slack but formatting
+    ///   in Markdown.
     private static func decoded(_ text: Text, escaping: Bool = false) -> String {
         var result: Text = []
-        var rest: Text = text
+        var rest = text
         while let first = rest.first {
             let entity = first == "&" ? entities.first { rest.starts(with: $0.name.unicodeScalars) } : nil
             rest = rest.dropFirst(entity?.name.utf8.count ?? 1)
-            let sign: Unicode.Scalar = entity?.sign ?? first
-            let isLiteral: Bool =
+            let sign = entity?.sign ?? first
+            let isLiteral =
                 entity?.name.hasPrefix("&#")
                 ?? (sign == "\\" || sign == "_" && (rest.first == "_" || result.last == "_"))
-            // An underscore within a word or an address does nothing.
-            let isInert: Bool =
+            // An underscore within a word or a URL is no formatting in Markdown, so it needs no backslash.
+            let isInert =
                 sign == "_" && result.last?.isInWord == true && rest.prefix(4).first { $0 != "_" }?.isInWord == true
             let follows = sign == "_" && result.last == "_" && result.dropLast().last?.isInWord == true
             if escaping, isLiteral, !isInert, !follows { result.append("\\") }
@@ -156,6 +158,7 @@ struct SlackMarkdown {
 }
 
 extension Unicode.Scalar {
-    /// Scripts without spaces do not count, because their emphasis begins right after a letter.
+    /// Whether the scalar is a letter or a digit. Scripts without spaces, such as Chinese, do not count, because
+    /// emphasis in them begins right after a letter.
     fileprivate var isInWord: Bool { value < 0x3000 && (properties.isAlphabetic || properties.numericType != nil) }
 }

@@ -1,18 +1,20 @@
 internal import Foundation
 
-/// Slack's formatting signs are Roost's. Its links, mentions, escapes and names of emoji are not.
+/// Converts the text of an exported Slack message. Slack's signs for bold and other styles are the same as Roost's, but
+/// links, mentions, escapes and names of emoji must be translated.
 extension SlackExport {
     func text(of entry: JSON, in draft: inout Draft, at place: String) -> String {
         let reader = SlackBlocks { [history] in
             history.note("parts of messages that have no text, left out", at: "\(place) \($0)")
         }
-        // Beside blocks that are not rich text, `text` is only what a notification shows.
+        // If a message has blocks other than rich text, Slack shows its `text` only in notifications.
         let blocks = entry["blocks"].items
         let isLaidOut = blocks.contains { $0["type"].text != "rich_text" }
         var lines = [entry["text"].text ?? ""]
         if lines[0].isEmpty || isLaidOut {
             let texts = blocks.map(reader.source)
-            // A table may stand between two parts of the text.
+            // `text` is dropped if the blocks repeat it. The rich text blocks are also compared on their own, because a
+            // table may stand between two parts of the text.
             let written = zip(blocks, texts).filter { $0.0["type"].text == "rich_text" }.map(\.1)
             let words = wording(of: lines[0], in: draft)
             let isRepeated = [texts, written].contains {
@@ -34,13 +36,13 @@ extension SlackExport {
         guard entry["attachments"].items.contains(where: { $0["is_share"].isTrue }) else {
             return converted(whole, in: &draft)
         }
-        // A shared message shows its mentions, but they reach nobody here.
+        // The mentions in a shared message are shown, but they must notify nobody, so they go to an unused draft.
         var unused = draft
         _ = converted(ownLines.joined(separator: "\n"), in: &draft)
         return converted(whole, in: &unused)
     }
 
-    /// A text without the spaces and signs that `text` and blocks spell differently.
+    /// Returns a text without the spaces and formatting signs in which a message's `text` and its blocks may differ.
     private func wording(of text: String, in draft: Draft) -> String {
         var unused = draft
         return converted(text, in: &unused).filter { !$0.isWhitespace && !"*_~`>-•◦".contains($0) }
@@ -58,8 +60,8 @@ extension SlackExport {
             if index > 0, let close = piece.firstIndex(of: ">") {
                 let shown = reference(String(piece[..<close]), in: &draft)
                 rest = piece[close...].dropFirst()
-                let isAddress = shown.contains("://") && !isCode(at: close)
-                result += shown + (isAddress && Self.extendsAddress(text.unicodeScalars[rest.startIndex...]) ? " " : "")
+                let isURL = shown.contains("://") && !isCode(at: close)
+                result += shown + (isURL && Self.extendsURL(text.unicodeScalars[rest.startIndex...]) ? " " : "")
             } else if index > 0 {
                 result += "<"
             }
@@ -74,18 +76,18 @@ extension SlackExport {
         }
     }
 
-    /// A backtick that is never closed begins no code.
+    /// Returns the ranges of code blocks and inline code. A backtick that is never closed begins no code.
     private static func codeSpans(in text: String) -> [Range<String.Index>] {
         guard text.utf8.contains(0x60) else { return [] }
         return text.ranges(of: /```[\s\S]+?```|`[^`\n]+`/.matchingSemantics(.unicodeScalar))
     }
 
-    /// Whether the chat would take the beginning of this text for a part of an address before it.
-    private static func extendsAddress(_ text: Substring.UnicodeScalarView) -> Bool {
+    /// Returns whether Roost's chat would read the beginning of `text` as part of a URL that stands directly before it.
+    private static func extendsURL(_ text: Substring.UnicodeScalarView) -> Bool {
         text.first { !".,;:!?)]'\"*_~".unicodeScalars.contains($0) }?.properties.isWhitespace == false
     }
 
-    /// What stands between `<` and `>`.
+    /// Converts the text between `<` and `>`, which is a mention, a channel or a link.
     private func reference(_ text: String, in draft: inout Draft) -> String {
         let target = String(text.prefix { $0 != "|" })
         let id = String(target.dropFirst())
@@ -105,7 +107,7 @@ extension SlackExport {
         }
     }
 
-    /// Takes out every token of Slack's, with the name of its parameter if it is in an address.
+    /// Removes all of Slack's secret tokens from the text. A token in a URL is removed with the name of its parameter.
     static func withoutTokens(_ text: String) -> String {
         guard text.utf8.contains(0x78), text.contains("xox") else { return text }
         let candidate = /([?&](?:t|token)=)?xox([a-z])(?:\.xox[a-z])?(?:-|%2[dD])([A-Za-z0-9%_-]+)(&?)/
@@ -116,14 +118,14 @@ extension SlackExport {
             guard parameter != nil || !isInWord, isToken(kind: kind, body: body, isParameter: parameter != nil) else {
                 return whole
             }
-            // The parameter that follows takes this one's place.
+            // If another parameter follows, it takes over the `?` or `&` of the removed parameter.
             return separator.isEmpty ? "" : parameter?.prefix(1) ?? separator
         }
     }
 
     /// A token is `xox`, a letter for its kind, a hyphen, and then numbers or a long random text.
     private static func isToken(kind: Substring, body: Substring, isParameter: Bool) -> Bool {
-        // "xoxo" is a word, and Slack's tokens of that kind have several numbers.
+        // "xoxo" is also a word, so a token with that or another unusual letter must have several numbers.
         guard "abcdeprs".contains(kind) else { return body.prefixMatch(of: /\d+-\d+-\d+-[0-9a-f]{6}/) != nil }
         if isParameter { return true }
         if body.wholeMatch(of: /((19|20)\d\d|[A-Za-z][a-z]*)(-((19|20)\d\d|[A-Za-z][a-z]*))*/) != nil { return false }

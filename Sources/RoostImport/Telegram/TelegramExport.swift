@@ -1,8 +1,9 @@
 internal import Foundation
 
-/// Telegram Desktop's `result.json`: one chat, or an account with all its chats. It is read a message at a time.
+/// Reads Telegram Desktop's `result.json`, which holds one chat, or an account with all its chats. The file is read one
+/// message at a time.
 struct TelegramExport {
-    /// The fields of a message that are imported, or that say nothing of their own.
+    /// The fields of a message that are imported, or that can be dropped without losing information.
     private static let usedFields: Set<Substring> = Set(
         """
         id type date date_unixtime edited edited_unixtime from from_id text text_entities rich_message reactions \
@@ -11,7 +12,7 @@ struct TelegramExport {
         contact_information contact_vcard_file_size game_title game_description game_link invoice_information \
         forwarded_from_id
         """.split(separator: " "))
-    /// What the summary calls the other fields.
+    /// Descriptions of fields that are not imported, for the summary that tells the user what was left out.
     private static let otherFields: [String: String] = [
         "forwarded_from": "sources of forwarded messages", "saved_from": "sources of saved messages",
         "author": "signatures of posts", "via_bot": "names of the bots that messages were sent through",
@@ -22,7 +23,7 @@ struct TelegramExport {
         "giveaway_information": "giveaways", "giveaway_results": "giveaways",
     ]
 
-    /// The title of a topic becomes a message that begins with this.
+    /// The title of a forum's topic is imported as a message that begins with this prefix.
     static let topicSign: String = "🧵 "
 
     let history: History
@@ -50,7 +51,7 @@ struct TelegramExport {
         try reader.end()
     }
 
-    /// A chat or an account. Returns whether it was either.
+    /// Reads the JSON object of a chat or of an account. Returns false if the object is neither.
     private func readObject(owner: inout Int?) throws -> Bool {
         var chat = Chat()
         var head = [String: String]()
@@ -102,7 +103,8 @@ struct TelegramExport {
         }
         chat.members = (owner.map { [$0] } ?? []) + chat.members.filter { $0 != owner }
         if ["personal_chat", "bot_chat", "replies", "verification_codes"].contains(type), let id = head["id"] {
-            // Its id is that of the other person, who has such a chat with many.
+            // A chat of two has the id of the other person, who has such chats with many people. So the key must name
+            // both sides.
             let me = owner ?? chat.entries.lazy.map { Int($0.sender) }.first { history.people[$0].key != "user\(id)" }
             if history.isChosen(head["name"] ?? "", id: "user\(id)") { join(person(.string(id), head["name"]), &chat) }
             key = me.map { "\(id) with \(history.people[$0].key)" }
@@ -117,12 +119,13 @@ struct TelegramExport {
         history.add(exchange(&chat, with: Chat()))
     }
 
-    /// Who has not written is a member only if `--user` names them.
+    /// Adds a person who may not have written anything to the members, but only if the option `--user` names them.
     private func join(_ person: Int, _ chat: inout Chat) {
         if history.people[person].account != nil, !chat.members.contains(person) { chat.members.append(person) }
     }
 
-    /// Old exports have a bare number where new ones have `user123`. Telegram has no guests.
+    /// Returns the person's index in `History.people`. Old exports have a bare number as the id where new exports have
+    /// `user123`. Telegram has no guests.
     private func person(_ id: JSON, _ name: String?, label: String? = nil) -> Int {
         history.person(
             id: id.text.map { id.integer == nil ? $0 : "user\($0)" }, name: name, isGuest: false, label: label)
@@ -150,7 +153,7 @@ struct TelegramExport {
         let key = entry["id"].text ?? "\(time) \(chat.count)"
         var draft = Draft(key: key, number: entry["id"].integer, sender: sender, time: time)
         if let topic {
-            // The messages of a topic answer this one.
+            // The title becomes a message, because the export gives the topic's messages as replies to this entry.
             draft.text = Self.topicSign + topic
             if let number = draft.number {
                 chat.topics.insert(number)
@@ -158,10 +161,12 @@ struct TelegramExport {
             }
             return try history.add(draft, to: &chat, at: place)
         }
-        // Very old exports give 1970 for messages that were never edited.
+        // Very old exports give 1970 as the edit time of messages that were never edited. `History.add` drops that
+        // time.
         draft.edited = try self.time("edited", of: entry, after: time)
         draft.poll = TelegramPoll(entry["poll"])
-        // A poll's question never changes. An edit would take the options from one that release 1.1 has stored as text.
+        // A poll's question never changes, so an edit is ignored. If an earlier import has stored the poll as text, the
+        // edit would remove the options from that text.
         if draft.poll != nil { draft.edited = nil }
         if entry["reply_to_peer_id"] == .null { draft.replyTo = entry["reply_to_message_id"].integer }
         if case .object(let fields) = entry {
@@ -193,7 +198,7 @@ struct TelegramExport {
         try history.add(draft, to: &chat, at: place)
     }
 
-    /// The title that a notice gives to a topic of a forum.
+    /// Returns the title that the entry gives to a topic of a forum, if the entry creates or renames a topic.
     private static func topicTitle(in entry: JSON) -> String? {
         switch entry["action"].text {
         case "topic_created": entry["title"].text
@@ -216,7 +221,7 @@ struct TelegramExport {
         guard case .array(let pieces) = value else { return value.text ?? "" }
         let texts = pieces.map { $0["text"].text ?? $0.text ?? "" }
         func isLetter(_ character: Character?) -> Bool {
-            // Not one of a script without spaces.
+            // Letters from U+0E00 on do not count, because the scripts without spaces between words are there.
             character?.unicodeScalars.first.map {
                 $0.value < 0xe00 && ($0.properties.isAlphabetic || ("0"..."9").contains($0))
             } ?? false
@@ -228,7 +233,7 @@ struct TelegramExport {
                 isLetter(texts[..<index].last?.last) && isLetter(text.first)
                 || isLetter(text.last) && isLetter(texts[(index + 1)...].first?.first)
             switch piece["type"].text {
-            // There the signs would show.
+            // Roost has no underlining, and within a word it would show the signs of a style as plain text.
             case "bold" where isInWord, "italic" where isInWord, "strikethrough" where isInWord, "underline":
                 history.note("underlining and styles within a word, left out", at: "message \(draft.number ?? 0)")
                 return text
@@ -251,7 +256,8 @@ struct TelegramExport {
         }.joined()
     }
 
-    /// Attaches the files, and returns lines for all that Roost has no form for.
+    /// Attaches the entry's files to the draft. Returns lines of text for what Roost cannot store otherwise, such as
+    /// missing files, places and contacts.
     private func media(of entry: JSON, in draft: inout Draft, line: Int) -> [String] {
         var lines: [String] = []
         for field in ["photo", "file"] {
@@ -279,9 +285,9 @@ struct TelegramExport {
         for (sign, list, title) in [("📊", asText, "question"), ("☑️", entry["todo_list"], "title")]
         where list != .null {
             lines.append("\(sign) " + text(of: list[title], in: &draft))
-            for answer in list["answers"].items {
+            for option in list["answers"].items {
                 lines.append(
-                    "- " + text(of: answer["text"], in: &draft) + (answer["voters"].text.map { " (\($0))" } ?? ""))
+                    "- " + text(of: option["text"], in: &draft) + (option["voters"].text.map { " (\($0))" } ?? ""))
             }
         }
         let place = entry["location_information"]

@@ -4,28 +4,29 @@ internal import RoostModel
 struct TelegramPoll {
     private let options: [String]
     private let counts: [UInt32]
-    /// The export shows this only if somebody has chosen several options.
+    /// Whether a voter may choose several options. The export shows that only if the votes outnumber the voters.
     private let isMultiple: Bool
-    /// Whether it was still open in Telegram.
+    /// Whether the poll was still open in Telegram.
     let wasOpen: Bool
 
-    /// Nil if there is none, or Roost does not allow its question or its options.
+    /// Returns nil if `poll` holds no poll, or if Roost does not allow its question or its options.
     init?(_ poll: JSON) {
-        let answers: [JSON] = poll["answers"].items
-        options = answers.map { Self.plain($0["text"]) }
-        counts = answers.map { UInt32(clamping: $0["voters"].integer ?? 0) }
+        let choices = poll["answers"].items
+        options = choices.map { Self.plain($0["text"]) }
+        counts = choices.map { UInt32(clamping: $0["voters"].integer ?? 0) }
         let sum: Int64 = counts.reduce(0) { $0 + Int64($1) }
         isMultiple = sum > poll["total_voters"].integer ?? sum
         wasOpen = !poll["closed"].isTrue
         guard Poll.allows(options), !Self.plain(poll["question"]).allSatisfy(\.isWhitespace) else { return nil }
     }
 
-    /// A new vote would replace counts that have no voters, so a poll with any votes is closed.
+    /// Whether the poll is imported as closed. A poll with any votes is closed, because a new vote would replace the
+    /// imported counts, which have no voters behind them.
     var isClosed: Bool { !wasOpen || counts.contains { $0 > 0 } }
 
-    /// The value of `poll` in the records.
+    /// The JSON for the `poll` field of the message's record, as `roost import` reads it.
     var json: String {
-        let texts: String = options.map(JSON.quoted).joined(separator: ",")
+        let texts = options.map(JSON.quoted).joined(separator: ",")
         return #"{"options":[\#(texts)],"multiple":\#(isMultiple),"closed":\#(isClosed),"counts":\#(counts)}"#
     }
 

@@ -1,23 +1,24 @@
 internal import Foundation
 
-/// How one file spells its dates. It looks at every stamp, tries each order of day, month and year on them, and then
-/// decides or asks.
+/// Works out how one WhatsApp export spells its dates and times. It looks at every stamp (the date and time that begin
+/// a line), and tries each order of day, month and year. Then it decides, or throws an error that asks the user to say.
 struct DateSpelling {
-    /// Where day, month and year stand, and how well that fits.
+    /// One possible order of day, month and year, such as "dmy", and how well it fits the file.
     private struct Reading {
         var name: String
         var invalid = 0
         var firstInvalid: Int?
-        /// How often its dates fall, or change only in the year: people seldom fall silent for exactly so long.
+        /// How often a date goes backwards in this order, or differs from the previous date only in the year. The
+        /// latter is odd because people seldom fall silent for exactly a year.
         var oddities = 0
         var last: Int?
-        /// Of all its dates. Two readings with the same are as good as one.
+        /// A hash of all dates in this order. Two readings with the same hash give the same dates, so either will do.
         var hash = 0
 
         var cost: Int { DateSpelling.proof * invalid + oddities }
     }
 
-    /// So many oddities count as much as a date that does not exist.
+    /// The number of oddities that weigh as much as one date that does not exist.
     private static let proof = 3
 
     private let file: String
@@ -29,7 +30,8 @@ struct DateSpelling {
     private var count = 0
     private var previous: (date: [Int], days: [Int?], phrase: String) = ([], [], "")
     private var hasLateHour = false
-    /// The words beside the time, with the first line that has them.
+    /// The phrases that stand beside the time, such as "pm". Each has the first line in which it occurs, the time of
+    /// day that it names, and whether it consists of neutral words such as "at".
     private var phrases: [String: (line: Int, period: DayPeriod?, isNeutral: Bool)] = [:]
     /// How often one phrase follows another within a day.
     private var turns: [[String]: Int] = [:]
@@ -74,7 +76,8 @@ struct DateSpelling {
         try decidePeriods()
     }
 
-    /// Seconds since 1970 on the phone's clock. Nil if the stamp is a date only in another order, as in a pasted chat.
+    /// Returns the stamp's time in seconds since 1970 on the phone's clock. Returns nil if the stamp is a valid date
+    /// only in another order than the file's, as in a chat that was pasted into a message.
     mutating func localTime(of stamp: Stamp, line: Int) throws -> Int64? {
         let date = stamp.date.map(\.value)
         if date != previous.date || previous.days.count != 1 { previous = (date, [day(of: stamp, in: order)], "") }
@@ -103,7 +106,8 @@ struct DateSpelling {
         let possible = readings.filter { $0.firstInvalid != line }
         let least = possible.filter(isUsual).map(\.cost).min() ?? .max
         var best = possible.filter { isUsual($0) && $0.cost == least }
-        // An order that no phone spells like this needs proof. A hint only opens the question.
+        // An order that is unusual for stamps of this form wins only if its cost is lower by at least `proof`. With a
+        // smaller lead it becomes one more candidate, so that the user is asked.
         let odd = possible.filter { $0.cost < least }
         if let lowest = odd.map(\.cost).min() {
             best = lowest <= least - Self.proof ? odd.filter { $0.cost == lowest } : best + odd
@@ -119,7 +123,8 @@ struct DateSpelling {
         if let wrong = chosen.firstInvalid, wrong == line || chosen.invalid * 4 > count {
             throw flaw(wrong, "read as \(chosen.name), its date does not exist or is in the future: check --dates")
         }
-        (order, previous) = (chosen.name, ([], [], ""))
+        order = chosen.name
+        previous = ([], [], "")
     }
 
     private mutating func decidePeriods() throws {
@@ -131,7 +136,7 @@ struct DateSpelling {
             $0.value.line < $1.value.line
         }
         guard let (phrase, found) = unknown.first, !hasLateHour else { return }
-        // Of two words, that for the morning comes first in a day.
+        // If there are only two phrases, the one that comes first within a day means the morning.
         if phrases.count == 2, turns.count == 1, let turn = turns.first?.key {
             phrases[turn[0]]?.period = .morning
             phrases[turn[1]]?.period = .afternoon
@@ -145,7 +150,8 @@ struct DateSpelling {
 
     // MARK: Calendars
 
-    /// Days since 1970, if the date exists and WhatsApp did. The size of the year tells the calendar.
+    /// Returns the stamp's date in days since 1970, if that date exists and lies between 2009, when WhatsApp appeared,
+    /// and today. The calendar follows from the size of the year, and from an era's name if the stamp has one.
     private func day(of stamp: Stamp, in order: String) -> Int? {
         func field(_ letter: UInt8) -> (value: Int, digits: Int) {
             stamp.date[Array(order.utf8).firstIndex(of: letter) ?? 0]
@@ -165,7 +171,7 @@ struct DateSpelling {
             case ..<100 where has("ah", "هـ"): (.islamicUmmAlQura, 1400 + year.value)
             case 98... where year.digits == 3 || has("民國", "民国"): (.gregorian, 1911 + year.value)
             case ..<52: (.gregorian, 2000 + year.value)
-            // Buddhist years.
+            // The next two cases are years of the Buddhist calendar, with two digits and with four.
             case ..<100: (.gregorian, 1957 + year.value)
             case 2500...: (.gregorian, year.value - 543)
             case 1380..<1425: (.persian, year.value)
@@ -176,7 +182,7 @@ struct DateSpelling {
         return Self.day(number, month.value, day.value, in: calendar).flatMap { since2009.contains($0) ? $0 : nil }
     }
 
-    /// Days since 1970. Nil if there is no such date.
+    /// Returns a date in days since 1970, or nil if there is no such date.
     static func day(_ year: Int, _ month: Int, _ day: Int, in identifier: Calendar.Identifier = .gregorian) -> Int? {
         var calendar = Calendar(identifier: identifier)
         calendar.timeZone = .gmt

@@ -1,4 +1,5 @@
-/// A word for the time of day, as Unicode's CLDR has them for 90 languages: in lower case, without spaces and dots.
+/// The time of day that a word such as "pm" names. The lists below have such words for 90 languages from Unicode's
+/// CLDR, in lower case and without spaces and dots.
 enum DayPeriod {
     case morning, afternoon, noon, night
 
@@ -7,7 +8,8 @@ enum DayPeriod {
             words.unicodeScalars.split { $0 == " " || $0 == "\n" }.map { (String($0), period) }
         }, uniquingKeysWith: { first, _ in first })
 
-    /// Words such as "at" and "o'clock", and those for days, years and eras, which stand beside a time of 24 hours.
+    /// Words that may stand beside a 24-hour time and name no time of day: "at", "o'clock", and words for days, years
+    /// and eras.
     static let neutral: Set<String> = [
         "klo", "kl", "à", "às", "a", "las", "um", "uhr", "om", "alle", "ore", "at", "h", "s", "u", "hod", "hodź", "ч",
         "г", "р", "ж", "в", "о", "น", "เวลา", "lúc", "pukul", "saat", "日", "일", "be", "ap", "ah", "ش", "ه", "هـ",

@@ -1,7 +1,8 @@
 internal import Foundation
 
-/// The date and time at the beginning of a line, cut into numbers and words but not yet understood. Nothing here knows
-/// a language: a stamp is five or six numbers, with whatever the phone puts between them.
+/// The date and time at the beginning of a line in a WhatsApp export, split into numbers and words but not yet
+/// interpreted. The parser depends on no language: a stamp is five or six numbers, with whatever the phone puts between
+/// them.
 struct Stamp {
     private struct Gap {
         var signs = ""
@@ -10,18 +11,18 @@ struct Stamp {
 
     private static let maxScalars = 90
 
-    /// The same for all stamps that one phone writes.
+    /// A summary of the stamp's layout and punctuation. It is the same for all stamps that one phone writes.
     var shape: String
-    /// In the order in which they are written.
+    /// The three numbers of the date, in the order in which they are written.
     var date: [(value: Int, digits: Int)]
     var hour: Int
     var seconds: Int
-    /// Those before and after the time.
+    /// Two lists: the words before the time, and the words after it.
     var words: [[String]]
-    /// Those at the date's numbers, which may name an era.
+    /// The words around the date's numbers, which may name an era.
     var dateWords: [String]
     private var written: Substring = ""
-    /// What follows the stamp.
+    /// The rest of the line after the stamp.
     var rest: Substring
 
     init?(_ line: String) {
@@ -59,7 +60,8 @@ struct Stamp {
                     end = (after, isBracketed ? "]" : "-")
                     break
                 }
-                // Old exports have only a colon or a space before the name.
+                // Old exports have only a colon or a space before the sender's name, and no dash or bracket. So this
+                // place is remembered as a possible end of the stamp.
                 let word = gaps[gap].words.joined()
                 let isKnown = word.isEmpty || word.utf8.count > 1 && DayPeriod.byWord[word] != nil
                 if !isBracketed, isKnown, isSpace, numbers.count == 6 || gaps[gap].signs.hasSuffix(":") {
@@ -76,13 +78,17 @@ struct Stamp {
             } else if !isSpace {
                 gaps[gap].signs.unicodeScalars.append(scalar)
             }
-            (isInNumber, isInWord, wasSpace) = (false, isLetter, isSpace)
-            // A colon and a space end an old stamp, whatever follows.
+            isInNumber = false
+            isInWord = isLetter
+            wasSpace = isSpace
+            // A colon and a space end a stamp of the old format, whatever follows.
             if fallback?.gap.signs.hasSuffix(":") == true { break }
         }
-        // With a colon in between, the dash is part of the message.
+        // The old format applies if no dash or bracket was found. It also applies if a colon comes before the dash,
+        // because the dash is then part of the message.
         if let fallback, end == nil || gaps[gaps.count - 1].signs.contains(":") {
-            (numbers, gaps) = (Array(numbers.prefix(fallback.count)), gaps.prefix(fallback.count) + [fallback.gap])
+            numbers = Array(numbers.prefix(fallback.count))
+            gaps = gaps.prefix(fallback.count) + [fallback.gap]
             end = (fallback.index, fallback.gap.signs.hasSuffix(":") ? ":" : " ")
         }
         guard let end else { return nil }
@@ -96,7 +102,8 @@ struct Stamp {
             gaps[1].signs == ":"
             || gaps[1].signs == "." && gaps[count + 1].signs != "." && gaps[count + 1].signs == gaps[count + 2].signs
                 && gaps[count + 1].signs != ":" && !gaps[count + 1].signs.isEmpty
-        let (time, day) = isTimeFirst ? (0, count) : (3, 0)
+        let time = isTimeFirst ? 0 : 3
+        let day = isTimeFirst ? count : 0
         let clock = numbers[time..<time + count]
         guard clock.allSatisfy({ $0.digits <= 2 }), numbers[time + 1].digits == 2 || gaps[time + 1].signs == ":",
             gaps[0].signs.allSatisfy({ $0 == "." })
@@ -105,7 +112,7 @@ struct Stamp {
         hour = numbers[time].value
         let minute = numbers[time + 1].value
         let second = count == 3 ? numbers[time + 2].value : 0
-        // Out of range, so that the line is refused rather than taken for text.
+        // An invalid minute or second is stored as -1, so that the line is refused later rather than taken for text.
         seconds = minute < 60 && second < 60 ? minute * 60 + second : -1
         words = [gaps[time].words, gaps[time + count].words]
         dateWords = gaps[day...day + 3].flatMap(\.words)
@@ -124,7 +131,8 @@ struct Stamp {
             || [.nonspacingMark, .spacingMark].contains(scalar.properties.generalCategory)
     }
 
-    /// The time of day that its words name, if they are known.
+    /// The time of day that the words beside the time name, such as the afternoon for "pm". It is nil if no word is
+    /// known.
     var period: DayPeriod? {
         for length in (1...5).reversed() {
             for words in words.reversed() where words.count >= length {
@@ -136,19 +144,19 @@ struct Stamp {
         return nil
     }
 
-    /// Whether it is spelled as in a language that may begin with a year of two digits. By Unicode's CLDR those are
-    /// Korean (`23. 3. 25.`), Basque (`23/3/25 (15:04)`), Nepali, and on older phones Chinese, Japanese and Canadian
-    /// French (`23-03-25 15 h 04`).
+    /// Whether the stamp is spelled as in a language that may begin a date with a two-digit year. According to
+    /// Unicode's CLDR, those are Korean (`23. 3. 25.`), Basque (`23/3/25 (15:04)`), Nepali, and on older phones
+    /// Chinese, Japanese and Canadian French (`23-03-25 15 h 04`).
     var yearMayLead: Bool {
         func eastAsian(in text: Substring) -> Int { text.unicodeScalars.count { (0x3040...0xd7a3).contains($0.value) } }
         let text = String(written).visible
         let isNepali = text.contains { ("०"..."९").contains($0) } && ["", "पूर्वाह्न", "अपराह्न"].contains(phrase)
-        // A chat begins with a notice in the phone's language.
+        // The rest of the line counts too, because a chat begins with a notice in the phone's language.
         return isNepali || eastAsian(in: written) > 0 || eastAsian(in: rest) >= 12 || text.contains("(")
             || text.contains(" h ")
             || text.components(separatedBy: ". ").prefix(3).allSatisfy { Int($0.drop { $0 == "[" }) != nil }
     }
 
-    /// Its words beside the time, in one text.
+    /// The words beside the time, joined with spaces.
     var phrase: String { words.joined().joined(separator: " ") }
 }

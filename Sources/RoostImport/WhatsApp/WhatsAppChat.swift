@@ -1,27 +1,32 @@
 internal import Foundation
 internal import RoostModel
 
-/// WhatsApp's "Export chat": a text in which a stamp begins every entry, and perhaps the media beside it.
+/// Reads the result of WhatsApp's "Export chat": a text file, and perhaps media files beside it.
+///
+/// Every entry of the text begins with a *stamp*, which is a date and a time. An entry is a person's message or a
+/// *notice* of the app, such as "Ann left". A message may also contain stamped lines that were *pasted* from another
+/// chat.
 struct WhatsAppChat {
     private struct Entry {
         var line: Int
         var local: Int64 = 0
         var sender: String?
-        /// Without a sender, the whole line.
+        /// The text after the sender's name, or the whole line if the entry has no sender.
         var text: String
         var isMessage: Bool
     }
 
     private static let day: Int64 = 86_400
     private static let kept = "dated lines that look pasted, kept in the message above"
-    /// These words begin the notices that give a group's name, which may have a colon and no quotation marks.
+    /// Phrases of the notices that give a group's name. That name may contain a colon and lack quotation marks, so such
+    /// a notice would look like a sender and a message.
     private static let namingNotices: [String] = [
         " changed the subject ", " changed the group name ", " created group ", " den Betreff ", " den Gruppennamen ",
     ]
 
     private let history: History
     private let path: String
-    /// Only `--user` can tell that a colon is part of a name.
+    /// The names from the option `--user` that contain a colon. Nothing else can show that a colon is part of a name.
     private let namesWithColon: [String]
     /// Names that look like the beginning of a notice, although the rest of the file shows that they are senders.
     private var oddSenders: Set<String> = []
@@ -31,10 +36,10 @@ struct WhatsAppChat {
     private var senders: [String: Int] = [:]
     private var lastTime: Int64 = 0
     private var regulars: Set<String>?
-    /// How many messages there are, by stamp and sender.
+    /// The number of messages for each pair of local time and sender, which are packed into one key.
     private var counts: [Int64: Int32] = [:]
     private var attached: Set<String> = []
-    /// Those of `--user` whom notices name.
+    /// The names from the option `--user` that occur in notices.
     private var noticed: Set<String> = []
     private var digest = UUID128.zero
 
@@ -49,7 +54,8 @@ struct WhatsAppChat {
         namesWithColon = history.options.accounts.keys.map(\.visible).filter { $0.contains(":") }
     }
 
-    /// Other texts may be attachments, and then the chat names them.
+    /// Returns the path of the chat's text file. An export may contain other text files, which are attachments of the
+    /// chat.
     private static func text(in archive: any Archive) throws -> String {
         if archive.paths.count == 1 { return archive.paths[0] }
         var texts = archive.paths.filter { $0.lowercased().hasSuffix(".txt") }.sorted()
@@ -77,7 +83,8 @@ struct WhatsAppChat {
     private mutating func read() throws {
         var spelling = try findSpelling()
         var source = try history.archive.read(path)
-        // An entry, and if it is a message, the lines without a sender that have followed it.
+        // `open` holds the entries that may still grow: one entry and, if it is a message, the dated lines without a
+        // sender that have followed it.
         var open: [Entry] = []
         var pasted: [Int] = []
         func checkPasted(most: Int) throws {
@@ -96,7 +103,8 @@ struct WhatsAppChat {
                 }
                 if let local {
                     next.local = local
-                    // A notice may have the time of the export, and nothing is pasted into one.
+                    // Only a message can contain pasted lines. A notice cannot, and its time proves nothing, because it
+                    // may be the time of the export.
                     guard let above, open.count == 1, try isPasted(next, into: above, !pasted.isEmpty, spelling) else {
                         if next.sender != nil || above == nil || open.count > 100 { try close(&open, before: next) }
                         open.append(next)
@@ -110,7 +118,7 @@ struct WhatsAppChat {
             }
             guard !open.isEmpty else { continue }
             open[open.count - 1].text += "\n" + text
-            // A notice has one line.
+            // A notice has only one line, so an entry that has a sender and goes on is a message.
             if open[open.count - 1].sender != nil, !open[0].isMessage, !text.visible.isEmpty {
                 open[0].isMessage = true
             }
@@ -118,7 +126,8 @@ struct WhatsAppChat {
                 throw source.flaw("the message is too long")
             }
         }
-        // Without a later message, nothing shows that the chat's own times go on.
+        // Few pasted lines are allowed at the end of the file, because no later message confirms that the date of the
+        // message above them is right.
         try checkPasted(most: 20)
         try close(&open, before: nil)
         for file in history.archive.paths.sorted()
@@ -127,7 +136,8 @@ struct WhatsAppChat {
         }
         chat.id = Chat.id(.whatsapp, digest.description)
         chat.name = history.options.name ?? title
-        // Part of a sender's name is more likely a slip than somebody who has never written.
+        // A name from `--user` that is part of a sender's name does not become a member. It is more likely a mistake
+        // than somebody who has never written.
         chat.members = history.options.accounts.keys.sorted().filter { name in
             (noticed.contains(name) || (path + history.archive.name).contains(name))
                 && !senders.keys.contains { $0.contains(name.visible) }
@@ -142,7 +152,9 @@ struct WhatsAppChat {
     }
 
     private mutating func close(_ open: inout [Entry], before next: Entry?) throws {
-        // A timetable in a message looks like notices. But those have one line each, and no message announces them.
+        // The dated lines of a timetable in a message look like notices. They are joined to the message if one of them
+        // has several lines, which no notice has, or if the message announces them with a colon and the next entry is
+        // older.
         var end = open.lastIndex { $0.sender == nil && $0.text.trimmed.contains("\n") } ?? 0
         if open.count > 1, let next, next.local < open[1].local, open[0].text.trimmed.hasSuffix(":") {
             end = open.count - 1
@@ -158,13 +170,16 @@ struct WhatsAppChat {
 
     // MARK: Late or pasted
 
-    /// Phones do write messages days out of order, and copy them in another spelling than they export them. So a line
-    /// that is older than the message above is a message, unless something else shows that it is pasted.
+    /// Returns whether a dated line was pasted into the message above it.
+    ///
+    /// Phones do export messages days out of order, and they spell the stamps of copied messages differently from those
+    /// of an export. So a line that is older than the message above is a message of its own, unless something else
+    /// shows that it is pasted.
     private mutating func isPasted(_ entry: Entry, into above: Entry, _ hasBegun: Bool, _ spelling: DateSpelling) throws
         -> Bool
     {
         let age = above.local - entry.local
-        // It allows for the end of summer time.
+        // A line may be up to an hour older without suspicion, because clocks go back when summer time ends.
         guard age > Self.day / 24, let name = entry.sender else { return age > Self.day }
         if senders[name] == nil, name != above.sender {
             regulars = try regulars ?? findRegulars(spelling)
@@ -177,7 +192,7 @@ struct WhatsAppChat {
         return false
     }
 
-    /// All who write somewhere in the file at a time that fits there.
+    /// Returns the names of all people who have at least one message that is in chronological order in the file.
     private func findRegulars(_ spelling: DateSpelling) throws -> Set<String> {
         var source = try history.archive.read(path)
         var spelling = spelling
@@ -197,7 +212,8 @@ struct WhatsAppChat {
 
     // MARK: Stamps and names
 
-    /// The first line gives the shape of a stamp, and all stamps of that shape give its meaning.
+    /// Reads the whole file once to learn how it spells dates. The first line gives the shape (layout and punctuation)
+    /// of the file's stamps, and all stamps of that shape together show what the numbers mean.
     private mutating func findSpelling() throws -> DateSpelling {
         var source = try history.archive.read(path)
         var spelling = DateSpelling(file: path, options: history.options)
@@ -232,12 +248,13 @@ struct WhatsAppChat {
         return spelling
     }
 
-    /// A notice has no sender. One that quotes a name may have a colon all the same.
+    /// Splits what follows a stamp into the sender and the text. A notice has no sender, although it may contain a
+    /// colon when it quotes a name.
     private func split(_ rest: Substring) -> (sender: String?, text: String) {
         guard let (name, text) = splitAtColon(rest), Self.isPlain(name) || oddSenders.contains(name) else {
             return (nil, String(rest))
         }
-        // Some contacts are saved under an invisible sign.
+        // The name may be empty, because some contacts are saved under an invisible character.
         return (name.isEmpty ? "Unnamed" : name, text)
     }
 
@@ -248,8 +265,10 @@ struct WhatsAppChat {
         return quotes % 2 == 0 && name.split(separator: " ").count <= (quotes > 0 ? 5 : 10)
     }
 
-    /// A notice closes the quotation that it has opened, and does not come again with another ending.
-    /// - Parameter firstTexts: what first followed each of the long names so far.
+    /// Adds a name to `oddSenders` if it is long or has an unpaired quotation mark, and still belongs to a sender. A
+    /// notice differs from such a sender in two ways: it closes its quotation after the colon, and it does not occur
+    /// again with another ending.
+    /// - Parameter firstTexts: the text that first followed each of the long names so far.
     private mutating func lookForOddSender(in rest: Substring, firstTexts: inout [String: String]) {
         guard let (name, text) = splitAtColon(rest), !Self.isPlain(name) else { return }
         let scalars = name.unicodeScalars
@@ -303,7 +322,8 @@ struct WhatsAppChat {
         let slot = entry.local << 24 + Int64(sender)
         counts[slot, default: 0] += 1
         attached.formUnion(attachments.map(\.path))
-        // Without the text, which differs once it is edited or deleted, and between exports with and without media.
+        // The key leaves out the text, which changes when a message is edited or deleted, and differs between exports
+        // with and without media.
         let key = "\(entry.local) \(counts[slot] ?? 0) \(name)"
         lastTime = try history.time(local: entry.local, earliest: lastTime, in: path)
         digest = .version5(namespace: digest, name: (key + text).utf8)
@@ -311,7 +331,8 @@ struct WhatsAppChat {
         try history.add(draft, to: &chat, at: "\(path), line \(entry.line)")
     }
 
-    /// `<attached: NAME>` and `NAME (file attached)` are translated, so this goes by the brackets and by the files.
+    /// Separates a message's text from the files that it names. WhatsApp translates the labels `<attached: NAME>` and
+    /// `NAME (file attached)`, so they are recognised by their brackets and by the files that exist in the export.
     private func withoutAttachment(_ text: String) -> (text: String, attachments: [Draft.Attached]) {
         guard text.utf8.contains(0x2e) else { return (text.trimmed, []) }
         var kept = [Substring]()
@@ -319,7 +340,7 @@ struct WhatsAppChat {
         for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
             var candidates: [(name: Substring, rest: Substring)] = []
             let bare = line.contains(where: "<(（".contains) ? String(line).withoutMarks.trimmed[...] : ""
-            // That it was edited may stand behind it, in the same brackets.
+            // A note that the message was edited may follow the label, also in angle brackets.
             for open in bare.indices.filter({ bare[$0] == "<" }).suffix(2) where bare.hasSuffix(">") {
                 let inner = bare[open...].dropFirst().prefix { $0 != ">" }
                 let afterColon = inner.drop { $0 != ":" && $0 != "：" }.dropFirst()
@@ -357,7 +378,8 @@ struct WhatsAppChat {
         name.contains(".") && (name.contains("-WA") || name.hasPrefix("0000"))
     }
 
-    /// The file's name is translated too, so its beginning is taken off only on iOS and in some common languages.
+    /// The chat's name, taken from the export's file name or else from its people. WhatsApp translates the prefix
+    /// "WhatsApp Chat with", so the prefix is removed only for iOS and for some common languages.
     private var title: String {
         let names = [path.lastPart, history.archive.name].map { $0.replacing(/( \(\d+\))?\.(txt|zip)$/, with: "") }
         guard let name = names.first(where: { $0.contains("WhatsApp") }) else {
@@ -371,7 +393,7 @@ struct WhatsAppChat {
 extension String {
     fileprivate var withoutMarks: String { String(unicodeScalars.filter { !$0.isInvisibleMark }) }
 
-    /// Without spaces and marks at the end, and marks and spaces at the beginning.
+    /// The string without whitespace and invisible direction marks at either end.
     var trimmed: String {
         func isBlank(_ scalar: Unicode.Scalar) -> Bool {
             scalar.properties.isWhitespace || scalar.isInvisibleMark || scalar == "\u{1a}"
