@@ -2,6 +2,8 @@ internal import ArgumentParser
 internal import RoostCLI
 internal import RoostServer
 
+/// The options of `roost bench --phones`, which measures short visits of many users. A visit is a series of steps, such
+/// as connecting and listing conversations.
 struct PhoneOptions: ParsableArguments {
     @Flag(help: "Short visits of many users, instead of a stream of messages.")
     var phones = false
@@ -21,10 +23,10 @@ struct PhoneOptions: ParsableArguments {
 
     var isGiven: Bool { phones || users != nil || conversations != nil || steps != nil || clusterSizes != nil }
 
-    /// In the order of a visit. Nil if none are named.
+    /// Returns the steps that `--steps` names, in the order in which a visit performs them, or nil without that option.
     func namedSteps() throws -> [PhoneStep]? { try steps.map { try Self.steps(in: $0[...]) } }
 
-    /// The steps of each row of a comparison.
+    /// Returns the steps of each row in the table that `--compare` prints.
     func comparedVisits() throws -> [[PhoneStep]] {
         guard let steps else { return PhoneStep.allCases.map { [$0] } + [PhoneStep.usual, PhoneStep.returning] }
         return try steps.split(separator: ",", omittingEmptySubsequences: false).map(Self.steps(in:))
@@ -39,15 +41,17 @@ struct PhoneOptions: ParsableArguments {
         return PhoneStep.allCases.filter { names.contains($0.rawValue[...]) }
     }
 
-    /// The number of nodes in each cluster of a comparison, ascending.
+    /// Returns the number of nodes in each cluster of a comparison, in ascending order.
     func sizes() throws -> [Int] {
         guard let clusterSizes else { return [3, 9] }
-        let sizes: [Int] = clusterSizes.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
+        let sizes = clusterSizes.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
         for size in sizes { try require("each of --cluster-sizes", size, in: 1...32) }
         return Set(sizes).sorted()
     }
 
-    /// - Parameter isBrief: for a comparison, which sets up several clusters.
+    /// Returns the plan of the users and their conversations.
+    /// - Parameter isBrief: whether to use smaller defaults. A comparison needs them, because it sets up several
+    ///   clusters.
     func book(isBrief: Bool) throws -> PhoneBook {
         let conversations = conversations ?? (isBrief ? 1 : 20)
         try require("--conversations", conversations, in: 1...5_000)

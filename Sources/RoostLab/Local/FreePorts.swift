@@ -2,13 +2,14 @@ internal import Foundation
 internal import NIOCore
 internal import RoostCLI
 
-/// TCP ports of loopback.
+/// Finds free TCP ports on the loopback interface for the nodes of a local cluster.
 enum FreePorts {
-    /// Below the range of outgoing connections (`ip_local_port_range`), so that none of those takes the port of a node
-    /// that is just being started again. The tests in JavaScript and Python have fixed ports below it.
+    /// The ports to choose from. They lie below the kernel's range for outgoing connections (`ip_local_port_range`), so
+    /// that no such connection takes the port of a node that is restarting. The tests in JavaScript and Python use
+    /// fixed ports that are lower still.
     private static let range = 24_000..<32_000
 
-    /// Different ports, free now.
+    /// Returns `count` different ports that are free now.
     static func take(_ count: Int) throws -> [Int] {
         var ports: [Int] = []
         for _ in range {
@@ -21,7 +22,7 @@ enum FreePorts {
         throw Failure("no \(count) free ports from \(range.lowerBound) to \(range.upperBound - 1)")
     }
 
-    /// A socket that listens there, for the caller to close; nil if the port is taken.
+    /// Returns a socket that listens on the port, which the caller must close. Returns nil if the port is taken.
     static func occupy(_ port: Int) -> Int32? {
         guard let descriptor = bound(SOCK_STREAM, to: port) else { return nil }
         guard listen(descriptor, 1) == 0 else {
@@ -31,8 +32,8 @@ enum FreePorts {
         return descriptor
     }
 
-    /// A TCP port is unbound while its node is down. So that it is not handed out again meanwhile, by this process or
-    /// another, the UDP port of the same number stays bound until this process ends.
+    /// Reserves a port by binding the UDP port of the same number until this process ends. The TCP port is unbound
+    /// while its node is down, and without the reservation this process or another could hand it out again.
     private static func reserve(_ port: Int) -> Bool { bound(SOCK_DGRAM, to: port) != nil }
 
     private static func bound(_ kind: __socket_type, to port: Int) -> Int32? {

@@ -9,7 +9,7 @@ extension LocalCluster {
         try await waitUntilReady(within: 60)
     }
 
-    /// Checks that only killed nodes have exited.
+    /// Throws if a node has exited for any other reason than `SIGKILL`.
     func checkAlive() throws {
         for (node, place) in nodes.enumerated() {
             guard let status = child(node)?.status, status != .signal(SIGKILL) else { continue }
@@ -18,7 +18,8 @@ extension LocalCluster {
         }
     }
 
-    /// Every node serves, and has all its votes: only then may the next disk be lost.
+    /// Waits until every node is ready and all its replicas have their data, so that they can vote. Only then may a
+    /// test destroy the next disk.
     func waitUntilReady(within seconds: Double) async throws {
         let deadline = BenchLoop.now + UInt64(seconds * 1e9)
         for node in nodes {
@@ -43,7 +44,7 @@ extension LocalCluster {
     }
 }
 
-/// A promise was broken, or the cluster is not there any more.
+/// An error for a cluster that has broken one of its guarantees, or whose nodes have died or do not serve.
 struct ClusterFailure: Error {
     var message: String
     init(_ message: String) { self.message = message }

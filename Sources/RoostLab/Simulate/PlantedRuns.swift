@@ -2,14 +2,15 @@ internal import ArgumentParser
 internal import RoostCLI
 internal import RoostSimulation
 
-/// `roost simulate --planted`: breaks one rule after the other, and prints how soon each is noticed.
+/// Runs `roost simulate --planted`, which tests the simulator's checks. It plants one bug after another, each of which
+/// breaks a rule of the implementation, and prints how many seeds it takes to notice each bug.
 struct PlantedRuns {
-    /// Of the rules; nil: all.
+    /// The names of the rules to break, or nil for all rules.
     var names: [String]?
     var seeds: ClosedRange<UInt64>
     var jobs: Int
 
-    /// Whether all were caught.
+    /// Prints a table with a row for each rule. Returns whether every planted bug was caught.
     func run() throws -> Bool {
         let all = PlantedRule.all.map(\.name) + GossipRule.all.map(\.name)
         if let unknown = names?.first(where: { !all.contains($0) }) {
@@ -42,7 +43,8 @@ struct PlantedRuns {
         return !isMissed
     }
 
-    /// The lowest seed that breaks a promise with the rule broken, and none without.
+    /// Returns the report of the lowest seed whose simulation fails with the rule broken, and passes with the rule
+    /// intact.
     private func firstCaught(by seeds: [UInt64], _ arguments: [String], _ rule: String) throws -> SimulationReport? {
         var seeds = seeds
         while !seeds.isEmpty {

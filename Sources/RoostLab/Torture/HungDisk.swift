@@ -2,13 +2,14 @@ internal import Foundation
 internal import RoostCLI
 internal import Synchronization
 
-/// Makes a node's syncs or reads hang, as on a disk that has stopped answering. It traces the node's threads, and holds
-/// each at the entry of such a system call. So it works on any build, and needs only the right to trace a child.
+/// Makes a node's syncs or reads hang, as on a disk that has stopped responding. It traces the node's threads with
+/// `ptrace`, and holds each thread when it enters such a system call. So it works on any build, and needs only the
+/// right to trace a child process.
 final class HungDisk: Sendable {
     enum Operation: Sendable {
-        /// `fsync` and `fdatasync`.
+        /// The system calls `fsync` and `fdatasync` hang.
         case sync
-        /// `pread`, also on the event loop.
+        /// The system call `pread` hangs, even on the event loop's thread.
         case read
 
         #if arch(x86_64)
@@ -41,18 +42,20 @@ final class HungDisk: Sendable {
     init(of process: pid_t, on operation: Operation = .sync) async throws {
         heldCalls = operation.systemCalls
         let tasks = "/proc/\(process)/task"
-        // Tracing would take the main thread's exit status from its parent.
+        // The main thread is left out, because tracing it would take the exit status away from the parent process.
         let threads: [pid_t] = try FileManager.default.contentsOfDirectory(atPath: tasks).compactMap { pid_t($0) }
             .filter { $0 != process }
-        // An event loop never syncs, and stopping it at each call would slow it. But it starts threads that do sync.
-        let loops: [pid_t] = threads.filter { thread in
-            let name: String? = try? String(contentsOfFile: "\(tasks)/\(thread)/comm", encoding: .utf8)
+        // An event loop never syncs, and stopping it at each system call would slow it down. It is still traced,
+        // without those stops, because it starts threads that do sync.
+        let loops = threads.filter { thread in
+            let name = try? String(contentsOfFile: "\(tasks)/\(thread)/comm", encoding: .utf8)
             return operation == .sync && name?.hasPrefix("NIO-") == true
         }
         try await withCheckedThrowingContinuation { (seized: CheckedContinuation<Void, any Error>) in
-            // Only the thread that has seized another can trace it. When that thread ends, the kernel lets go.
+            // Only the thread that has seized a tracee can control it. When that thread ends, the kernel releases all
+            // its tracees.
             Thread.detachNewThread { [self] in
-                let traced: [pid_t] = threads.filter {
+                let traced = threads.filter {
                     Self.trace(.seize, $0, data: UnsafeMutableRawPointer(bitPattern: Self.options))
                         && Self.trace(.interrupt, $0)
                 }
@@ -66,28 +69,30 @@ final class HungDisk: Sendable {
         }
     }
 
-    /// The calls that were held go on.
+    /// Ends the hang, so that the system calls that were held continue.
     func end() { hasEnded.store(true, ordering: .relaxed) }
 
     private func holdCalls(except loops: [pid_t]) {
         var status: Int32 = 0
         while !hasEnded.load(ordering: .relaxed) {
-            let thread: pid_t = waitpid(-1, &status, Self.ownTracees | WNOHANG)
+            let thread = waitpid(-1, &status, Self.ownTracees | WNOHANG)
             guard thread != 0 else {
                 Thread.sleep(forTimeInterval: 0.000_5)
                 continue
             }
             guard thread > 0 else { return }
-            // A thread that has ended, or that begins one of the calls, is not resumed.
+            // A thread that has ended, or that is entering a system call that should hang, is not resumed.
             guard status & 0xff == 0x7f, !entersHeldCall(thread) else { continue }
-            // A signal that has stopped the thread on its way must still reach the process.
-            let signal: Int = status >> 16 == 0 && status & 0x8000 == 0 ? Int(status >> 8) : 0
+            // If a signal has stopped the thread, the signal is passed on, so that it still reaches the process.
+            let signal = status >> 16 == 0 && status & 0x8000 == 0 ? Int(status >> 8) : 0
             let request: Request = loops.contains(thread) ? .resume : .untilSystemCall
             Self.trace(request, thread, data: UnsafeMutableRawPointer(bitPattern: signal))
         }
     }
 
-    /// `struct ptrace_syscall_info` begins with a byte that is 1 at an entry, and has the call's number in its fourth word.
+    /// Returns whether the thread is entering a system call that should hang. The first byte of
+    /// `struct ptrace_syscall_info` is 1 at the entry of a system call, and its fourth word is the system call's
+    /// number.
     private func entersHeldCall(_ thread: pid_t) -> Bool {
         var info = [UInt64](repeating: 0, count: 4)
         let isKnown: Bool = info.withUnsafeMutableBytes {

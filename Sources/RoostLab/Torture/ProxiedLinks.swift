@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// A proxy between each pair of nodes, which can cut them off from each other.
 final class ProxiedLinks: Sendable {
-    /// Two nodes; the lower one dials.
+    /// The indexes of two nodes. The node with the lower index opens the connection between them.
     struct Pair: Hashable, Sendable {
         var low: Int
         var high: Int
@@ -17,7 +17,8 @@ final class ProxiedLinks: Sendable {
 
     private let proxies = Mutex<[Pair: PeerProxy]>([:])
 
-    /// Before the first node is started.
+    /// Starts the proxies and routes the nodes' connections through them. Call this method before the first node
+    /// starts.
     func insert(into cluster: LocalCluster, on loop: any EventLoop) async throws {
         for high in 0..<cluster.founders {
             for low in 0..<high {

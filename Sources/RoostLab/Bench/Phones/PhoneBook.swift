@@ -1,25 +1,30 @@
-/// Who has a direct conversation with whom. Users are numbered, and form two sides that talk only to each other.
+/// Says who has a direct conversation with whom in the phone benchmark, in which users pay short visits to a cluster.
+/// Users are numbered and form two sides, `left` and `right`. Each user talks only to *partners* on the other side.
 struct PhoneBook: Equatable {
-    /// Of each visitor.
+    /// The number of conversations that each visiting user has.
     let conversations: Int
     private let left: Int
     private let right: Int
 
-    /// Too few users cannot have that many conversations among themselves, and get partners who never visit.
+    /// If there are too few users to have that many conversations among themselves, extra accounts become their
+    /// partners. Those accounts never visit.
     init(users: Int, conversations: Int) {
         self.conversations = conversations
         let half = (users + 1) / 2
-        (left, right) = half >= conversations && users > 1 ? (half, half) : (users, conversations)
+        let hasEnoughUsers = half >= conversations && users > 1
+        left = hasEnoughUsers ? half : users
+        right = hasEnoughUsers ? half : conversations
         visitors = users
     }
 
-    /// The users from 0 up to this one visit.
+    /// The number of users who visit. They are numbered from 0.
     let visitors: Int
     var accounts: Int { left + right }
-    /// The users from 0 up to this one can return to a new message. Their partners, who write it, are not among them.
+    /// The number of users, counted from user 0, who can come back to find a new message. The partners who write those
+    /// messages are not among them.
     var returning: Int { left }
 
-    /// The first is the one whose history the user reads.
+    /// Returns the user's partners. The user reads the history of the conversation with the first partner.
     func partners(of user: Int) -> [Int] {
         if user < left { return (0..<conversations).map { left + (user + $0) % right } }
         guard left == right else { return Array(0..<left) }
@@ -30,17 +35,18 @@ struct PhoneBook: Equatable {
     func writesHistory(_ user: Int) -> Bool { user < left }
 }
 
-/// What a phone does in a visit, in this order.
+/// The steps of a phone's visit, in the order in which they are performed.
 enum PhoneStep: String, CaseIterable {
-    /// Opens a session, waits for `caught_up`, and closes it at the end.
+    /// Opens a session and waits for the frame `caught_up`. The session is closed at the end of the visit.
     case connect
     case list
-    /// Lists what has changed since the phone's last list. The first partner has sent a message meanwhile.
+    /// Lists the conversations that have changed since the phone's last list. The user's first partner has sent a
+    /// message meanwhile.
     case since
     case history
     case search
     case sync
-    /// Watches the partners.
+    /// Subscribes to the presence of the user's partners.
     case presence
     case send
 

@@ -3,31 +3,35 @@ internal import Foundation
 internal import RoostCLI
 internal import RoostClient
 
-/// What visits and their steps cost on clusters of several sizes, for one or more builds in turn.
+/// Measures how much CPU time phones' short visits cost on clusters of several sizes, for one or more builds of
+/// `roost`. It prints a table with rows for each load, which is the steps of a visit and a rate.
 struct PhoneComparison {
     typealias Load = (steps: [PhoneStep], rate: Double)
 
-    /// A wave of connections shares proofs of leadership, so it gets a row of its own.
+    /// The connections per second of an extra load, the "wave". Sessions that open at about the same time share the
+    /// leaders' checks that they still lead, so their cost differs and gets a row of its own.
     private static let waveRate = 400.0
-    /// Without `since`, a long list is so slow that visits at the usual rate would pile up.
+    /// The most concurrent visits with the step `since`. A node that does not support `since` returns the whole list,
+    /// which can be so slow that visits at the usual rate would pile up.
     private static let maxReturningAtOnce: Int = 4
-    /// With the defaults, the compaction of what the setup wrote and the scrub would fall into some row's figure.
+    /// Settings for the clusters. With the defaults, background work would add to the CPU time of some row: compacting
+    /// the log that the setup wrote, and the scrub, which checks all stored data.
     private static let settings: String =
         #""limits":{"max_session_opens_per_second":1000},"durability":{"compaction_ms":1000,"scrub_days":0}"#
 
-    /// Paths of `roost` programs. The others are compared with the first.
+    /// The paths of the `roost` programs. Each program is compared with the first.
     let programs: [String]
-    /// The number of nodes in each cluster, ascending.
+    /// The number of nodes in each cluster, in ascending order.
     let sizes: [Int]
     let book: PhoneBook
-    /// The steps of each row.
+    /// The steps of the visits in each row of the table.
     let visits: [[PhoneStep]]
     let rate: Double
     let seconds: Double
 
-    /// Loads that need new messages come last, because the nodes work on those for a while.
+    /// The loads to measure. Loads that need new messages come last, because messages keep the nodes busy for a while.
     var loads: [Load] {
-        // With fewer users, a wave would meet the limits of each.
+        // With fewer users than connections per second, the wave would run into each user's rate limits.
         let hasWave = visits.contains([.connect]) && Double(book.visitors) >= Self.waveRate && rate < Self.waveRate
         let all: [Load] = visits.map { ($0, rate) } + (hasWave ? [([.connect], Self.waveRate)] : [])
         let writes: (Load) -> Bool = { $0.steps.contains(where: \.needsNewMessages) }
@@ -36,9 +40,9 @@ struct PhoneComparison {
 
     private static func partitions(ofNodes nodes: Int) -> Int { nodes <= 4 ? 32 : 128 }
 
-    /// Returns whether nothing was lost.
+    /// Measures all loads and prints the table. Returns whether every run had visits, lost no message and saw no fault.
     func run() async throws -> Bool {
-        // By program, size and load.
+        // The reports are indexed by program, then by cluster size, then by load.
         var reports = programs.map { _ in [[PhoneReport]]() }
         for nodes in sizes {
             for (index, program) in programs.enumerated() {
@@ -59,17 +63,18 @@ struct PhoneComparison {
     }
 
     var head: [String] {
-        let shapes: [String] = sizes.map { "\($0) nodes, \(Self.partitions(ofNodes: $0)) partitions" }
+        let shapes = sizes.map { "\($0) nodes, \(Self.partitions(ofNodes: $0)) partitions" }
         let ratios: [String] = (sizes.count > 1 ? ["large/small"] : []) + sizes.map { "\($0) nodes/first" }
         return ["ms of CPU", "program"] + shapes + ratios
     }
 
-    /// - Parameter cpu: by program and size.
+    /// Returns the table's rows for one load, one row per program.
+    /// - Parameter cpu: milliseconds of CPU time, indexed by program and then by cluster size.
     func figures(_ name: String, _ cpu: [[Double?]]) -> [[String]] {
         let cpu = cpu.map { $0.map { $0 ?? .nan } }
         return zip(programs, cpu).map { program, own in
             let growth: [Double] = own.count > 1 ? [own[own.count - 1] / own[0]] : []
-            let ratios: [Double] = zip(own, cpu[0]).map { $0 / $1 }
+            let ratios = zip(own, cpu[0]).map { $0 / $1 }
             return [name, program] + (own + growth + ratios).map { BenchReport.number($0, 2) }
         }
     }
@@ -90,7 +95,7 @@ struct PhoneComparison {
             let idle = try await run.idle(after: PhoneRun.settling(forRunsOf: seconds))
             var reports: [PhoneReport] = []
             for load in loads {
-                var run: PhoneRun = run
+                var run = run
                 if load.steps.contains(.since) { run.maxAtOnce = Self.maxReturningAtOnce }
                 reports.append(
                     try await run.measure(

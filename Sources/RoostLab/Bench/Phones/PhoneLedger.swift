@@ -1,11 +1,11 @@
 internal import RoostModel
 internal import Synchronization
 
-/// The accepted messages that their receivers still lack, and other broken promises.
+/// Records what goes wrong in the phone benchmark: accepted messages that their receivers still lack, and other faults.
 final class PhoneLedger: Sendable {
     private struct State {
         var owed: [MessageID: Int] = [:]
-        /// Those that came before their sender's answer, or a second time.
+        /// The messages that arrived before their sender learnt that they were accepted, or that arrived a second time.
         var early: Set<MessageID> = []
         var accepted = 0
         var faults: [String] = []
@@ -13,7 +13,7 @@ final class PhoneLedger: Sendable {
 
     private let state = Mutex(State())
 
-    /// Once for each message.
+    /// Records that the cluster has accepted a message. Call this method only once for each message.
     func accepted(_ id: MessageID, for receiver: Int) {
         state.withLock { state in
             state.accepted += 1
@@ -31,7 +31,7 @@ final class PhoneLedger: Sendable {
         state.withLock { if $0.faults.count < BenchProgress.maxFaults { $0.faults.append(fault) } }
     }
 
-    /// The users who lack something, ascending.
+    /// The numbers of the users who still lack a message, in ascending order.
     var waiting: [Int] { state.withLock { Set($0.owed.values).sorted() } }
     var counts: (accepted: Int, owed: Int) { state.withLock { ($0.accepted, $0.owed.count) } }
     var faults: [String] { state.withLock { $0.faults } }

@@ -17,17 +17,18 @@ struct PhoneList {
     }
 
     static let pageSize: Int = 50
-    /// The SDKs ask for no more pages than this.
+    /// The most pages of a list that the SDKs request.
     private static let maxPages: Int = 20
 
-    /// Returns the body of the answer to a `GET` of a target below `/api`.
+    /// Makes a `GET` request for a path below `/api`, and returns the body of the response.
     let get: (String) async throws -> Data
 
-    /// The state of the list as it is now. It is nil at nodes before version 1.2.
+    /// Returns the list's current state: a token with which a later request asks only for what has changed. Returns nil
+    /// if the node does not support that.
     func state() async throws -> String? { try await page(since: nil, cursor: nil).state }
 
-    /// Reads what has changed since `state`, or without a state the whole list. Returns what was wrong, if anything.
-    /// - Parameter changed: a conversation that the answer must have.
+    /// Reads what has changed since `state`, or the whole list if `state` is nil. Returns what was wrong, if anything.
+    /// - Parameter changed: a conversation that one of the pages must contain.
     func refresh(since state: String?, expecting changed: ConversationID) async throws -> String? {
         var cursor: String?
         var isFound = false
@@ -48,7 +49,7 @@ struct PhoneList {
         if let cursor { target += "&cursor=\(PercentEncoding.encode(cursor))" }
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
-        let page: Page = try decoder.decode(Page.self, from: await get(target))
+        let page = try decoder.decode(Page.self, from: await get(target))
         guard page.incomplete != true else { throw Failure("a list is incomplete") }
         return page
     }

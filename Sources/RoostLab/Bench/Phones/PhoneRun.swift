@@ -3,27 +3,29 @@ internal import Histogram
 internal import RoostCLI
 internal import RoostServer
 
-/// Visits at a steady rate, and what they cost the servers beyond what those use when idle.
+/// One run of the phone benchmark. Users pay short visits at a steady rate, and the run measures how much CPU time the
+/// servers need beyond what they use when idle.
 struct PhoneRun {
     private struct Visits {
-        /// Of those that succeeded, in microseconds from when each was due.
+        /// The duration of each successful visit, in microseconds from the time at which the visit was due.
         var durations: [UInt64] = []
         var failed = 0
         var lastError: String?
     }
 
-    /// Seconds for the work of opening all sessions to end.
+    /// The seconds to wait until the servers have finished the work of opening all sessions.
     private static let settlingOfSessions = 4.0
-    /// Seconds for the work of a few messages to end: they are indexed, and their partitions hibernate.
+    /// The seconds to wait after a few messages, until they are indexed and their partitions have become idle.
     private static let settlingOfMessages: Double = 7
 
     var phones: Phones
-    /// Of servers on this machine.
+    /// The processes of the servers that run on this machine. Only their CPU time can be measured.
     let processes: [ProcessMeters.Server]
-    /// Visits under way. If the servers are slower than that allows, the rate falls.
+    /// The most visits that run at once. If the servers are too slow for this limit, the rate falls.
     var maxAtOnce: Int = 1_024
 
-    /// The servers' CPU seconds per second while `body` runs, and how long that took.
+    /// Runs `body`. Returns the CPU seconds per second that the servers used meanwhile, and the seconds that `body`
+    /// took.
     private func metered(_ body: () async throws -> Void) async rethrows -> (cpu: Double, seconds: Double) {
         var meters = ProcessMeters(processes)
         meters.begin()
@@ -34,8 +36,9 @@ struct PhoneRun {
         return (meters.servers.map(\.meter.cpuSeconds).reduce(0, +) / seconds, seconds)
     }
 
-    /// What the servers use when idle, in CPU seconds per second. Work from before, such as indexing and compaction,
-    /// comes in waves that fade out, so this waits for `pause` seconds, and then until the figure stops falling.
+    /// Returns what the servers use when idle, in CPU seconds per second. Leftover work, such as indexing and
+    /// compaction, comes in waves that fade out. So this method waits for `pause` seconds, and then until the figure
+    /// stops falling.
     func idle(after pause: Double) async throws -> Double {
         guard !processes.isEmpty else { return 0 }
         Console.progress("measuring idle servers")
@@ -49,7 +52,8 @@ struct PhoneRun {
         return former
     }
 
-    /// The pause that lets the work of setting up end. A run of a second or two is too rough to be worth it.
+    /// Returns the seconds to wait until the servers have finished the work of the setup. A run of a second or two is
+    /// too imprecise to be worth a long wait.
     static func settling(forRunsOf seconds: Double) -> Double { min(25, seconds * seconds) }
 
     /// - Parameter idle: the result of `idle(after:)`.
@@ -58,7 +62,7 @@ struct PhoneRun {
     ) async throws -> PhoneReport {
         let turns = PhoneTurns(phones.book, steps, rate: rate, warmupSeconds: warmup, seconds: duration)
         let first: Int = .random(in: 0..<turns.users)
-        var run: PhoneRun = self
+        var run = self
         if steps.contains(.since) {
             run.phones = try await phones.leave(as: turns.visitors(from: first))
             if !processes.isEmpty { try await Task.sleep(for: .seconds(Self.settlingOfMessages)) }
@@ -93,7 +97,8 @@ struct PhoneRun {
             cpuMsPerVisit: isMetered ? BenchReport.rounded((cpu - idle) * seconds * 1e3 / Double(count)) : nil)
     }
 
-    /// Users take turns, beginning with `first`. Each belongs to one lane, so that their visits never overlap.
+    /// Performs `total` visits, for which the users take turns, beginning with `first`. Each user belongs to one lane
+    /// (a concurrent task), so that two visits of the same user never overlap.
     private func visit(
         _ steps: [PhoneStep], from first: Int, of users: Int, rate: Double, total: Int, _ kept: [PhoneSession]
     ) async throws -> Visits {
@@ -128,24 +133,25 @@ struct PhoneRun {
     }
 }
 
-/// The outcome of a run, as text or JSON. CPU is that of all servers together, and nil if they are elsewhere.
+/// The outcome of a run, as text or JSON. The CPU figures are sums over all servers, and are nil if the servers run on
+/// other machines.
 struct PhoneReport: Encodable {
     var users: Int
     var conversations: Int
     var steps: [String]
     var visits: Int
     var visitsPerSecond: Double
-    /// Visits that were refused or not answered.
+    /// The number of visits that were refused or got no response.
     var failed: Int
     var lastError: String?
     var visitMs: BenchReport.Latency
-    /// Messages, with those of the setup.
+    /// The number of accepted messages, including those that the setup sent.
     var accepted: Int
     var lost: Int
     var faults: [String]
     var idleCpuMsPerSecond: Double?
     var cpuMsPerSecond: Double?
-    /// Without the idle share.
+    /// The CPU time of one visit, after subtracting what the servers use when idle.
     var cpuMsPerVisit: Double?
 
     private enum CodingKeys: String, CodingKey {

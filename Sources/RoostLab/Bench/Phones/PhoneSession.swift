@@ -6,11 +6,13 @@ internal import RoostModel
 internal import RoostProtocol
 internal import Synchronization
 
-/// A phone's WebSocket. It acknowledges and books messages by itself, and keeps the answers for one caller at a time.
+/// The WebSocket of a simulated phone in the benchmark. It acknowledges incoming messages and records them in the
+/// ledger, which tracks lost messages. The server's responses are queued for `ask`, which only one caller may use at a
+/// time.
 final class PhoneSession: WebSocketDelegate, Sendable {
-    /// The most frames that a caller may have unanswered.
+    /// The most frames that a caller may send before it waits for their responses.
     static let maxPending = 64
-    private static let patience = TimeAmount.seconds(20)
+    private static let timeout = TimeAmount.seconds(20)
 
     private struct State {
         var channel: (any Channel)?
@@ -23,9 +25,9 @@ final class PhoneSession: WebSocketDelegate, Sendable {
     private let ledger: PhoneLedger
     private let loop = MultiThreadedEventLoopGroup.singleton.next()
     private let state = Mutex(State())
-    private let answers = AsyncStream<ServerFrame>.makeStream(bufferingPolicy: .bufferingOldest(2 * maxPending))
+    private let responses = AsyncStream<ServerFrame>.makeStream(bufferingPolicy: .bufferingOldest(2 * maxPending))
 
-    /// Returns once the session has caught up. The caller must close it.
+    /// Opens a session, and returns once it has received the messages that were waiting. The caller must close it.
     init(_ token: AccessToken, at server: ServerAddress, tls: ClientTLS?, ledger: PhoneLedger) async throws {
         user = token.userID
         self.ledger = ledger
@@ -38,17 +40,18 @@ final class PhoneSession: WebSocketDelegate, Sendable {
         try await ask([]) { $0 == .caughtUp(incomplete: false) }
     }
 
-    /// Writes the frames, and passes on answers until one is the last. A refusal or a timeout ends the session.
+    /// Writes the frames, and passes each response to `isLast` until that returns true. An error frame or a timeout
+    /// closes the session and throws.
     func ask(_ frames: [ByteBuffer], until isLast: (ServerFrame) -> Bool) async throws {
-        let timer = loop.scheduleTask(in: Self.patience) { self.close() }
+        let timer = loop.scheduleTask(in: Self.timeout) { self.close() }
         defer { timer.cancel() }
         write(frames)
-        for await answer in answers.stream {
-            if case .error(let error) = answer {
+        for await response in responses.stream {
+            if case .error(let error) = response {
                 close()
                 throw Failure("\(error.codeText): \(error.detail)")
             }
-            if isLast(answer) { return }
+            if isLast(response) { return }
         }
         close()
         throw Failure("a session was closed, or got no answer in time")
@@ -63,7 +66,7 @@ final class PhoneSession: WebSocketDelegate, Sendable {
     }
 
     private func acknowledge() {
-        // On the loop, so that the numbers are written in order.
+        // Acknowledgements are written on the event loop, so that their numbers go out in order.
         loop.execute { [self] in
             let due: UInt64? = state.withLock { state in
                 guard state.channel != nil, state.delivered > state.acknowledged else { return nil }
@@ -76,7 +79,10 @@ final class PhoneSession: WebSocketDelegate, Sendable {
 
     private func received(_ message: Message, n: UInt64) {
         let isInOrder = state.withLock { state in
-            defer { (state.delivered, state.lastSeq[message.conversation]) = (n, message.seq) }
+            defer {
+                state.delivered = n
+                state.lastSeq[message.conversation] = message.seq
+            }
             return n == state.delivered + 1 && message.seq > state.lastSeq[message.conversation] ?? 0
         }
         if !isInOrder {
@@ -88,16 +94,16 @@ final class PhoneSession: WebSocketDelegate, Sendable {
     func webSocketReceived(_ messages: [ByteBuffer]) {
         let frames = messages.compactMap { try? ServerFrame(parsing: $0) }
         for case .message(let n, let message) in frames { received(message, n: n) }
-        // Before the answers, after which the caller may close the session.
+        // The acknowledgement goes first, because the caller may close the session as soon as it has its responses.
         acknowledge()
         for frame in frames {
             switch frame {
-            case .caughtUp, .accepted, .subscribed, .error: answers.continuation.yield(frame)
+            case .caughtUp, .accepted, .subscribed, .error: responses.continuation.yield(frame)
             default: break
             }
         }
     }
 
-    func webSocketClosed(code: UInt16?, reason: String) { answers.continuation.finish() }
+    func webSocketClosed(code: UInt16?, reason: String) { responses.continuation.finish() }
     func webSocketWritabilityChanged(_ writable: Bool) {}
 }

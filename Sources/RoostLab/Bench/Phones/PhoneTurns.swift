@@ -1,14 +1,14 @@
-/// Who visits in a run, and how many visits there are.
+/// Says which users visit the cluster in one run of the phone benchmark, and how many visits there are.
 struct PhoneTurns: Equatable {
-    /// The users from 0 up to this one take turns.
+    /// The number of users who take turns to visit. They are numbered from 0.
     let users: Int
     /// The number of visits before the measurement.
     let warmup: Int
     /// The number of visits that are measured.
     let measured: Int
 
-    /// A returning phone's session gets its new message only once. So each such phone visits once, and the run is
-    /// shorter if there are too few.
+    /// With the steps `connect` and `since`, a phone comes back to find a new message, which its session receives only
+    /// once. So each such phone visits only once, and the run is shorter if there are too few phones.
     init(_ book: PhoneBook, _ steps: [PhoneStep], rate: Double, warmupSeconds: Double, seconds: Double) {
         users = steps.contains(.since) ? book.returning : book.visitors
         let before = Int(rate * warmupSeconds)
@@ -17,10 +17,11 @@ struct PhoneTurns: Equatable {
             warmup = users * before / (before + during)
             measured = users - warmup
         } else {
-            (warmup, measured) = (before, during)
+            warmup = before
+            measured = during
         }
     }
 
-    /// The users who get a turn if `first` has the first one.
+    /// Returns the users who visit at least once if the user `first` has the first turn.
     func visitors(from first: Int) -> [Int] { (0..<min(users, warmup + measured)).map { (first + $0) % users } }
 }

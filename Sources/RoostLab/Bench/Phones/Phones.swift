@@ -6,29 +6,32 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// Users with one phone each and their conversations, in a running cluster.
+/// The users of the phone benchmark in a running cluster. Each user has one phone, and direct conversations with some
+/// other users, their *partners*.
 struct Phones: Sendable {
-    /// Messages in a page of history.
+    /// The number of messages in a page of history.
     private static let page = 30
     private static let listed = PhoneList.pageSize
     private static let attempts = 12
-    /// Phones that are set up at a time.
+    /// The number of phones that are set up concurrently.
     static let width = 96
 
     let book: PhoneBook
     let ledger = PhoneLedger()
-    /// One for each server.
+    /// One client for each server.
     private let clients: [RoostClient]
     private let tokens: [AccessToken]
-    /// By user: the conversation with their first partner.
+    /// Each user's conversation with their first partner, indexed by user.
     private var histories: [ConversationID?] = []
-    /// The state of each returning user's last list, if the nodes tell one.
+    /// For each user who will come back, the token with which their next list of conversations asks only for changes. A
+    /// user has none if the nodes do not support that.
     private var states: [Int: String] = [:]
-    /// UNIX seconds.
+    /// The time at which the setup ended, in seconds since 1970.
     private var preparedAt = 0.0
     private let tls: ClientTLS?
 
-    /// Makes new accounts, and writes in all their conversations. A temporary API key spares the cost of passwords.
+    /// Creates new accounts, writes in all their conversations, and then runs `body`. The accounts are made with a
+    /// temporary API key, which avoids the cost of hashing passwords.
     static func with<Value>(
         _ book: PhoneBook, on servers: [ServerAddress], admin: AdminAccess, _ body: (Phones) async throws -> Value
     ) async throws -> Value {
@@ -56,7 +59,7 @@ struct Phones: Sendable {
             let key = try await admin.post("/admin/apikeys", ["name": name, "scope": "write"])["key"]?.stringValue
             let revoke: () async -> Void = { _ = try? await admin.delete("/admin/apikeys/\(name)") }
             return try await ensuring(revoke) {
-                // Until all nodes know the key.
+                // The pause gives all nodes time to learn the new key.
                 try await Task.sleep(for: .seconds(1))
                 return try await concurrently(0..<count, width: width) { number in
                     if number % 100 == 0 { Console.progress("creating \(number) of \(count) accounts") }
@@ -68,20 +71,21 @@ struct Phones: Sendable {
     }
 
     private static func makeAccount(_ name: String, _ client: RoostClient, key: String?) async throws -> AccessToken {
-        func call(_ method: String, _ target: String, _ body: String) async throws -> Data {
+        func request(_ method: String, _ target: String, _ body: String) async throws -> Data {
             try await Self.body(of: client.call(method, target, token: key, body: Array(body.utf8)))
         }
-        _ = try await call("PUT", "/server/users/\(name)", "{}")
-        let token = try await call("POST", "/server/tokens", #"{"user":"\#(name)"}"#)
+        _ = try await request("PUT", "/server/users/\(name)", "{}")
+        let token = try await request("POST", "/server/tokens", #"{"user":"\#(name)"}"#)
         return try JSONDecoder().decode(AccessToken.self, from: token)
     }
 
-    private static func body(of answer: APIResponse) throws -> Data {
-        guard answer.isSuccess else { throw APICoding.error(of: answer) }
-        return Data(answer.body)
+    private static func body(of response: APIResponse) throws -> Data {
+        guard response.isSuccess else { throw APICoding.error(of: response) }
+        return Data(response.body)
     }
 
-    /// Setting up goes as fast as the cluster allows, so it meets its limits.
+    /// Runs `body`, and retries it after a growing pause if it fails. The setup goes as fast as it can, so it runs into
+    /// the cluster's rate limits.
     private static func again<Value>(_ body: () async throws -> Value) async throws -> Value {
         for attempt in 1..<attempts {
             if let value = try? await body() { return value }
@@ -92,11 +96,11 @@ struct Phones: Sendable {
 
     // MARK: Messages
 
-    /// A letter keeps its content when it is sent again, because a node refuses the same id with another one.
+    /// A message to send. Its content is kept for retries, because a node refuses the same id with different content.
     private typealias Letter = (id: MessageID, receiver: Int, content: String)
 
     private static func letter(to receiver: Int) -> Letter {
-        let content: String = #""Hello, shall we meet at the station at \#(Int.random(in: 1...12))?""#
+        let content = #""Hello, shall we meet at the station at \#(Int.random(in: 1...12))?""#
         return (MessageID(ClientIDs.uuid()), receiver, content)
     }
 
@@ -108,7 +112,7 @@ struct Phones: Sendable {
         return try await write(as: user, to: partners + history)[partners[0]]
     }
 
-    /// Sends a message to each receiver, in a session of its own. Returns the conversation with each.
+    /// Opens a session for the user, and sends a message to each receiver. Returns the conversation with each receiver.
     private func write(as user: Int, to receivers: [Int]) async throws -> [Int: ConversationID] {
         var letters = receivers.map(Self.letter)
         var conversations: [Int: ConversationID] = [:]
@@ -135,9 +139,9 @@ struct Phones: Sendable {
         }
         var open = letters
         try await session.ask(frames) { frame in
-            if case .accepted(let answer) = frame, let place = open.firstIndex(where: { $0.id == answer.id }) {
-                ledger.accepted(answer.id, for: open[place].receiver)
-                accepted(open.remove(at: place), answer.conversation)
+            if case .accepted(let response) = frame, let place = open.firstIndex(where: { $0.id == response.id }) {
+                ledger.accepted(response.id, for: open[place].receiver)
+                accepted(open.remove(at: place), response.conversation)
             }
             return open.isEmpty
         }
@@ -157,14 +161,14 @@ struct Phones: Sendable {
 
     // MARK: Visits
 
-    /// At any server, as behind a load balancer.
+    /// The client of a random server, as if the servers were behind a load balancer.
     private var anyClient: RoostClient { clients[Int.random(in: clients.indices)] }
 
     private func connect(_ user: Int, by client: RoostClient? = nil) async throws -> PhoneSession {
         try await PhoneSession(tokens[user], at: (client ?? anyClient).servers[0], tls: tls, ledger: ledger)
     }
 
-    /// A session for each visitor, which the caller must close.
+    /// Opens a session for each visiting user. The caller must close the sessions.
     func connectAll() async throws -> [PhoneSession] {
         try await concurrently(0..<book.visitors, width: Self.width) { user in
             try await Self.again { try await connect(user) }
@@ -172,24 +176,27 @@ struct Phones: Sendable {
     }
 
     private func list(of user: Int, by client: RoostClient) -> PhoneList {
-        let token: String = tokens[user].token
+        let token = tokens[user].token
         return PhoneList { try await Self.body(of: client.call("GET", $0, token: token)) }
     }
 
-    /// Prepares the step `since`: each user notes the state of their list, and then their first partner writes to them.
+    /// Prepares the step `since`, which lists only changed conversations. Each user fetches the token for their current
+    /// list, and then their first partner writes to them.
     func leave(as users: [Int]) async throws -> Phones {
         Console.progress("writing to \(users.count) absent phones")
         let noted: [String?] = try await concurrently(users) { user in
             try await Self.again { try await list(of: user, by: anyClient).state() }
         }
-        let receivers: [Int: [Int]] = Dictionary(grouping: users) { book.partners(of: $0)[0] }
+        let receivers = Dictionary(grouping: users) { book.partners(of: $0)[0] }
         _ = try await concurrently(receivers) { try await write(as: $0.key, to: $0.value) }
-        var phones: Phones = self
+        var phones = self
         phones.states = Dictionary(uniqueKeysWithValues: zip(users, noted)).compactMapValues { $0 }
         return phones
     }
 
-    /// - Parameter kept: the user's session, if the steps need one and open none.
+    /// Performs the steps of one short visit as the given user.
+    /// - Parameter kept: a session of the user that stays open, for steps that need a session but do not include
+    ///   `connect`.
     func visit(as user: Int, _ steps: [PhoneStep], kept: PhoneSession?) async throws {
         let client = anyClient
         let token = tokens[user].token
@@ -216,8 +223,8 @@ struct Phones: Sendable {
             case .presence:
                 let watched = partners.prefix(Self.listed).map { tokens[$0].userID }
                 try await (opened ?? kept)?.ask([ClientSubscription(users: watched).text]) { frame in
-                    guard case .subscribed(let answer) = frame else { return false }
-                    expect(watched.count - answer.refused.count, watched.count, "partners are visible to", user)
+                    guard case .subscribed(let response) = frame else { return false }
+                    expect(watched.count - response.refused.count, watched.count, "partners are visible to", user)
                     return true
                 }
             case .send:
