@@ -6,10 +6,11 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The holder of a token. It has its user's rights, but only in the conversations that the token opens.
+/// An AI agent that has authenticated to the MCP server with a token. It has the rights of the token's user, but only
+/// in the conversations that the token opens.
 struct Agent: Sendable {
     static let closed: Problem = .forbidden("this token does not open that conversation: see list_conversations")
-    /// A group without a name goes by this many of its members.
+    /// A group without a name is shown as a list of at most this many of its members.
     private static let namedMembers: Int = 5
 
     let services: Services
@@ -27,7 +28,7 @@ struct Agent: Sendable {
         return id
     }
 
-    /// The message that the arguments `conversation` and `seq` name.
+    /// Returns the message that the tool's arguments `conversation` and `seq` name.
     func message(in arguments: JSONBody) async throws -> Message {
         let id = try conversation(in: arguments)
         guard let seq = try arguments.seq("seq") else { throw Problem.missing("seq") }
@@ -40,7 +41,7 @@ struct Agent: Sendable {
         return try await node.ask(HistoryRead(of: id, for: user, before: seq + 1, after: seq - 1, limit: 1)).first
     }
 
-    /// Leaves out the conversations that the user is not in.
+    /// Reads the given conversations as the user sees them, and leaves out those that the user is not in.
     func describe(_ ids: [ConversationID]) async throws -> [ConversationSnapshot] {
         try await node.byPartition(ids, of: \.uuid) {
             try await node.ask(
@@ -48,7 +49,7 @@ struct Agent: Sendable {
         }
     }
 
-    /// A page of the conversations that the token opens, most recently active first.
+    /// Returns a page of the conversations that the token opens, most recently active first.
     func conversations(after place: ConversationPlace?, limit: Int) async throws -> (
         page: [ConversationSnapshot], next: ConversationPlace?
     ) {
@@ -62,12 +63,13 @@ struct Agent: Sendable {
         return (list.conversations, list.nextCursor(after: read).flatMap { ConversationPlace(base64URL: $0) })
     }
 
-    /// The people whom the user finds by the beginning of a name or a username.
+    /// Returns the people whom the user may find and whose name or username begins with `name`.
     func people(named name: String, as argument: String, limit: Int = 20) async throws -> [Person] {
         try await node.people(named: name, as: argument, for: user, isGuest: account.isGuest, limit: UInt32(limit))
     }
 
-    /// - Throws: 400 for a guest other than the user, because a guest could take a colleague's display name.
+    /// Throws an error with status 400 if the person is a guest other than the user, because a guest could take a
+    /// colleague's display name.
     func refuseGuest(_ person: Person, namedBy argument: String) throws {
         guard person.isGuest, person.user != user else { return }
         throw Problem.invalid(
@@ -92,7 +94,8 @@ extension ConversationSnapshot {
 extension Person {
     var shownName: String { TokenBudget.shortened(name ?? username, to: TokenBudget.name) }
 
-    /// The name for a text that has no field `guest` beside it. It leaves room for the mark.
+    /// The person's name, followed by "(guest)" for a guest. It is for texts that have no `guest` field beside them. A
+    /// guest's name is shortened further, to leave room for that suffix.
     var markedName: String {
         isGuest ? TokenBudget.shortened(name ?? username, to: TokenBudget.name / 2) + " (guest)" : shownName
     }
@@ -110,6 +113,6 @@ extension Person {
 }
 
 extension JSONText {
-    /// Call this wherever an agent is shown a person's name.
+    /// Writes `"guest": true` if the person is a guest. Call this method wherever an agent is shown a person's name.
     mutating func markGuest(_ person: Person?) { if person?.isGuest == true { field("guest", true) } }
 }

@@ -20,7 +20,8 @@ extension Problem {
     static let mcpOff = Problem(.notFound, "mcp_off", "this server lets no agents in: its operator can set mcp.enabled")
 }
 
-/// A token's text. It is made like an invite's code, with the user's id in place of a conversation's.
+/// The secret text of an agent's token. It has the format of an invite link's code, an id and 128 random bits, but with
+/// the user's id in place of a conversation's.
 struct AgentSecret {
     private static let prefix: String = "agent_"
 
@@ -44,7 +45,8 @@ struct AgentSecret {
     }
 }
 
-/// `/me/tokens`: a user makes, lists and ends the tokens of their agents. An operator can list and end them.
+/// The routes below `/api/me/tokens`, with which a user creates, lists and revokes the tokens of their AI agents. An
+/// operator can list and revoke any user's tokens below `/admin`.
 struct AgentTokenRoutes: FeaturePart {
     private static let lifetimes: ClosedRange<UInt32> = 1...31_622_400
     private static let defaultLifetime: UInt32 = 90 * 86_400
@@ -59,14 +61,16 @@ struct AgentTokenRoutes: FeaturePart {
             return try await list(of: services.gate.confirm(request.caller()))
         }
         table.delete("/api/me/tokens/:id", .userOrGuest) { try await end($0.id("id"), of: $0.caller().user) }
-        // These also work while MCP is off, because the tokens work again when it is turned on.
+        // The operator's routes also work while MCP is off, because the tokens become usable again when it is turned
+        // on.
         table.get("/admin/users/:id/tokens", .admin) { try await list(of: account(namedIn: $0)) }
         table.delete("/admin/users/:id/tokens/:token", .admin) {
             try await end($0.id("token"), of: account(namedIn: $0).user)
         }
     }
 
-    /// A provider's user stands for the account that they are linked to, because their tokens are there.
+    /// Returns the account that the URL names. The id of a user at an identity provider stands for the account that it
+    /// is linked to, because that account holds the tokens.
     private func account(namedIn request: Request) async throws -> AccountRecord {
         guard let account = try await node.account(behind: request.user("id")) else { throw Problem(.unknownUser) }
         return account
@@ -86,7 +90,7 @@ struct AgentTokenRoutes: FeaturePart {
 
     private func create(_ body: JSONBody, by caller: Caller) async throws -> Response {
         guard node.configuration.features.offersMCP else { throw Problem.mcpOff }
-        // A typo would silently open more than was meant.
+        // Unknown fields are refused, because a misspelt field would silently give the token more access than intended.
         try body.refuseFields(except: ["name", "scope", "conversation_ids", "expires_in"])
         guard let name = DisplayName.cleaned(try body.required("name")), name.unicodeScalars.count <= Self.maxName
         else {
@@ -99,14 +103,15 @@ struct AgentTokenRoutes: FeaturePart {
             throw Problem.invalid("conversation_ids must not be empty: leave it out to open all")
         }
         let secret = AgentSecret(for: caller.user)
-        let now: Int64 = node.wall() / 1_000_000
+        let now = node.wall() / 1_000_000
         let end: Int64 = now + Int64(try body.optional("expires_in", in: Self.lifetimes) ?? Self.defaultLifetime)
-        let account: AccountRecord = try await services.gate.confirm(caller)
+        let account = try await services.gate.confirm(caller)
         var stamp = TokenStamp(id: secret.id.uuid, generation: account.revocations.generation, expires: end)
         let hasOldPassword = !node.configuration.auth.allowsPasswords && !account.passwordHash.isEmpty
         let lacksFactor: Bool = caller.credential == .own ? try await node.lacksFactor(account) : false
         if !caller.isRenewable || caller.credential == .provider || hasOldPassword || lacksFactor {
-            (stamp.id, stamp.expires) = (caller.token.id, min(end, caller.token.expires))
+            stamp.id = caller.token.id
+            stamp.expires = min(end, caller.token.expires)
         }
         let token = AgentToken(
             id: secret.id, name: name, mayWrite: scope == "write",

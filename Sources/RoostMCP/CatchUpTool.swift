@@ -6,22 +6,22 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `catch_up` returns the conversations and followed threads that have unread messages, with the latest of those.
+/// The MCP tool `catch_up`, which returns the conversations and followed threads that have unread messages, each with
+/// its latest unread messages.
 struct CatchUpTool {
-    /// In each partition, it looks at this many of the most recently active conversations.
+    /// The most conversations that are checked in each partition, beginning with the most recently active.
     private static let maxConversations: Int = 500
-    /// In each partition, it reads this many pages of unread threads.
+    /// The most pages of unread threads that are read in each partition.
     private static let maxThreadPages: Int = 5
-    /// The entries of a page share this many messages.
+    /// The number of messages in one page of the result, which is divided among the page's conversations and threads.
     private static let maxMessages: Int = 30
     private static let textBudget: Int = 600
 
     let agent: Agent
 
     func run(_ arguments: JSONBody) async throws -> JSONText {
-        let (after, limit) = try (
-            arguments.cursor(UnreadEntry.Position.init(cursor:)), arguments.limit(atMost: 20, usually: 10)
-        )
+        let after = try arguments.cursor(UnreadEntry.Position.init(cursor:))
+        let limit = try arguments.limit(atMost: 20, usually: 10)
         let (all, isComplete) = try await entries()
         let rest = all.filter { entry in after.map { $0 < entry.position } ?? true }.sorted {
             $0.position < $1.position
@@ -57,7 +57,8 @@ struct CatchUpTool {
         }
         let threads = Dictionary(grouping: pages.flatMap(\.threads), by: \.conversation)
         var entries = listed.map { UnreadEntry($0, thread: nil, now: now) }
-        // The pages also have threads of conversations that the token does not open, which are never looked up here.
+        // The pages may also contain threads of conversations that the token does not open. This loop never looks those
+        // threads up, so they stay hidden.
         for conversation in withThreads {
             entries += threads[conversation.id, default: []].map { UnreadEntry(conversation, thread: $0, now: now) }
         }
@@ -71,12 +72,14 @@ struct CatchUpTool {
         for _ in 1..<Self.maxThreadPages where all.hasMore {
             read.after = all.threads.last?.place
             let page = try await agent.node.ask(read, of: partition)
-            (all.threads, all.hasMore) = (all.threads + page.threads, page.hasMore)
+            all.threads += page.threads
+            all.hasMore = page.hasMore
         }
         return all
     }
 
-    /// The user's sorted list would ask every partition for each page, and load the profiles of all members.
+    /// Returns the conversations that the token opens, read partition by partition. The user's sorted list is not used,
+    /// because it would ask every partition for each page, and load the profiles of all members.
     private func conversations() async throws -> (all: [ConversationSnapshot], isComplete: Bool) {
         if let ids = agent.token.conversations { return (try await agent.describe(ids), true) }
         // Only a few reads run at once, so that none times out while it waits for the others.
@@ -94,7 +97,8 @@ struct CatchUpTool {
         for _ in 0..<Self.maxConversations / ReadLimits.conversations {
             let places = try await agent.node.ask(list, of: partition)
             let ids = places.map(\.conversation)
-            // Lean rows would count the mentions by blocked users.
+            // The lean read, which leaves out most members, would count mentions by blocked users. So it is used only
+            // if the user has blocked nobody.
             if agent.account.blocked.isEmpty {
                 found += try await agent.node.ask(
                     LeanConversationsRead(ConversationsRead(ids, for: agent.user)), of: partition)
@@ -130,7 +134,7 @@ struct CatchUpTool {
         }
     }
 
-    /// The unread mentions, followed by the other unread messages. Both are newest first.
+    /// Returns the unread mentions, followed by the other unread messages. Each part is sorted newest first.
     private func messages(of entry: UnreadEntry, limit: Int) async throws -> [Message] {
         let latest = HistoryRead(
             of: entry.conversation, for: agent.user, before: UInt64(Int64.max), after: nil, limit: UInt32(limit))

@@ -6,15 +6,17 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `read_messages` returns a page of a conversation or of a thread.
+/// The MCP tool `read_messages`, which returns a page of messages from a conversation or from a thread.
 struct HistoryTool {
     private static let pageSize: Int = 50
 
     let agent: Agent
 
     func run(_ arguments: JSONBody) async throws -> JSONText {
-        let (id, limit) = try (agent.conversation(in: arguments), arguments.limit(atMost: Self.pageSize))
-        let (before, after) = try (arguments.seq("before"), arguments.seq("after", from: 0))
+        let id = try agent.conversation(in: arguments)
+        let limit = try arguments.limit(atMost: Self.pageSize)
+        let before = try arguments.seq("before")
+        let after = try arguments.seq("after", from: 0)
         guard before == nil || after == nil else { throw Problem.invalid("before and after cannot be combined") }
         let (thread, root) = try await thread(of: arguments.seq("thread"), in: id)
         let isBackward = after == nil
@@ -34,7 +36,8 @@ struct HistoryTool {
         rows = TokenBudget.fitting(rows, in: TokenBudget.page - (rootRow.map(TokenBudget.cost) ?? 0))
         var next = found.prefix(rows.count).last?.seq
         if let last = next, rows.count == found.count, try await read(from: last, limit: 1).isEmpty { next = nil }
-        // Programs page backward from the first message, so the root joins the list only where no gap follows it.
+        // The thread's root joins the list of messages only on the page that reaches the thread's beginning. Programs
+        // page backward from the list's first message, so they would otherwise skip the replies in between.
         if isBackward, next == nil, rows.count < limit, let thread, thread < before ?? .max, let row = rootRow.take() {
             rows.append(row)
         }
@@ -51,7 +54,8 @@ struct HistoryTool {
         }
     }
 
-    /// A reply's seq stands for its whole thread.
+    /// Returns the seq of the thread's root, and the root itself if the user can read it. `seq` may name the root or
+    /// any reply in the thread.
     private func thread(of seq: UInt64?, in id: ConversationID) async throws -> (seq: UInt64?, root: Message?) {
         guard let seq else { return (nil, nil) }
         let named = try await agent.message(seq, in: id)

@@ -6,7 +6,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The tools that list conversations and people.
+/// The MCP tools that list conversations and people.
 struct ListTools {
     private static let maxPeople: Int = 20
 
@@ -37,7 +37,7 @@ struct ListTools {
         }
     }
 
-    /// Who has voted in a message's poll or reacted to it, in the order of their ids.
+    /// Lists the users who have voted in a message's poll or reacted to the message, in the order of their ids.
     func responses(_ arguments: JSONBody) async throws -> JSONText {
         let message = try await agent.message(in: arguments)
         let after = try arguments.cursor { UserID($0) }

@@ -9,7 +9,7 @@ extension MCPMessage {
             $0.field("jsonrpc", "2.0")
             $0.field("id", id)
             $0.object("result") {
-                // Older clients refuse a field in the answer to a ping.
+                // Clients of older MCP revisions refuse any field in the result of a ping.
                 if method != "ping" || version != nil { $0.field("resultType", "complete") }
                 fields(&$0)
             }

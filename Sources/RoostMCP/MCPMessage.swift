@@ -21,17 +21,18 @@ struct MCPMessage {
         var data: JSONText?
     }
 
-    /// This revision has no handshake.
+    /// The newest revision of the protocol that is supported. It has no handshake: each request names the revision.
     static let newest: String = "2026-07-28"
-    /// These begin with `initialize`, and do not differ in what is used here.
+    /// The older supported revisions, whose clients begin with the handshake `initialize`. They do not differ in
+    /// anything that this server uses.
     static let withHandshake: [String] = ["2025-11-25", "2025-06-18", "2025-03-26"]
 
-    /// The JSON of its id. A notification has none.
+    /// The message's id as raw JSON. It is nil for a notification.
     let id: ByteBuffer?
     let method: String
     let parameters: JSONBody
 
-    /// The revision that a message without a handshake names.
+    /// The protocol revision that the message names in `_meta`. Only revisions without a handshake do that.
     var version: String? { (parameters["_meta"] as JSONBody?)?["io.modelcontextprotocol/protocolVersion"] }
 
     init(_ body: ByteBuffer) throws(Failure) {
@@ -49,8 +50,9 @@ struct MCPMessage {
         parameters = json["params"] ?? JSONBody()
     }
 
-    /// A proxy may have decided by the headers, so they must say what the body does. Requests of the newest revision
-    /// must have them.
+    /// Checks that the HTTP headers agree with the body, and that the protocol revision is supported. A proxy may have
+    /// made decisions based on the headers, so they must not differ. Requests of the newest revision must have the
+    /// headers.
     func check(_ headers: HTTPHeaders) throws(Failure) {
         let asked = method == "initialize" ? nil : version ?? headers.first(name: "mcp-protocol-version")
         let stated: [(String, String?)] = [
@@ -67,7 +69,7 @@ struct MCPMessage {
                 throw Failure(code: .headerMismatch, message: "the header \(name) differs from the body")
             }
         }
-        let supported: [String] = [Self.newest] + Self.withHandshake
+        let supported = [Self.newest] + Self.withHandshake
         guard let asked, !supported.contains(asked) else { return }
         let data: JSONText = .object {
             $0.field("supported", supported)
@@ -76,6 +78,7 @@ struct MCPMessage {
         throw Failure(code: .unsupportedVersion, message: "this protocol version is not supported", data: data)
     }
 
-    /// Returns the form that clients use for a name that is not plain ASCII, and may use for any other.
+    /// Returns the Base64 form of a name in a header. Clients use that form for a name that is not plain ASCII, and may
+    /// use it for any other name.
     private static func base64Header(_ name: String) -> String { "=?base64?\(Data(name.utf8).base64EncodedString())?=" }
 }

@@ -1,4 +1,5 @@
 extension MCPTool {
+    /// All tools that the MCP server offers. Agents read the summaries and the meanings of the parameters.
     static let all: [MCPTool] = reading + writing
 
     private static let conversation = Parameter(name: "conversation", meaning: "The id of a conversation.")

@@ -1,6 +1,6 @@
 internal import RoostProtocol
 
-/// A tool as agents are told of it.
+/// A tool of the MCP server: the description that agents see, and the function that runs it.
 struct MCPTool: Sendable, JSONRecord {
     enum ValueType: String, Sendable {
         case string, integer, boolean
@@ -21,7 +21,8 @@ struct MCPTool: Sendable, JSONRecord {
 
     var parameters: [Parameter] { required + optional }
 
-    /// The schema has no `additionalProperties`, because `google-genai` fails on it.
+    /// Writes the tool's description for `tools/list`. The schema has no `additionalProperties`, because the client
+    /// library `google-genai` fails on that keyword.
     func writeFields(to json: inout JSONText) {
         json.field("name", name)
         json.field("description", summary)

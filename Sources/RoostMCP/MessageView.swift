@@ -6,7 +6,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// A message as an agent is shown it.
+/// A message in the form in which the MCP tools show it to an AI agent.
 struct MessageView: Sendable {
     static let detailsNote: String = "For its poll, buttons, files and reactions, call read_message with details=true."
     private static let detailsBudget: Int = 3_000
@@ -19,7 +19,8 @@ struct MessageView: Sendable {
     var quoted: Message?
     var people: [UserID: Person]
 
-    /// It takes at most `TokenBudget.message`.
+    /// Returns the message as a JSON object of at most `TokenBudget.message` tokens of a language model. If its text or
+    /// details do not fit, a note tells the agent how to read the rest.
     func row(textBudget: Int = TokenBudget.message) -> JSONText {
         let detailsCost = TokenBudget.cost(of: .object(writeDetails))
         let hasDetails = detailsCost <= Self.detailsBudget
@@ -60,7 +61,7 @@ struct MessageView: Sendable {
         }
     }
 
-    /// Writes the parts besides the text that can be large.
+    /// Writes the parts of the message, other than its text, that can be large: files, reactions, a poll and so on.
     func writeDetails(to json: inout JSONText) {
         if message.content.readableBytesView.first != UInt8(ascii: "\""), message.content.readableBytes > 0,
             message.state?.isDeleted != true
@@ -98,8 +99,8 @@ struct MessageView: Sendable {
 }
 
 extension Agent {
-    /// Looks up the names and the quotes that the messages are shown with.
-    /// - Parameter known: the conversation of all these messages, if the caller has it already.
+    /// Returns a view of each message, after looking up the names and the quoted messages that it shows.
+    /// - Parameter known: the conversation that all the messages belong to, if the caller has it already.
     func views(of messages: [Message], in known: ConversationSnapshot? = nil) async throws -> [MessageView] {
         let conversations =
             if let known { [known] } else { try await describe(Set(messages.map(\.conversation)).sorted()) }
@@ -108,8 +109,8 @@ extension Agent {
             guard let seq = each.details?.replyTo else { return nil }
             return try await message(seq, in: each.conversation)
         }
-        let pressers: [UserID] = messages.compactMap { $0.details?.buttons?.pressed?.user }
-        let senders: [UserID] = (messages + quotes.compactMap { $0 }).map(\.sender)
+        let pressers = messages.compactMap { $0.details?.buttons?.pressed?.user }
+        let senders = (messages + quotes.compactMap { $0 }).map(\.sender)
         let people = try await node.people(senders + pressers)
         return zip(messages, quotes).map {
             MessageView(message: $0, viewer: user, conversationName: names[$0.conversation], quoted: $1, people: people)

@@ -4,10 +4,12 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// The words and filters of a search. A filter is an argument, or a word of the query such as `from:ann`.
+/// The words and filters of a search with the MCP tool `search_messages`. A filter is given as an argument of the tool,
+/// or as a word of the query such as `from:ann`.
 struct SearchTerms {
     private static let filters: [StaticString] = ["from", "has", "after", "before"]
-    /// Models know these from other products. Here they are words, which probably find nothing.
+    /// Filters that language models know from other products. Roost searches for them as ordinary words, which probably
+    /// finds nothing, so the result gets a note.
     private static let foreignFilters: [String] = ["in:", "is:", "to:", "on:", "during:"]
 
     let words: String
@@ -15,7 +17,7 @@ struct SearchTerms {
     let from: String?
     let part: SearchFilter.Part?
     let mentionsUser: Bool
-    /// Both are microseconds since 1970.
+    /// `after` and `before` limit the time at which a message was sent, in microseconds since 1970.
     let after: Int64?
     let before: Int64?
 
@@ -46,7 +48,7 @@ struct SearchTerms {
         }
     }
 
-    /// Spaces between double quotes do not end a word, as in `from:"Ann Lee"`.
+    /// Splits a query into words. Spaces between double quotes do not end a word, as in `from:"Ann Lee"`.
     private static func split(_ query: String) -> [String] {
         var words = [""]
         var isQuoted = false
@@ -58,7 +60,8 @@ struct SearchTerms {
     }
 
     private static func time(_ text: String, named name: String) throws -> Int64 {
-        // A smaller number is a year, a seq or a date without hyphens, and a larger one is milliseconds.
+        // Only a number in this range is taken as UNIX seconds. A smaller number is probably a year, a seq or a date
+        // without hyphens, and a larger number is probably milliseconds.
         let number = Double(text).flatMap { (1e8..<1e11).contains($0) ? $0 : nil }
         guard let time = (number ?? seconds(ofDate: text)).flatMap({ Timestamps.microseconds(max(0, $0)) }) else {
             throw Problem.invalid("\(name) must be like 2026-03-09 or 2026-03-09T14:00:00+01:00, or UNIX seconds")
@@ -74,10 +77,10 @@ struct SearchTerms {
         else { return nil }
         let local = "\(day)T\(clock ?? "00:00")\(second ?? ":00")Z"
         let style = Date.ISO8601FormatStyle()
-        // The parser would turn 30 February into a day of March.
+        // The date is formatted again and compared, because the parser would turn 30 February into a day of March.
         guard let date = try? style.parse(local), style.format(date) == local else { return nil }
         func number(_ digits: Substring?) -> Double { digits.flatMap { Double($0) } ?? 0 }
-        let offset: Double = number(hours) * 3_600 + number(minutes) * 60
+        let offset = number(hours) * 3_600 + number(minutes) * 60
         return date.timeIntervalSince1970 + number(fraction) + (sign == "-" ? offset : -offset)
     }
 }

@@ -6,12 +6,13 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `search_messages` has the filters of `/api/search`.
+/// The MCP tool `search_messages`, which has the same filters as `/api/search`.
 struct SearchTool: Sendable {
-    /// Imported messages can share a time, so a page may end among them.
+    /// The position at which the next page begins. A time alone is not enough: imported messages can have the same
+    /// time, and a page may end among them.
     private struct Cursor {
         var before: Int64 = .max
-        /// This many messages of the last microsecond were shown already.
+        /// The number of messages sent at `before - 1`, in microseconds, that earlier pages have already shown.
         var shown: Int = 0
 
         var text: String { shown == 0 ? "\(before)" : "\(before)-\(shown)" }
@@ -28,7 +29,8 @@ struct SearchTool: Sendable {
     private var node: any NodeService { agent.node }
 
     func run(_ arguments: JSONBody) async throws -> JSONText {
-        let (terms, limit) = try (SearchTerms(arguments), arguments.limit(atMost: 50, usually: 20))
+        let terms = try SearchTerms(arguments)
+        let limit = try arguments.limit(atMost: 50, usually: 20)
         let id = try arguments.has("conversation") ? agent.conversation(in: arguments) : nil
         _ = try SearchRoutes.pattern(terms.words, named: "query", mayBeEmpty: terms.hasFilter, at: node)
         let cursor = try arguments.cursor(Cursor.parse) ?? Cursor()
@@ -74,7 +76,7 @@ struct SearchTool: Sendable {
 
     private func search(_ read: SearchRead) async throws -> (pages: [SearchPage], isComplete: Bool) {
         if read.conversation != nil { return ([try await node.ask(read)], true) }
-        // Nothing else is searched, so not even a cursor tells of another conversation.
+        // A limited token searches only its own conversations, so that not even a cursor reveals anything of others.
         if let ids = agent.token.conversations {
             let pages = try await concurrently(agent.describe(ids)) { conversation in
                 var narrowed = read
@@ -89,7 +91,8 @@ struct SearchTool: Sendable {
         return (pages.map(\.answer), counts.allSatisfy { $0.answer <= ReadLimits.conversations })
     }
 
-    /// The first is the person who is meant. Any others have a name that begins with that person's username.
+    /// Resolves the filter `from`. The first person returned is the sender who is meant. Any further people have a name
+    /// that begins with that sender's username.
     private func senders(named given: String?) async throws -> [Person] {
         guard let given else { return [] }
         if given == "me" { return [Person(agent.account)] }
@@ -99,7 +102,7 @@ struct SearchTool: Sendable {
         let accounts = try await node.people([named].compactMap { $0 })
         let exact = try await node.visible(Array(accounts.values), toGuest: isGuest ? agent.user : nil).first
         func similar() async throws -> [Person] { try await agent.people(named: name, as: "from") }
-        // The search by name refuses a very short username, which is still a valid filter.
+        // An error of the search by name is ignored: it refuses a very short username, which is still a valid filter.
         if let exact { return [exact] + ((try? await similar()) ?? []).filter { $0.user != exact.user } }
         let candidates = try await similar()
         let namesakes = candidates.filter { $0.isCalled(name) }

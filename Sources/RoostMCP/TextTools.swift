@@ -7,9 +7,10 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The tools that read one long text in parts: a message, or a file that is attached to one.
+/// The MCP tools that read one long text in parts: the text of a message, or a file that is attached to a message.
 struct TextTools {
-    /// More bytes than this never fit on a page, so a part does not end where the read did.
+    /// The number of bytes that are read from a file at once. It is more than ever fits in a result, so the part that
+    /// is returned is cut by the token budget, at a character boundary, and not by the end of the read.
     private static let window: Int = 2 * TokenBudget.page + 8
 
     let agent: Agent
@@ -34,7 +35,8 @@ struct TextTools {
         }
     }
 
-    /// A file is named by its message, so a token reaches only the files of its own conversations.
+    /// Reads a part of an attached text file. The agent names the file through its message, so its token reaches only
+    /// the files in the conversations that it opens.
     func file(_ arguments: JSONBody) async throws -> JSONText {
         let files = try await agent.message(in: arguments).attachments
         let file = try Self.choose(arguments.optional("file"), among: files)
@@ -75,7 +77,8 @@ private struct TextPart {
     private let size: Int
     private let next: Int?
 
-    /// `bytes` begin at `offset`. If that is inside a Unicode scalar, the part begins with the next one.
+    /// Takes as much of `bytes` as fits the budget of tokens. `bytes` begins at `offset` in the whole text. If that
+    /// offset is inside a Unicode scalar, the part begins with the next scalar.
     init(_ bytes: ArraySlice<UInt8>, at offset: Int, of size: Int, budget: Int) {
         let skipped = offset == 0 ? 0 : bytes.prefix(3).prefix(while: UTF8.isContinuation).count
         let kept = TokenBudget.prefix(of: bytes.dropFirst(skipped), in: budget)

@@ -4,11 +4,12 @@ internal import RoostProtocol
 internal import RoostServer
 
 extension MCPTool {
-    /// n8n adds these fields of its workflow to the model's arguments, along with `"action":"sendMessage"`.
+    /// Fields that are ignored. The automation tool n8n adds them from its workflow to the model's arguments, along
+    /// with `"action":"sendMessage"`.
     private static let clientFields: Set<String> = ["toolCallId", "tool", "sessionId", "chatInput"]
 
-    /// The arguments of a call, converted to their declared types. An unknown one is refused, because ignoring a
-    /// filter or an option would report success for something that was not asked.
+    /// Returns the arguments of a tool call, converted to their declared types. An unknown argument is refused, because
+    /// ignoring a filter or an option would report success for something that was not asked.
     func arguments(of call: JSONBody) throws -> JSONBody {
         let given: JSONBody
         if let encoded: String = call["arguments"] {
@@ -31,7 +32,8 @@ extension MCPTool {
 }
 
 extension MCPTool.Parameter {
-    /// Some models fill every optional argument, with an empty text or 0. Only a lone `after` seq means its 0.
+    /// Returns whether the argument is only a placeholder. Some models fill every optional argument with an empty text
+    /// or 0. A 0 is a real value only for the seq `after`, and only if `before` is not given.
     fileprivate func isPlaceholder(in given: JSONBody) -> Bool {
         if given.isBlank(name) { return true }
         if type == .string { return given[name] as Double? == 0 }
@@ -39,7 +41,8 @@ extension MCPTool.Parameter {
         return given.wholeNumber(name) == 0 && (name != "after" || given.wholeNumber("before") != nil)
     }
 
-    /// A value that cannot be converted is copied unchanged, so that the tool refuses it by name.
+    /// Copies the argument, converted to its declared type. A value that cannot be converted is copied unchanged, so
+    /// that the tool refuses it with an error that names the argument.
     fileprivate func copy(from given: JSONBody, to json: inout JSONText) {
         guard let text = given.literal(name) else { return }
         if type == .integer, let number = given.wholeNumber(name) {
@@ -71,13 +74,14 @@ extension JSONBody {
         return place
     }
 
-    /// A larger limit is lowered, and the result then says how to continue.
+    /// Returns the argument `limit`, or else the default. A limit above `most` is lowered and not refused, because the
+    /// tool's result says how to continue.
     func limit(atMost most: Int, usually usual: Int? = nil) throws -> Int {
         let given: UInt64? = try optional("limit")
         return min(given.map { Int(clamping: $0) } ?? usual ?? most, most)
     }
 
-    /// A string's content, or the JSON of any other value.
+    /// Returns a field as text: the content of a string, or the JSON of any other value.
     fileprivate func literal(_ name: String) -> String? {
         self[name] as String? ?? (self[name] as ByteBuffer?).map { String(buffer: $0) }
     }

@@ -4,13 +4,14 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// What a user has not read in one thread, or in a conversation outside its threads.
+/// One item in the result of the MCP tool `catch_up`: what a user has not read in one thread, or in a conversation
+/// outside its threads.
 struct UnreadEntry {
     enum Priority: Int {
         case mention, direct, thread, group, muted
     }
 
-    /// Entries are sorted by priority, and then by latest activity.
+    /// The place of an entry in the result. Entries are sorted by priority, and then by latest activity.
     struct Position: Comparable {
         var priority: Priority
         var place: ThreadPlace
@@ -26,7 +27,7 @@ struct UnreadEntry {
     let unread: UInt64
     let mentions: UInt64
     let isMuted: Bool
-    /// In notes to oneself, the user's own reminders are unread.
+    /// Whether the user is the only member. In such notes to oneself, the user's own reminders count as unread.
     let isAlone: Bool
     let position: Position
 

@@ -6,9 +6,10 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The tools that need a token with the scope `write`.
+/// The MCP tools that need a token with the scope `write`.
 struct WriteTools {
-    /// The names of all who can be mentioned at once must fit one result.
+    /// The most language model tokens for the name of a mentioned person. It is small enough that the names of all
+    /// people whom one message can mention fit in one result.
     private static let nameBudget: Int = 140
     private static let severalPeople = Problem.invalid(
         "to_user matches several people: give a user_id from find_people")
@@ -19,8 +20,8 @@ struct WriteTools {
 
     func send(_ arguments: JSONBody) async throws -> JSONText {
         let text: String = try arguments.required("text")
-        let limit: Int = node.configuration.limits.maxContent
-        let content: ByteBuffer = JSONText { $0.value(text) }.bytes
+        let limit = node.configuration.limits.maxContent
+        let content = JSONText { $0.value(text) }.bytes
         guard !text.allSatisfy(\.isWhitespace), content.readableBytes <= limit else {
             throw Problem.invalid("text must not be blank, and may have \(limit) bytes")
         }
@@ -43,7 +44,8 @@ struct WriteTools {
             }
         var details = MessageDetails(
             mentions: (mentioned.everybody ? [UserID.everybody] : []) + mentioned.people.map(\.user).sorted())
-        (details.thread, details.agent) = (try arguments.seq("thread").map { ThreadReply(root: $0) }, agent.token.name)
+        details.thread = try arguments.seq("thread").map { ThreadReply(root: $0) }
+        details.agent = agent.token.name
         var send = ClientSend(
             id: nil, conversation: conversation, type: MarkdownWords.type, content: content, details: details)
         send.toUser = recipient
@@ -77,8 +79,9 @@ struct WriteTools {
         }
     }
 
-    /// Returns the one person with this full name or `@username`. Nil if there is none, or if it is the id or the
-    /// username of an account, which goes first because anybody can choose any name.
+    /// Returns the one person with the given full name or `@username`. Returns nil if there is no such person, or if
+    /// `given` is an account's id or bare username, which the caller resolves itself. Ids and usernames take
+    /// precedence, because anybody can choose any full name.
     private func person(called given: String?) async throws -> Person? {
         guard let given, UserID(given) == nil else { return nil }
         let name = String(given.trimmingPrefix("@"))
@@ -88,7 +91,8 @@ struct WriteTools {
         let owners = try await node.visible(Array(accounts.values), toGuest: agent.account.isGuest ? agent.user : nil)
         if let exact = owners.first(where: { $0.user == names.userID(named: given) }) {
             guard exact.isGuest else { return nil }
-            // A guest also chooses their username. The search refuses a very short one.
+            // A guest can also choose their username, so it must not win over a member who has that full name. An error
+            // of the search is ignored, because the search refuses a very short name.
             let similar: [Person] = (try? await agent.people(named: name, as: "to_user", limit: 100)) ?? []
             if similar.contains(where: { !$0.isGuest && $0.isCalled(name) }) { throw Self.severalPeople }
             return nil
@@ -103,7 +107,7 @@ struct WriteTools {
     func react(_ arguments: JSONBody) async throws -> JSONText {
         let found = try await agent.message(in: arguments)
         let emoji: String = try arguments.required("emoji")
-        let all: [String] = Emoji.distinct((found.state?.ownReactions ?? []) + [emoji])
+        let all = Emoji.distinct((found.state?.ownReactions ?? []) + [emoji])
         guard UserReactions.allows(all) else {
             throw Problem.invalid(
                 "emoji must be one Unicode emoji, and a user may give a message \(UserReactions.limit)")
