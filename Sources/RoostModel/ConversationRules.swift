@@ -1,8 +1,8 @@
-/// Who may come into a group or channel, what newcomers can read, and how often members may write.
+/// The rules of a group or channel: who may join it, what newcomers can read, and how often members may write.
 public struct ConversationRules: Sendable, Equatable {
     public enum Visibility: UInt8, Sendable, NamedCase {
         case `private` = 0
-        /// It is in the directory, and anybody may join it.
+        /// The conversation is listed in the directory, and anybody may join it.
         case open = 1
 
         public var name: String {
@@ -14,7 +14,7 @@ public struct ConversationRules: Sendable, Equatable {
     }
 
     public enum History: UInt8, Sendable, NamedCase {
-        /// Members read what was sent while they were members.
+        /// Members can read only what was sent while they were members.
         case joined = 0
         case all = 1
 
@@ -26,12 +26,12 @@ public struct ConversationRules: Sendable, Equatable {
         }
     }
 
-    /// A day.
+    /// The longest wait that slow mode can require, which is one day.
     public static let maxSlowSeconds: UInt32 = 86_400
 
     public var visibility: Visibility
     public var history: History
-    /// How long a plain member must wait between two messages. 0 turns slow mode off.
+    /// The seconds that an ordinary member must wait between two messages. 0 turns this slow mode off.
     public var slowSeconds: UInt32
     /// Whether every member may add people and make invite links.
     public var membersAdd: Bool = false
@@ -50,20 +50,22 @@ public struct ConversationRules: Sendable, Equatable {
     }
 }
 
-/// What a change of the conversation itself says besides name and avatar.
+/// The contents of an event that changes a conversation's settings, apart from the name and the avatar.
 public struct ConversationUpdate: Sendable, Equatable {
-    /// The order is stored on disk: add new ones at the end.
+    /// A setting that an update can change. The order of the cases is stored on disk, so add new cases at the end.
     public enum Field: String, Sendable, CaseIterable {
         case name, avatar, ttl, visibility, history
         case slowSeconds = "slow_seconds"
     }
 
-    /// In the order of `Field.allCases`.
+    /// The settings that the update has changed, in the order of `Field.allCases`.
     public var changed: [Field]
-    /// The lifetime of messages in seconds, or 0. Like `rules`, it is the value from now on.
+    /// The lifetime of messages in seconds, or 0 if they do not expire. Like `rules`, it is the value that applies
+    /// after the update.
     public var ttl: UInt32
     public var rules: ConversationRules
-    /// A later change has replaced name or avatar, so this one has neither. Only its `changed` values count.
+    /// Whether a later update has replaced the name or the avatar, so that this event no longer carries either. Only
+    /// the values that `changed` lists are then valid.
     public var isReplaced: Bool
 
     public init(changed: [Field], ttl: UInt32 = 0, rules: ConversationRules = .init(), isReplaced: Bool = false) {
@@ -74,12 +76,12 @@ public struct ConversationUpdate: Sendable, Equatable {
     }
 }
 
-/// What the owner and admins can do about a user who misbehaves.
+/// An action that a conversation's owner and admins can take against a user who misbehaves.
 public enum Restriction: UInt8, Sendable, NamedCase {
-    /// Removes them, and keeps them out.
+    /// Removes the user from the conversation, and keeps them from joining again.
     case ban = 1
-    /// Lifts a ban and a silence.
+    /// Lifts both a ban and a silence.
     case unban = 2
-    /// They can read, but not write.
+    /// Lets the user read, but not write.
     case silence = 3
 }

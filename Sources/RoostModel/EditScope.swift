@@ -1,4 +1,5 @@
-/// Says which extensions an edit names. Each gets the value that the edit has, or is removed. Only the leader sees this.
+/// Lists the extensions of a message, such as buttons or a link preview, that an edit changes. Each listed extension
+/// gets the value from the edit, or is removed if the edit has none. Only the partition's leader sees the scope.
 package struct EditScope: ExtensionValue {
     package var tags: [UInt8]
     package var namesMentions: Bool
@@ -11,7 +12,8 @@ package struct EditScope: ExtensionValue {
     package static var tag: UInt8 { 23 }
 }
 
-/// Marks an edit that has changed only extensions. Its message does not count as edited because of it.
+/// Marks an edit that has changed only a message's extensions and not its text. Such an edit does not make the message
+/// count as edited.
 package struct UnchangedText: ExtensionValue {
     /// When the text was last edited, if ever, in microseconds since 1970.
     package var editedAt: Int64?
@@ -24,7 +26,7 @@ package struct UnchangedText: ExtensionValue {
 
 extension ExtensionValues {
     package func replacing(_ tags: [UInt8], from others: Self) -> Self {
-        var values: Self = keeping { tags.contains($0.tag) ? nil : $0 }
+        var values = keeping { tags.contains($0.tag) ? nil : $0 }
         for value in others.all where tags.contains(value.tag) { values.insert(value) }
         return values
     }

@@ -1,14 +1,18 @@
-/// What a feature adds to a message or to a change of one. See docs/internals/decisions/0050-message-extensions.md.
+/// A value that a feature adds to a message, such as a poll, or to a change of a message, such as a vote. See
+/// docs/internals/decisions/0050-message-extensions.md.
 package protocol ExtensionValue: Sendable, Equatable {
-    /// Its number among a message's tagged fields. It is stored on disk, so never reuse one.
+    /// The number that identifies this type among a message's encoded fields. It is stored on disk, so never reuse a
+    /// tag.
     static var tag: UInt8 { get }
-    /// The part that the sender chose, without what the leader or a reader has added. Nil if the sender chose none of it.
+    /// The part of the value that the sender chose, without what the server adds when it stores or reads the message.
+    /// It is nil if the sender chose no part of the value.
     var asSent: Self? { get }
-    /// What stays when the message's text is erased. It must hold nothing but ids and numbers.
+    /// The part of the value that stays when the message's text is erased. It must hold nothing but ids and numbers.
     var remnant: Self? { get }
-    /// How many bytes it adds to the message, if that can be many.
+    /// The number of bytes that the value adds to the message. A type whose values are always small leaves it at 0.
     var payloadBytes: Int { get }
-    /// Whether its message shows that the sender has read the main line up to there.
+    /// Whether a message with this value moves its sender's read mark, because it shows that the sender has read the
+    /// conversation, outside its threads, up to that message.
     var movesReadMark: Bool { get }
 }
 
@@ -25,7 +29,7 @@ extension ExtensionValue {
 
 /// The extension values of one message, at most one of each type.
 package struct ExtensionValues: Sendable, Equatable {
-    /// They are sorted by tag.
+    /// The values, sorted by tag.
     package private(set) var all: [any ExtensionValue] = []
 
     package init() {}
@@ -43,7 +47,7 @@ package struct ExtensionValues: Sendable, Equatable {
         }
     }
 
-    /// The caller makes sure that there is no value of its type yet.
+    /// Inserts a value. The caller must make sure that there is no value of the same type yet.
     package mutating func insert(_ value: any ExtensionValue) {
         all.insert(value, at: all.firstIndex { $0.tag > value.tag } ?? all.count)
     }
@@ -51,13 +55,13 @@ package struct ExtensionValues: Sendable, Equatable {
     package static func == (a: Self, b: Self) -> Bool { a.all.elementsEqual(b.all) { $0.equals($1) } }
 
     func keeping(_ part: (any ExtensionValue) -> (any ExtensionValue)?) -> Self {
-        var kept: Self = self
+        var kept = self
         kept.all = all.compactMap(part)
         return kept
     }
 }
 
-/// A change that a feature makes to one of its own messages.
+/// A change to a message that belongs to one feature, such as a vote in the message's poll.
 public struct ExtensionChange: Sendable, Equatable {
     package var value: any ExtensionValue
 
@@ -69,10 +73,11 @@ public struct ExtensionChange: Sendable, Equatable {
 extension MessageDetails {
     package var movesReadMark: Bool { extensions.all.allSatisfy { $0.movesReadMark } }
 
-    /// What a sender is charged besides the content. The server has yet to fill in the attachments.
+    /// The bytes that count against the sender's rate limit besides the content. Each attachment counts with the
+    /// largest possible preview, because the server has not filled in the attachments yet.
     package var chargedBytes: Int { attachments.count * Attachment.maxPreview + extensions.payloadBytes }
 
-    /// Nil if there are no such values.
+    /// Creates details that hold only the given extension values. Returns nil if there are no values.
     package init?(_ extensions: ExtensionValues) {
         guard !extensions.isEmpty else { return nil }
         self.init()

@@ -1,4 +1,4 @@
-/// The bot account that an incoming webhook posts as.
+/// Recognises the bot accounts under which incoming webhooks post.
 package enum HookBot {
     package static let usernamePrefix = "hook:"
 

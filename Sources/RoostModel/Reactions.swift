@@ -1,4 +1,4 @@
-/// Some users' new reactions to a message, and the resulting totals.
+/// A change to a message's reactions: the new reactions of some users, together with the resulting totals.
 public struct ReactionChange: Sendable, Equatable {
     public var users: [UserReactions]
     public var counts: [ReactionCount]
@@ -8,7 +8,7 @@ public struct ReactionChange: Sendable, Equatable {
     }
 }
 
-/// All of one user's reactions to a message; none where they took them back.
+/// All of one user's reactions to a message. The list is empty if the user has taken them back.
 public struct UserReactions: Sendable, Equatable {
     public var user: UserID
     public var emoji: [String]
@@ -26,12 +26,12 @@ public struct ReactionCount: Sendable, Equatable {
         self.count = count
     }
 
-    /// The most frequent first.
+    /// Counts the users for each emoji, and returns the most frequent emoji first.
     public static func of(_ sets: [UserReactions]) -> [ReactionCount] {
         merged(sets.flatMap { Emoji.distinct($0.emoji) }.map { ReactionCount(emoji: $0, count: 1) })
     }
 
-    /// Adds up the spellings of each emoji.
+    /// Adds up the counts of different Unicode spellings of the same emoji, and returns the most frequent emoji first.
     package static func merged(_ parts: [ReactionCount]) -> [ReactionCount] {
         var counts: [String: UInt32] = [:]
         for part in parts { counts[Emoji.qualified(part.emoji), default: 0] &+= part.count }

@@ -1,17 +1,18 @@
-/// How far a streamed message has come. A later edit makes it an ordinary message.
+/// The stage of a streamed answer, which is a bot's message that arrives in pieces. An edit after its end makes it an
+/// ordinary message.
 public enum StreamStage: Sendable, Equatable, CaseIterable {
-    /// It is being written. Its stored content is empty, and its text comes in pieces.
+    /// The answer is still being written. Its stored content is empty, and its text arrives in pieces.
     case open
     case done
-    /// Its sender gave up or fell silent. It has the text that there was.
+    /// The sender gave up or fell silent. The message keeps the text that had arrived until then.
     case interrupted
 }
 
-/// A part of the text of a streamed message.
+/// A piece of the text of a streamed answer.
 public struct TextPiece: Sendable, Equatable {
-    /// Of the message.
+    /// The seq of the message that the piece belongs to.
     public var seq: UInt64
-    /// Where it begins, in bytes of UTF-8.
+    /// The position at which the piece begins in the whole text, in bytes of UTF-8.
     public var offset: UInt32
     public var text: String
     public init(seq: UInt64, offset: UInt32, text: String) {
@@ -22,7 +23,8 @@ public struct TextPiece: Sendable, Equatable {
 
     public var end: UInt32 { UInt32(clamping: Int(offset) + text.utf8.count) }
 
-    /// What it adds to a text of so many bytes. Nil if it would leave a gap, or begin within a character.
+    /// Returns what the piece adds to a text that already has `length` bytes. Returns nil if the piece would leave a
+    /// gap, or if the addition would begin within a character.
     public func text(after length: UInt32) -> String? {
         guard offset <= length else { return nil }
         return String(text.utf8.dropFirst(Int(length - offset)))
@@ -30,6 +32,6 @@ public struct TextPiece: Sendable, Equatable {
 }
 
 extension Message {
-    /// Whether this event is the edit that ended a streamed message.
+    /// Whether this event is the edit that ended a streamed answer.
     public var endsStream: Bool { change?.kind == .edit && details?.stream != nil }
 }

@@ -1,4 +1,5 @@
-/// Marks a message that a user's agent has sent in their name. The user has not seen the conversation because of it.
+/// Marks a message that a user's AI agent has sent in the user's name. Such a message does not move the user's read
+/// mark, because the user has not seen the conversation.
 package struct AgentLabel: ExtensionValue {
     /// The name of the agent's token. It is empty once the message is deleted.
     package var name: String

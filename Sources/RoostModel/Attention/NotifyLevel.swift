@@ -1,7 +1,8 @@
-/// Which messages of a group or channel notify a user and count in their badge. Those of direct chats always do.
+/// Says which messages of a group or channel notify a user and count in their unread badge. The messages of direct
+/// chats always do.
 public enum NotifyLevel: UInt8, Sendable, NamedCase {
     case all = 0
-    /// Only mentions, and replies in the threads that the user follows.
+    /// Only mentions notify the user, and replies in the threads that the user follows.
     case mentions = 1
 
     public var name: String { self == .all ? "all" : "mentions" }

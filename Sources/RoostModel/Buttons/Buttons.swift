@@ -1,11 +1,11 @@
 /// The buttons below a message.
 public struct Buttons: Sendable, Equatable {
-    /// A button has either an `id`, with which it is pressed, or a `url`, which it opens.
+    /// One button. It has either an `id`, which identifies it when it is pressed, or a `url`, which it opens.
     public struct Item: Sendable, Equatable, Codable {
         public var label: String
         public var id: String?
         public var url: String?
-        /// `primary` or `danger`.
+        /// The button's appearance: `primary`, `danger`, or nil for an ordinary button.
         public var style: String?
 
         public init(_ label: String, id: String? = nil, url: String? = nil, style: String? = nil) {
@@ -33,14 +33,14 @@ public struct Buttons: Sendable, Equatable {
     public var items: [Item]
     /// Whether only the first press counts.
     public var isOnce: Bool
-    /// Who may press. If it is empty, every member may.
+    /// The users who may press the buttons. If the list is empty, every member may.
     public var users: [UserID]
-    /// The press that has won, if only the first counts.
+    /// The first press, if `isOnce` is set and somebody has pressed a button.
     public package(set) var pressed: Pressed?
-    /// Presses up to this seq were of buttons that an edit has replaced.
+    /// Presses with a seq up to this value no longer count, because an edit has since replaced the buttons.
     package var replacedAfter: UInt64 = 0
-    /// The seq of the last edit that changed the text or the buttons. It is filled in when the message is read, and
-    /// stays at that node.
+    /// The seq of the last edit that changed the text or the buttons. A node fills it in when it reads the message, and
+    /// neither stores it nor sends it on.
     package var lastEdit: UInt64 = 0
 
     public init(_ items: [Item], isOnce: Bool = false, for users: [UserID] = []) {
@@ -61,16 +61,16 @@ extension Buttons: ExtensionValue {
     }
 
     package var asSent: Self? {
-        var sent: Self = self
+        var sent = self
         sent.lastEdit = 0
         return sent
     }
 }
 
-/// The sender of this change has pressed a button.
+/// A change to a message, which says that the change's sender has pressed one of the message's buttons.
 package struct ButtonPress: ExtensionValue {
     package var button: String
-    /// The revision of the message that they saw.
+    /// The revision of the message that the user saw when they pressed the button.
     package var revision: UInt64?
 
     package init(_ button: String, revision: UInt64?) {

@@ -1,5 +1,5 @@
-/// An extension value that can show an uploaded picture. The picture is checked, read and released like an attachment's
-/// file, but the message can do without it.
+/// A value that a feature adds to a message and that can show an uploaded picture, such as a link preview. The picture
+/// is checked, downloaded and released like an attachment's file, but the message can still be sent without it.
 package protocol ValueWithPicture: ExtensionValue {
     var file: FileID? { get set }
 }
@@ -17,7 +17,7 @@ extension ExtensionValues {
 }
 
 extension MessageDetails {
-    /// All files that the message names: first those of its attachments, then its pictures.
+    /// All files that the message refers to: first its attachments, and then the pictures of its extension values.
     package var usedFiles: [FileID] { attachments.map(\.file) + extensions.pictures }
 }
 

@@ -1,8 +1,9 @@
-/// Finds formulas in TeX's notation, which are shown as they are written. No search passes the next opening sign.
+/// Finds formulas in TeX's notation in a Markdown text, so that they can be shown as they are written. The search for a
+/// formula's end stops at the next opening delimiter, which keeps the time linear.
 enum MarkdownFormula {
     typealias Text = MarkdownWords.Text
 
-    /// The formula with which the text begins, if any.
+    /// Returns the formula with which the text begins, or nil if it begins with none.
     static func beginning(_ text: Text) -> Text? {
         switch text.first {
         case "$": inDollars(text)
@@ -17,12 +18,12 @@ enum MarkdownFormula {
     }
 
     private static func inDollars(_ text: Text) -> Text? {
-        let signs: Text = text.prefix(2).prefix { $0 == "$" }
-        let body: Text = text[signs.endIndex...].prefix { $0 != "$" && $0 != "`" }
+        let signs = text.prefix(2).prefix { $0 == "$" }
+        let body = text[signs.endIndex...].prefix { $0 != "$" && $0 != "`" }
         guard !body.isEmpty, text[body.endIndex...].starts(with: signs) else { return nil }
-        // In "**5$** or **6$**", the first sign opens nothing.
+        // In "**5$** or **6$**", the first dollar sign opens no formula.
         guard signs.count == 2 || body.first != "*" else { return nil }
-        // In "$5 or $6" and "$HOME/$USER", the second sign closes nothing.
+        // In "$5 or $6" and "$HOME/$USER", the second dollar sign closes no formula.
         let next: Unicode.Scalar = text[body.endIndex...].dropFirst().first ?? " "
         guard signs.count == 2 || body.trimmed == body && !(next.isASCII && next.isLetterOrDigit) else { return nil }
         return text.prefix(body.count + 2 * signs.count)
@@ -33,7 +34,8 @@ enum MarkdownFormula {
             let end = text.indices.dropFirst(3).first(where: { text[$0 - 1] == "\\" && text[$0].isOne(of: "()[]") }),
             text[end] == (open == "(" ? ")" : "]")
         else { return nil }
-        // Square brackets are more often escaped so that they make no link.
+        // `\[…\]` is a formula only if it contains a mathematical sign. More often, the square brackets are escaped so
+        // that they do not make a link.
         return open == "(" || text[..<(end - 1)].dropFirst().contains { $0.isOne(of: "=+*^_\\") } ? text[...end] : nil
     }
 }

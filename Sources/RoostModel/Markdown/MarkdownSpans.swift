@@ -1,8 +1,9 @@
-/// Takes the signs of emphasis, code and links out of one line of Markdown.
+/// Removes the markup for emphasis, code and links from one line of Markdown, and keeps the words.
 struct MarkdownSpans {
     typealias Text = MarkdownWords.Text
 
-    /// More backticks than these begin no code. Each length costs at most one search that finds no end.
+    /// The longest run of backticks that can begin inline code. The limit keeps the time linear, because each length
+    /// costs at most one search that finds no closing run.
     private static let maxTicks: Int = 4
     private static let entities: [String: Unicode.Scalar] = [
         "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'", "nbsp": "\u{a0}",
@@ -11,20 +12,22 @@ struct MarkdownSpans {
     private let line: Text
     private let isRow: Bool
     private let keepsAddresses: Bool
-    /// The labels that the text defines, in lower case and with their brackets.
+    /// The labels of the link references that the whole text defines, such as `[1]`, in lower case and with their
+    /// brackets.
     private let labels: Set<String>
-    /// The words so far. A sign becomes nil when its partner is found, and a line feed separates cells.
+    /// The output so far. A markup character becomes nil when its closing partner is found, and a line feed separates
+    /// the cells of a table's row.
     private var words: [Unicode.Scalar?] = []
-    /// The places in `words` of the signs of emphasis that wait for a partner.
+    /// For each emphasis character, such as `*`, the indexes in `words` at which it still waits for a closing partner.
     private var openers: [Unicode.Scalar: [Int]] = [:]
-    /// The lengths of backticks for which the rest of the line has no end.
+    /// The lengths of the runs of backticks for which the rest of the line has no closing run.
     private var unclosedTicks: Set<Int> = []
     private var brackets: [Range<Int>] = []
 
     static func words(of line: Text, isRow: Bool, keepingAddresses: Bool, labels: Set<String>) -> Text {
         var spans = MarkdownSpans(
             line: line, isRow: isRow, keepsAddresses: keepingAddresses, labels: labels)
-        var rest: Text = line
+        var rest = line
         while let first = rest.first { rest = rest.dropFirst(spans.read(first, in: rest) ?? spans.keep([first])) }
         let cells: [Text] = spans.words.compactMap(\.self).split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty }
         return Text(cells.joined(separator: " · ".unicodeScalars))
@@ -37,16 +40,17 @@ struct MarkdownSpans {
         self.labels = labels
     }
 
-    /// Returns how many scalars it has taken, or nil if the first one is no sign here.
+    /// Reads the markup at the start of `rest`. Returns how many scalars it has consumed, or nil if `first` is not
+    /// markup in this place.
     private mutating func read(_ first: Unicode.Scalar, in rest: Text) -> Int? {
         if let formula = MarkdownFormula.beginning(rest), !(isRow && formula.contains("|")) { return keep(formula) }
         switch first {
         case "\\":
-            let escaped: Text = rest.dropFirst().prefix(1)
+            let escaped = rest.dropFirst().prefix(1)
             return escaped.first?.isPunctuation == true ? 1 + keep(escaped) : nil
         case "|": return isRow ? keep(["\n"]) : nil
         case "`": return readCode(rest)
-        case "<": return readAddress(rest)
+        case "<": return readAutolink(rest)
         case "h": return readBareURL(rest)
         case "&": return readEntity(rest)
         case "[", "!": return openBracket(rest)
@@ -62,11 +66,11 @@ struct MarkdownSpans {
     }
 
     private mutating func readCode(_ rest: Text) -> Int {
-        let ticks: Text = rest.prefix { $0 == "`" }
+        let ticks = rest.prefix { $0 == "`" }
         guard ticks.count <= Self.maxTicks, !unclosedTicks.contains(ticks.count) else { return keep(ticks) }
-        var after: Text = rest.dropFirst(ticks.count)
+        var after = rest.dropFirst(ticks.count)
         while let start = after.firstIndex(of: "`") {
-            let end: Text = after[start...].prefix { $0 == "`" }
+            let end = after[start...].prefix { $0 == "`" }
             if end.count == ticks.count { return keep(rest[ticks.endIndex..<start]) + 2 * ticks.count }
             after = after[end.endIndex...]
         }
@@ -74,20 +78,21 @@ struct MarkdownSpans {
         return keep(ticks)
     }
 
-    private mutating func readAddress(_ rest: Text) -> Int? {
-        let address: Text = rest.dropFirst().prefix { !$0.isSpace && !$0.isOne(of: "<>") }
-        guard rest[address.endIndex...].first == ">",
-            address.dropFirst().dropLast().contains(where: { $0.isOne(of: ":@") })
+    private mutating func readAutolink(_ rest: Text) -> Int? {
+        let url = rest.dropFirst().prefix { !$0.isSpace && !$0.isOne(of: "<>") }
+        guard rest[url.endIndex...].first == ">",
+            url.dropFirst().dropLast().contains(where: { $0.isOne(of: ":@") })
         else { return nil }
-        return keep(address) + 2
+        return keep(url) + 2
     }
 
-    /// Underscores and tildes within a URL belong to it. Those at its end may close an emphasis.
+    /// Keeps a URL that has no brackets around it. Underscores and tildes within the URL belong to it, but those at its
+    /// end may close an emphasis.
     private mutating func readBareURL(_ rest: Text) -> Int? {
         guard rest.starts(with: "http://".unicodeScalars) || rest.starts(with: "https://".unicodeScalars) else {
             return nil
         }
-        let url: Text = rest.prefix { !$0.isSpace && !$0.isOne(of: "<>[]|`*\\") }
+        let url = rest.prefix { !$0.isSpace && !$0.isOne(of: "<>[]|`*\\") }
         guard let end = url.lastIndex(where: { $0 == "/" || $0.isASCII && $0.isLetterOrDigit }) else { return nil }
         return keep(url[...end])
     }
@@ -95,9 +100,9 @@ struct MarkdownSpans {
     private mutating func readEntity(_ rest: Text) -> Int? {
         guard let end = rest.prefix(11).firstIndex(of: ";") else { return nil }
         let name = String(String.UnicodeScalarView(rest[..<end].dropFirst()))
-        let isHex: Bool = name.lowercased().hasPrefix("#x")
-        let digits: Substring = name.dropFirst(isHex ? 2 : 1)
-        var character: Unicode.Scalar? = Self.entities[name]
+        let isHex = name.lowercased().hasPrefix("#x")
+        let digits = name.dropFirst(isHex ? 2 : 1)
+        var character = Self.entities[name]
         if name.hasPrefix("#"), digits.allSatisfy(\.isHexDigit), let code = UInt32(digits, radix: isHex ? 16 : 10) {
             character = code == 0 ? "\u{fffd}" : Unicode.Scalar(code) ?? "\u{fffd}"
         }
@@ -107,16 +112,16 @@ struct MarkdownSpans {
     }
 
     private mutating func openBracket(_ rest: Text) -> Int? {
-        let signs: Text = rest.prefix(rest.first == "!" ? 2 : 1)
+        let signs = rest.prefix(rest.first == "!" ? 2 : 1)
         guard signs.last == "[" else { return nil }
         brackets.append(words.count..<words.count + signs.count)
         return keep(signs)
     }
 
     private mutating func closeBracket(_ rest: Text) -> Int? {
-        let after: Text = rest.dropFirst()
+        let after = rest.dropFirst()
         let isInline = after.first == "("
-        let target: Text = isInline ? Self.destination(after) : Self.reference(after)
+        let target = isInline ? Self.destination(after) : Self.reference(after)
         guard let bracket = brackets.popLast(), isInline ? !target.isEmpty : labels.contains(target.lowercased) else {
             return nil
         }
@@ -125,7 +130,8 @@ struct MarkdownSpans {
         return 1 + target.count
     }
 
-    /// An address and perhaps a title, with the parentheses around them. It is empty if the text begins with none.
+    /// Returns the destination of a link at the start of the text: a URL and perhaps a title, with the parentheses
+    /// around them. The result is empty if the text does not begin with a destination.
     private static func destination(_ text: Text) -> Text {
         var depth = 0
         let end: Int? = text.indices.first {
@@ -144,11 +150,11 @@ struct MarkdownSpans {
     }
 
     private mutating func readEmphasis(_ sign: Unicode.Scalar, in rest: Text) -> Int {
-        let run: Text = rest.prefix { $0 == sign }
+        let run = rest.prefix { $0 == sign }
         guard sign != "~" || run.count == 2 else { return keep(run) }
-        let before: Unicode.Scalar = scalar(before: rest)
+        let before = scalar(before: rest)
         let after: Unicode.Scalar = rest[run.endIndex...].first ?? " "
-        var unpaired: Text = run
+        var unpaired = run
         while !unpaired.isEmpty, Self.faces(sign, before, outer: after), let opener = openers[sign]?.popLast() {
             words[opener] = nil
             unpaired = unpaired.dropFirst()
@@ -160,7 +166,8 @@ struct MarkdownSpans {
         return run.count
     }
 
-    /// Whether a sign of emphasis can belong to the character on one of its sides.
+    /// Returns whether an emphasis character can open or close a span that has the character `inner` on its inside and
+    /// `outer` on its outside.
     private static func faces(_ sign: Unicode.Scalar, _ inner: Unicode.Scalar, outer: Unicode.Scalar) -> Bool {
         !inner.isSpace && !(outer.isLetterOrDigit && (sign == "_" || inner.isPunctuation && !outer.isEastAsian))
     }
@@ -170,8 +177,10 @@ struct MarkdownSpans {
 
 extension Unicode.Scalar {
     var isLetterOrDigit: Bool { properties.isAlphabetic || properties.numericType != nil }
-    /// Chinese, Japanese and Korean go on after a bracket or a quotation mark without a space.
+    /// Whether the scalar is Chinese, Japanese or Korean. Those languages go on without a space after a bracket or a
+    /// quotation mark.
     fileprivate var isEastAsian: Bool { (0x3040...0x9fff).contains(value) || (0xac00...0xd7a3).contains(value) }
-    /// Only that of ASCII counts, so that emphasis can end with a Japanese full stop.
+    /// Whether the scalar is ASCII punctuation. Other punctuation does not count, so that an emphasis can end with a
+    /// Japanese full stop.
     fileprivate var isPunctuation: Bool { ("!"..."~").contains(self) && !isLetterOrDigit }
 }

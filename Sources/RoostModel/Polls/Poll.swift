@@ -1,16 +1,16 @@
-/// The options of a message that asks a question. The question is the message's content.
+/// A poll in a message: its options and votes. The question is the message's content.
 public struct Poll: Sendable, Equatable {
     public static let optionCounts: ClosedRange<Int> = 2...12
-    /// The longest option, in bytes of UTF-8.
+    /// The greatest length of an option, in bytes of UTF-8.
     public static let maxOption: Int = 400
 
     public var options: [String]
-    /// Whether one may choose several options.
+    /// Whether a voter may choose several options.
     public var isMultiple: Bool
     public var isClosed: Bool = false
-    /// The indexes of the options that the reader has chosen, in ascending order.
+    /// The indexes of the options that the user who reads the message has chosen, in ascending order.
     public var ownVotes: [Int] = []
-    /// It is empty until the first vote.
+    /// The stored form of `counts`, which is empty while nobody has voted.
     package var totals: [UInt32] = []
 
     public init(options: [String], isMultiple: Bool = false) {
@@ -20,7 +20,8 @@ public struct Poll: Sendable, Equatable {
 
     package static func allows(_ options: [String]) -> Bool { brokenRule(of: options) == nil }
 
-    /// Completes the error "… must be". Nil if the options are valid.
+    /// Returns the rule that the options break, worded to complete the error "… must be". Returns nil if they are
+    /// valid.
     package static func brokenRule(of options: [String]) -> String? {
         guard optionCounts.contains(options.count) else {
             return "an array of \(optionCounts.lowerBound) to \(optionCounts.upperBound) texts"
@@ -37,7 +38,7 @@ public struct Poll: Sendable, Equatable {
     }
 }
 
-/// All options that one user has chosen. There are none if they have taken their vote back.
+/// All options that one user has chosen in a poll. The list is empty if the user has taken their vote back.
 public struct UserVotes: Sendable, Equatable {
     public var user: UserID
     public var options: [Int]
@@ -48,7 +49,7 @@ public struct UserVotes: Sendable, Equatable {
     }
 }
 
-/// Some users' new votes, or the end of a poll, and the resulting totals.
+/// A change to a poll: new votes of some users or the closing of the poll, together with the resulting totals.
 public struct PollChange: Sendable, Equatable {
     public var users: [UserVotes]
     public var counts: [UInt32]
@@ -60,9 +61,9 @@ public struct PollChange: Sendable, Equatable {
         self.isClosed = isClosed
     }
 
-    /// What a client sends in order to vote. The node fills in the user.
+    /// Returns the change that a client sends in order to vote. The server fills in the user.
     public static func vote(for options: [Int]) -> Self { Self(users: [UserVotes(user: .everybody, options: options)]) }
-    /// What a client sends in order to close a poll.
+    /// The change that a client sends in order to close a poll.
     public static var close: Self { Self(isClosed: true) }
 }
 

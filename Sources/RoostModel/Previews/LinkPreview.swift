@@ -1,4 +1,5 @@
-/// The card that a message shows for a link. Its sender supplies it, usually from `POST /api/previews`.
+/// The card that a message shows for a link. The message's sender supplies the card, and usually gets it from
+/// `POST /api/previews`.
 public struct LinkPreview: Sendable, Equatable, Decodable {
     /// The length of the longest title or description, in bytes of UTF-8.
     public static let maxTextBytes: Int = 1_024

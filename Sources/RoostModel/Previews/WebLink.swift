@@ -1,28 +1,29 @@
-/// An `http` or `https` link as people write it. It is read strictly enough that a browser would call the same host.
+/// An `http` or `https` link as people write it. It is parsed strictly enough that a browser would connect to the same
+/// host.
 package struct WebLink: Sendable, Equatable {
     /// The length of the longest link, in bytes of UTF-8.
     package static let maxBytes: Int = 2_048
-    /// What a valid link is, in the words of an error message.
+    /// A description of a valid link, for error messages.
     package static var rule: String {
         "an http:// or https:// URL of at most \(maxBytes) bytes, without spaces, a user name or a password"
     }
 
     /// The link as it was written.
     package let text: String
-    /// The host in lower case and ASCII. An international name is in Punycode, so that it cannot pass for another.
+    /// The host in lower case and ASCII. An international name is in Punycode, so that it cannot imitate another name.
     package let host: String
-    /// The link as a server is asked for it: in ASCII, and without a fragment.
+    /// The URL to use in a request: in ASCII, and without a fragment.
     package let requestURL: String
 
     package init?(_ text: String) {
         guard text.utf8.count <= Self.maxBytes, !text.unicodeScalars.contains(where: Self.isUnseen),
             let scheme = ["https://", "http://"].first(where: { text.lowercased().utf8.starts(with: $0.utf8) })
         else { return nil }
-        let rest: [UInt8] = Array(text.utf8.dropFirst(scheme.utf8.count).prefix { $0 != UInt8(ascii: "#") })
-        let authority: ArraySlice<UInt8> = rest.prefix { !"/?".utf8.contains($0) }
-        let digits: Int = authority.reversed().prefix { Self.digits.contains($0) }.count
+        let rest = Array(text.utf8.dropFirst(scheme.utf8.count).prefix { $0 != UInt8(ascii: "#") })
+        let authority = rest.prefix { !"/?".utf8.contains($0) }
+        let digits = authority.reversed().prefix { Self.digits.contains($0) }.count
         let hasPort = authority.dropLast(digits).last == UInt8(ascii: ":")
-        let port: String = hasPort ? String(decoding: authority.suffix(digits + 1), as: UTF8.self) : ""
+        let port = hasPort ? String(decoding: authority.suffix(digits + 1), as: UTF8.self) : ""
         guard !hasPort || UInt16(port.dropFirst()) ?? 0 > 0,
             let host = Self.host(String(decoding: authority.dropLast(port.utf8.count), as: UTF8.self))
         else { return nil }
@@ -35,8 +36,8 @@ package struct WebLink: Sendable, Equatable {
     package static func escaped(_ bytes: ArraySlice<UInt8>) -> String {
         var text = ""
         for (index, byte) in zip(bytes.indices, bytes) {
-            let next: ArraySlice<UInt8> = bytes[index...].dropFirst().prefix(2)
-            let isEscape: Bool = byte == UInt8(ascii: "%") && next.count { Self.character($0).isHexDigit } == 2
+            let next = bytes[index...].dropFirst().prefix(2)
+            let isEscape = byte == UInt8(ascii: "%") && next.count { Self.character($0).isHexDigit } == 2
             if isEscape || isAlphanumeric(byte) || "-._~!$&'()*+,;=:@/?".utf8.contains(byte) {
                 text.append(character(byte))
             } else {
@@ -46,20 +47,21 @@ package struct WebLink: Sendable, Equatable {
         return text
     }
 
-    /// Whether a text has this link, and not only a longer one. The scheme and a last slash may differ.
+    /// Returns whether the message contains this link, and not merely as a part of a longer link. The scheme and a
+    /// trailing slash may differ.
     package func appears(in message: String) -> Bool {
-        var link: [Unicode.Scalar] = Array(text.unicodeScalars.drop { $0 != "/" }.dropFirst(2))
+        var link = Array(text.unicodeScalars.drop { $0 != "/" }.dropFirst(2))
         if link.last == "/" { link.removeLast() }
-        let scalars: [Unicode.Scalar] = Array(message.unicodeScalars)
+        let scalars = Array(message.unicodeScalars)
         var start = 0
         while start < scalars.count {
-            let matched: Int = zip(scalars[start...], link).prefix { $0 == $1 }.count
-            var end: Int = start + max(1, matched)
+            let matched = zip(scalars[start...], link).prefix { $0 == $1 }.count
+            var end = start + max(1, matched)
             if matched == link.count, Self.canBeginLink(after: scalars[..<start]) {
                 end += scalars[end...].prefix { "./?#&=:%+~-_@(,".unicodeScalars.contains($0) }.count
                 if end == scalars.count || !Self.isPartOfWord(scalars[end]) { return true }
             }
-            // A match that overlaps this one would be inside another link. Skipping it keeps the time linear.
+            // A match that overlaps the current match would be inside another link. Skipping it keeps the time linear.
             start = end
         }
         return false
@@ -78,7 +80,8 @@ package struct WebLink: Sendable, Equatable {
             || scalar.properties.generalCategory == .control
     }
 
-    /// Scripts without case do not count, because Chinese and Japanese text follows a link without a space.
+    /// Returns whether the scalar is a digit or a letter that has upper and lower case. Other scripts do not count,
+    /// because Chinese and Japanese text follows a link without a space.
     private static func isPartOfWord(_ scalar: Unicode.Scalar) -> Bool {
         scalar.properties.isCased || ("0"..."9").contains(scalar)
     }
@@ -88,12 +91,13 @@ package struct WebLink: Sendable, Equatable {
         return !isPartOfWord(last) && !"./-@".unicodeScalars.contains(last)
     }
 
-    /// Returns nil for anything but a name or an address, and for characters that browsers would first replace by others.
+    /// Returns the host in lower case and ASCII. Returns nil if it is neither a host name nor an IP address, or if it
+    /// has characters that a browser would first replace with others.
     private static func host(_ written: String) -> String? {
-        let name: String = written.lowercased()
+        let name = written.lowercased()
         if name.utf8.first == UInt8(ascii: "["), name.utf8.last == UInt8(ascii: "]") {
-            let address: [UInt8] = Array(name.utf8.dropFirst().dropLast())
-            let isAddress: Bool = address.allSatisfy { "0123456789abcdef:.".utf8.contains($0) }
+            let address = Array(name.utf8.dropFirst().dropLast())
+            let isAddress = address.allSatisfy { "0123456789abcdef:.".utf8.contains($0) }
             return isAddress && address.count <= 45 && address.contains(UInt8(ascii: ":")) ? name : nil
         }
         var labels: [Substring.UnicodeScalarView] = name[...].unicodeScalars.split(omittingEmptySubsequences: false) {
@@ -101,7 +105,7 @@ package struct WebLink: Sendable, Equatable {
         }
         if labels.count > 1, labels.last?.isEmpty == true { labels.removeLast() }
         guard labels.allSatisfy({ (1...63).contains($0.count) && $0.allSatisfy(isAllowedInHost) }) else { return nil }
-        let host: String = labels.map { Punycode.label(Array($0)) }.joined(separator: ".")
+        let host = labels.map { Punycode.label(Array($0)) }.joined(separator: ".")
         return host.utf8.count <= 253 ? host : nil
     }
 

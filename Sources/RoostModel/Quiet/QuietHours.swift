@@ -1,13 +1,14 @@
-/// The times of each week at which a user is not disturbed.
+/// The times of each week at which a user does not want to be disturbed by notifications.
 public struct QuietHours: Sendable, Equatable, Codable {
     public enum Day: String, Sendable, CaseIterable, Codable {
         case mon, tue, wed, thu, fri, sat, sun
     }
 
-    /// It belongs to the day on which it begins, and ends on the next unless `to` is later than `from`.
+    /// A quiet period. `days` names the days on which it begins. It ends on the same day if `to` is later than `from`,
+    /// and otherwise on the next day.
     public struct Range: Sendable, Equatable, Codable {
         public var days: [Day]
-        /// A time of day such as `18:00`.
+        /// The time of day at which the period begins, such as `18:00`. `to` has the same format.
         public var from: String
         public var to: String
 
@@ -30,12 +31,13 @@ public struct QuietHours: Sendable, Equatable, Codable {
         self.ranges = ranges
     }
 
-    /// - Parameter localSeconds: UNIX seconds plus the zone's offset at that moment.
+    /// Returns whether a moment lies within the quiet hours.
+    /// - Parameter localSeconds: UNIX seconds plus the time zone's offset at that moment.
     package func contain(localSeconds: Int64) -> Bool {
-        let day: Int = Self.minutesPerDay
-        let week: Int = 7 * Self.minutesPerDay
+        let day = Self.minutesPerDay
+        let week = 7 * Self.minutesPerDay
         // The first day of 1970 was a Thursday.
-        let sinceMonday: Int = (Int(localSeconds / 60) + 3 * day) % week
+        let sinceMonday = (Int(localSeconds / 60) + 3 * day) % week
         return ranges.contains { range in
             guard let from = Self.minutes(range.from), let to = Self.minutes(range.to) else { return false }
             return Day.allCases.enumerated().contains { number, name in

@@ -1,11 +1,11 @@
-/// A few words beside a user's name.
+/// A status that a user shows beside their name: an emoji and a few words.
 public struct UserStatus: Sendable, Equatable, Codable {
-    /// The most Unicode scalars that the text has.
+    /// The greatest length of the text, in Unicode scalars.
     public static let maxLength: Int = 100
 
     public var emoji: String?
     public var text: String?
-    /// When it ends, in UNIX seconds.
+    /// The time at which the status ends, in UNIX seconds, or nil if it does not end by itself.
     public var until: Int64?
 
     public init(emoji: String? = nil, text: String? = nil, until: Int64? = nil) {

@@ -1,13 +1,16 @@
-/// Makes a message a reply in a thread.
+/// The part of a message that makes it a reply in a thread.
 public struct ThreadReply: Sendable, Equatable {
-    /// The seq of the thread's first message.
+    /// The seq of the thread's root, which is its first message.
     public var root: UInt64
     public var isAlsoInMain: Bool
-    /// Who follows the thread because of its root. It is nil until a node has looked the root up.
+    /// The users who follow the thread because they wrote its root or are mentioned there. It is nil until a node has
+    /// looked up the root.
     package var rootFollowers: [UserID]?
-    /// The users whom this reply or edit newly mentions. Unlike the message's mentions, they are kept without its text.
+    /// The users whom this reply or edit newly mentions. Unlike the message's own mentions, they are kept when its text
+    /// is erased.
     package var mentioned: [UserID] = []
-    /// Whether it is applied by the rules of peer protocol 4, under which more users follow because of it.
+    /// Whether the rules of peer protocol 4 apply to this reply. Under those rules more users begin to follow the
+    /// thread, such as all members when the reply mentions everybody.
     package var isRevised: Bool = false
 
     public init(root: UInt64, isAlsoInMain: Bool = false) {
@@ -16,7 +19,7 @@ public struct ThreadReply: Sendable, Equatable {
     }
 }
 
-/// What the root of a thread shows of the replies that its reader can read.
+/// The summary that a thread's root shows of its replies. It covers only the replies that the viewer can read.
 public struct ThreadSummary: Sendable, Equatable {
     public static let maxUsers: Int = 5
 
@@ -24,7 +27,7 @@ public struct ThreadSummary: Sendable, Equatable {
     public var lastSeq: UInt64
     /// When the last reply was sent, in microseconds since 1970.
     public var lastAt: Int64
-    /// The latest senders, latest first.
+    /// The senders of the latest replies, most recent first.
     public var users: [UserID]
 
     public init(count: UInt64, lastSeq: UInt64, lastAt: Int64, users: [UserID]) {
@@ -38,7 +41,8 @@ public struct ThreadSummary: Sendable, Equatable {
 extension ThreadReply: ExtensionValue {
     package static var tag: UInt8 { 5 }
     package var asSent: Self? { Self(root: root, isAlsoInMain: isAlsoInMain) }
-    /// A deleted reply stays in its thread, and its entry must make the same followers when it is replayed.
+    /// The whole value is kept when the message is deleted. A deleted reply stays in its thread, and replaying its log
+    /// entry must produce the same followers.
     package var remnant: Self? { self }
 }
 
@@ -57,7 +61,7 @@ extension MessageDetails {
         set { extensions[ThreadReply.self] = newValue }
     }
 
-    /// Set if the message is the root of a thread.
+    /// The summary of the replies, if the message is the root of a thread.
     public var replies: ThreadSummary? {
         get { extensions[ThreadSummary.self] }
         set { extensions[ThreadSummary.self] = newValue }

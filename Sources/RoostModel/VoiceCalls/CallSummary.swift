@@ -1,9 +1,10 @@
-/// What the message of a call says about it. Only the server can write one.
+/// The outcome of a voice or video call ("call" in this file), as the message that records the call in its conversation
+/// shows it. Only the server can write such a message.
 public struct CallSummary: Sendable, Equatable {
-    /// The raw values are stored on disk.
+    /// How a call has ended. The raw values are stored on disk.
     public enum Outcome: UInt8, Sendable, NamedCase {
         case answered = 1
-        /// Nobody answered, or the caller gave up.
+        /// Nobody picked up, or the caller gave up.
         case missed = 2
         case declined = 3
         /// The callee was in another call.
@@ -15,11 +16,11 @@ public struct CallSummary: Sendable, Equatable {
 
     public var outcome: Outcome
     public var isVideo: Bool
-    /// Whole seconds. It is 0 unless the call was answered.
+    /// The length of the call in whole seconds. It is 0 unless the call was accepted.
     public var duration: UInt32
-    /// It was answered, but the two devices never reached each other. Its outcome is `missed`.
+    /// Whether the call was accepted, but the two devices never connected to each other. Its outcome is then `missed`.
     public package(set) var hasFailed: Bool = false
-    /// Set in what stays of a deleted message, which is not shown to clients.
+    /// Whether this summary is only what remains of a deleted message. Such a summary is not shown to clients.
     package var isErased: Bool = false
 
     public init(_ outcome: Outcome, isVideo: Bool, duration: UInt32 = 0) {
@@ -28,12 +29,13 @@ public struct CallSummary: Sendable, Equatable {
         self.duration = duration
     }
 
-    /// Whether the callee has not reacted to the call. Only then is its message unread, and notified.
+    /// Whether the callee has neither accepted nor declined the call. Only then does the call's message count as unread
+    /// and cause a notification.
     public var isMissed: Bool { outcome == .missed || outcome == .busy }
 
-    /// The content of its message, for clients that know nothing of calls.
+    /// The text of the call's message, for clients that do not support calls.
     package var text: String {
-        let kind: String = isVideo ? "video call" : "voice call"
+        let kind = isVideo ? "video call" : "voice call"
         return switch outcome {
         case .answered: "\(isVideo ? "Video" : "Voice") call (\(clockText))"
         case .missed: "\(hasFailed ? "Failed" : "Missed") \(kind)"
@@ -44,8 +46,8 @@ public struct CallSummary: Sendable, Equatable {
 
     private var clockText: String {
         func padded(_ number: UInt32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        let hours: UInt32 = duration / 3_600
-        let minutes: UInt32 = duration / 60 % 60
+        let hours = duration / 3_600
+        let minutes = duration / 60 % 60
         return (hours > 0 ? "\(hours):\(padded(minutes))" : "\(minutes)") + ":\(padded(duration % 60))"
     }
 }
@@ -53,7 +55,8 @@ public struct CallSummary: Sendable, Equatable {
 extension CallSummary: ExtensionValue {
     package static var tag: UInt8 { 22 }
 
-    /// The outcome stays, because replaying the entry must tell whether the message was unread.
+    /// The outcome is kept when the message is deleted, because replaying its log entry must still tell whether the
+    /// message was unread.
     package var remnant: Self? {
         var rest = Self(outcome, isVideo: false)
         rest.isErased = true
@@ -69,9 +72,10 @@ extension CallSummary: Codable {
         case isVideo = "video"
     }
 
-    /// An outcome of a newer server counts as missed, so that it cannot make a whole page of messages unreadable.
+    /// An unknown outcome from a newer server is read as `missed`, so that it cannot make a whole page of messages
+    /// unreadable.
     public init(from decoder: any Decoder) throws {
-        let fields: KeyedDecodingContainer<CodingKeys> = try decoder.container(keyedBy: CodingKeys.self)
+        let fields = try decoder.container(keyedBy: CodingKeys.self)
         try self.init(
             Outcome(name: fields.decode(String.self, forKey: .outcome)) ?? .missed,
             isVideo: fields.decode(Bool.self, forKey: .isVideo), duration: fields.decode(UInt32.self, forKey: .duration)
@@ -80,7 +84,7 @@ extension CallSummary: Codable {
     }
 
     public func encode(to encoder: any Encoder) throws {
-        var fields: KeyedEncodingContainer<CodingKeys> = encoder.container(keyedBy: CodingKeys.self)
+        var fields = encoder.container(keyedBy: CodingKeys.self)
         try fields.encode(outcome.name, forKey: .outcome)
         try fields.encode(isVideo, forKey: .isVideo)
         try fields.encode(duration, forKey: .duration)
@@ -89,7 +93,7 @@ extension CallSummary: Codable {
 }
 
 extension MessageDetails {
-    /// Nil unless the server has written the message for a call.
+    /// The summary of a call. It is nil unless the server has written this message to record a call.
     public package(set) var call: CallSummary? {
         get { extensions[CallSummary.self] }
         set { extensions[CallSummary.self] = newValue }

@@ -1,10 +1,10 @@
-/// A voice or video call between two users, from its first ring until shortly after its end. Times are microseconds
-/// since 1970. See docs/internals/decisions/0055-calls.md.
+/// A voice or video call between two users ("call" in this file), from its first ring until shortly after its end.
+/// Times are microseconds since 1970. See docs/internals/decisions/0055-calls.md.
 package struct VoiceCall: Sendable, Equatable {
-    /// Clients choose the ids of calls, so an id is unique only within its conversation.
+    /// Identifies a call. Clients choose the ids of calls, so an id is unique only within its conversation.
     package struct Key: Sendable, Hashable {
         package var conversation: ConversationID
-        /// It is also the id of the call's message.
+        /// The call's id, which is also the id of the message that records the call.
         package var id: MessageID
 
         package init(_ id: MessageID, in conversation: ConversationID) {
@@ -24,10 +24,11 @@ package struct VoiceCall: Sendable, Equatable {
         }
     }
 
-    /// The answer that took the call.
+    /// Says on which device and when the callee accepted the call.
     package struct Answer: Sendable, Equatable {
         package var device: DeviceID
-        /// The client chooses it, so that the tabs of one browser can tell which of them has won.
+        /// An id that the client chooses when it accepts. The tabs of one browser share a device, and the id tells them
+        /// which tab has got the call.
         package var id: MessageID?
         package var at: Int64
 
@@ -48,7 +49,7 @@ package struct VoiceCall: Sendable, Equatable {
         }
     }
 
-    /// A call only ever moves to a later state.
+    /// The state of a call, which only ever moves forward in the order of these cases.
     package enum State: Sendable, Comparable, NamedCase {
         case ringing
         case active
@@ -59,7 +60,7 @@ package struct VoiceCall: Sendable, Equatable {
     package var caller: Party
     package var callee: UserID
     package var isVideo: Bool
-    /// The callee has blocked the caller, and learns nothing of the call.
+    /// Whether the callee has blocked the caller, and therefore learns nothing of the call.
     package var isHidden: Bool = false
     package var startedAt: Int64
     package var answer: Answer?
@@ -75,21 +76,22 @@ package struct VoiceCall: Sendable, Equatable {
 
     package var state: State { end != nil ? .ended : answer != nil ? .active : .ringing }
 
-    /// Whether it was answered, but never connected.
+    /// Whether the call was accepted, but the devices never connected.
     package var hasFailed: Bool { answer != nil && end?.outcome == .missed }
 
     /// The users who may know of the call.
     package var audience: [UserID] { isHidden ? [caller.user] : [caller.user, callee] }
 
-    /// The calling device, and the answering one once there is one.
+    /// The caller's device and, once the call is accepted, the callee's device.
     package var parties: [Party] { [caller] + (answer.map { [Party(callee, on: $0.device)] } ?? []) }
 
-    /// The device that gets the signals of `party`. Nil unless the call is active and `party` is in it.
+    /// Returns the other device in the call, to which the signalling messages of `party` are passed. Returns nil unless
+    /// the call is active and `party` is in it.
     package func peer(of party: Party) -> Party? {
         state == .active && parties.contains(party) ? parties.first { $0 != party } : nil
     }
 
-    /// Nil until the call has ended.
+    /// The summary for the call's message. It is nil until the call has ended.
     package var summary: CallSummary? {
         guard let end else { return nil }
         let length: Int64 = hasFailed ? 0 : answer.map { end.at &- $0.at } ?? 0
