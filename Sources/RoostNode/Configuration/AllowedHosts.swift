@@ -1,8 +1,10 @@
-/// The setting `allow_hosts`: the hosts that users may make a node call although their addresses are private.
+/// The setting `allow_hosts`: the hosts to which users may make a node send requests, although their IP addresses are
+/// private.
 package struct AllowedHosts: Sendable, Equatable {
     package struct Host: Sendable, Equatable {
         let name: String
-        /// Nil stands for any port but the nodes' admin ports, which ask for no token on loopback.
+        /// The allowed port. Nil allows every port except the nodes' admin ports, because those require no token on
+        /// loopback.
         let port: Int?
         package init(name: String, port: Int?) {
             self.name = name

@@ -1,4 +1,5 @@
-/// A warning about a state that an operator may have chosen on purpose. `silence_warnings` lists those not to show.
+/// A warning about a state that an operator may have chosen on purpose. The setting `silence_warnings` lists the
+/// warnings that are not shown.
 package enum StandingWarning: String, Sendable, CaseIterable {
     case openRegistration = "open_registration"
     case untrustedProxy = "untrusted_proxy"

@@ -1,14 +1,16 @@
-/// Lets the sessions that need the same read share it. Those that ask during a round wait for the next, because what they
-/// need may be newer than the read.
+/// Lets sessions that need the same data share one read, called a *round*. A session that asks while a round is running
+/// waits for the next round, because the data that it needs may be newer than the running read.
 struct Rounds<Subject: Hashable, Waiters: Sequence> {
     private let nobody: Waiters
-    /// A subject has an entry from its first request until a round finds nobody waiting.
+    /// The waiters for each subject's next round. A subject has an entry from its first `join` until `begin` finds
+    /// nobody waiting.
     private var waiting: [Subject: Waiters] = [:]
 
     init(nobody: Waiters) { self.nobody = nobody }
 
-    /// Returns true if no round is under way or due. The caller then schedules `begin` for the end of the turn, because the
-    /// other receivers of the same event come in this turn too.
+    /// Adds a waiter for the subject's next round. Returns true if no round is running or scheduled. The caller must
+    /// then schedule `begin` for the end of the event loop's current turn, so that the other sessions that receive the
+    /// same event in this turn can still join.
     mutating func join(_ subject: Subject, _ add: (inout Waiters) -> Void) -> Bool {
         let isFirst = waiting[subject] == nil
         let nobody = nobody
@@ -16,7 +18,8 @@ struct Rounds<Subject: Hashable, Waiters: Sequence> {
         return isFirst
     }
 
-    /// Returns those whom the round serves, or nil if nobody waits. After each round, it must be called again.
+    /// Begins a round, and returns the waiters that it serves, or nil if nobody waits. Call this method again after
+    /// each round, until it returns nil.
     mutating func begin(_ subject: Subject) -> Waiters? {
         guard let waiters = waiting.removeValue(forKey: subject), waiters.contains(where: { _ in true }) else {
             return nil

@@ -1,43 +1,48 @@
 internal import RoostChat
 import RoostCore
 
-/// Gathers the proofs of leadership for this node's reads and opens (decision 0047).
+/// Gathers the proof that a partition's leader is still the leader, for this node's reads and for opening its sessions.
+/// See docs/internals/decisions/0047-the-asker-gathers-the-proof.md.
 ///
-/// Each names a *witness*, another voter of its partition. At the end of the turn, every witness is asked once about
-/// all its partitions. An answer that comes with a claim counts only when the witness has confirmed that.
+/// Each such call to a leader names a *witness*, which is another Raft voter of the partition. The leader returns its
+/// result with a *claim* that it leads a certain term. The result counts only when the witness's *testimony*, the term
+/// in which it follows a leader, confirms that claim. At the end of each turn of the event loop, every witness gets one
+/// *inquiry* about all partitions for which it was named.
 final class Witnesses: NodePart {
-    /// The voter that was named for one partition.
+    /// The voter that was named as the witness for one partition.
     struct Witness {
         let node: NodeID
         fileprivate let partition: PartitionID
-        /// Nil if the witness is this node, whose replica needs no question.
+        /// The inquiry that asks the witness. It is nil if the witness is this node, which looks at its own replica.
         fileprivate let inquiry: Inquiry?
-        /// The partition's place in the inquiry.
+        /// The partition's index in the inquiry's list of partitions.
         fileprivate let place: Int
     }
 
-    /// One turn's question to one node. A call can join it only until it is sent, so the answer is newer than the call.
+    /// The question that one node is asked in one turn. A call can join an inquiry only until that is sent, so the
+    /// testimony is always newer than the call.
     fileprivate final class Inquiry {
         let node: NodeID
         var partitions: [PartitionID] = []
-        /// Nil until the node has answered, and empty if it has failed to.
+        /// The testimony for each partition. It is nil until the inquiry has a result, and empty if the inquiry has
+        /// failed.
         var testimonies: [RaftTestimony?]?
         var waiters: [() -> Void] = []
 
         init(of node: NodeID) { self.node = node }
     }
 
-    /// For how many nanoseconds a node is not named again after it was silent or has disagreed.
+    /// The nanoseconds for which a node is not named as a witness after it was silent or has contradicted a claim.
     private static let avoidance: UInt64 = 5_000_000_000
 
     let life: NodeLife
     private let links: Links
     private let replicas: Replicas
-    /// The inquiries of this turn.
+    /// The inquiries of the current turn, which have not been sent yet.
     private var unsent: [Inquiry] = []
     private var underWay: [UInt64: Inquiry] = [:]
     private var nextID: UInt64 = 0
-    /// Times are on the node's clock.
+    /// The time until which each node is not named as a witness, in nanoseconds on this node's clock.
     private var avoidedUntil: [NodeID: UInt64] = [:]
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas) {
@@ -50,8 +55,9 @@ final class Witnesses: NodePart {
 
     // MARK: Naming
 
-    /// Chooses the witness that costs the fewest packets. Nil if the leader must prove its leadership by itself.
-    /// - Parameter addressees: nodes that get a packet in this turn anyway.
+    /// Chooses the witness that costs the fewest packets. Returns nil if there is no suitable witness, so that the
+    /// leader must prove its leadership by itself.
+    /// - Parameter addressees: the nodes that get a packet in this turn anyway.
     func name(for partition: PartitionID, ledBy leader: NodeID, addressees: [NodeID]) -> Witness? {
         guard let holders = life.node?.onCore({ $0.ring.holders(of: partition) }), (2...3).contains(holders.count)
         else { return nil }
@@ -63,8 +69,8 @@ final class Witnesses: NodePart {
             candidates.first { node in unsent.contains { $0.node == node } }
             ?? candidates.first(where: addressees.contains)
         guard let node = addressed ?? candidates.first else { return nil }
-        let inquiry: Inquiry = unsent.first { $0.node == node } ?? beginInquiry(of: node)
-        let place: Int = inquiry.partitions.firstIndex(of: partition) ?? inquiry.partitions.count
+        let inquiry = unsent.first { $0.node == node } ?? beginInquiry(of: node)
+        let place = inquiry.partitions.firstIndex(of: partition) ?? inquiry.partitions.count
         if place == inquiry.partitions.count { inquiry.partitions.append(partition) }
         return Witness(node: node, partition: partition, inquiry: inquiry, place: place)
     }
@@ -80,33 +86,35 @@ final class Witnesses: NodePart {
 
     // MARK: Asking
 
-    /// Called at the end of a turn. A witness has as long to answer as a leader would wait for a heartbeat's answer.
+    /// Sends the inquiries at the end of a turn. A witness has one Raft heartbeat interval to respond, as long as a
+    /// leader would wait for the response to a heartbeat.
     func inquire(through leaders: LeaderCalls) {
         guard !unsent.isEmpty else { return }
-        let deadline: UInt64 = now + UInt64(configuration.timing.raftHeartbeatMilliseconds) * 1_000_000
+        let deadline = now + UInt64(configuration.timing.raftHeartbeatMilliseconds) * 1_000_000
         for inquiry in exchange(&unsent, with: []) {
             nextID += 1
             underWay[nextID] = inquiry
             leaders.ask(
                 TestimoniesRead(of: inquiry.partitions), at: inquiry.node, deadline: deadline,
-                callback { [id = nextID] in $0.answered(id, with: (try? $1.get()) ?? []) })
+                callback { [id = nextID] in $0.finishInquiry(id, with: (try? $1.get()) ?? []) })
         }
     }
 
-    private func answered(_ id: UInt64, with testimonies: [RaftTestimony?]) {
+    private func finishInquiry(_ id: UInt64, with testimonies: [RaftTestimony?]) {
         guard let inquiry = underWay.removeValue(forKey: id) else { return }
         inquiry.testimonies = testimonies
         for waiter in exchange(&inquiry.waiters, with: []) { waiter() }
     }
 
-    /// What the replica here testifies, to this node or to another.
+    /// Returns the testimony of this node's replica of the partition, for use by this node or by another.
     func testimony(of partition: PartitionID) -> RaftTestimony? {
         replicas[partition]?.onCore { inPlace(&$0.raft) { $0.testimony } }
     }
 
     // MARK: Judging
 
-    /// Calls `done` once the witness has spoken or its time is up, which may be at once.
+    /// Checks a leader's claim against the witness's testimony. Calls `done` when the testimony has arrived or the
+    /// inquiry has timed out, which may be at once.
     func check(_ claim: RaftTestimony, with witness: Witness, _ done: @escaping (_ isProven: Bool) -> Void) {
         guard let inquiry = witness.inquiry else {
             return done(testimony(of: witness.partition)?.confirms(claim, planted: configuration.planted) == true)
@@ -125,7 +133,8 @@ final class Witnesses: NodePart {
         avoidedUntil = avoidedUntil.filter { $0.value > now }
     }
 
-    /// Waiters refer to their inquiry, so they are dropped to end the cycle.
+    /// Drops all inquiries. Their waiters are removed first, because they refer to the inquiry and form a reference
+    /// cycle.
     func stop() {
         for inquiry in unsent + underWay.values { inquiry.waiters = [] }
         unsent = []

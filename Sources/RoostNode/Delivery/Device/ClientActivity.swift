@@ -4,19 +4,21 @@ import RoostModel
 
 /// What a client is doing and showing, as far as its frames tell. Times are nanoseconds on the node's clock.
 struct ClientActivity: Sendable {
-    /// This rate is enough for a person who starts and stops typing.
+    /// The rate limit for signals, which are frames such as "typing" that are not stored. It is enough for a person who
+    /// starts and stops typing.
     private static let signalRate = RateLimit(perSecond: 4, atOnce: 8)
-    /// The features hear at most this often that the user is active.
+    /// The shortest interval between two reports to the node's features that the user is active.
     private static let reportInterval: UInt64 = 10_000_000_000
 
     /// The conversation that the client has on screen.
     private(set) var focus: ConversationID?
-    /// The client has shown that it knows threads, by a feature that came with them or by using one.
+    /// Whether the client supports threads. It shows that by using a thread, or by asking for a protocol feature that
+    /// only clients with threads know.
     private(set) var knowsThreads: Bool
-    /// The client has sent a `traceparent`.
+    /// Whether the client has sent a W3C `traceparent` for tracing.
     private(set) var hasTraced = false
     private var signals = TokenBucket()
-    /// The client has been told that somebody is typing in these conversations.
+    /// The conversations in which the client was last told that somebody is typing.
     private var typing: Set<ConversationID> = []
     private var nextReport: UInt64 = 0
     private var readMarks = RecentReadMarks()
@@ -30,7 +32,7 @@ struct ClientActivity: Sendable {
 
     func recentReadMarks(now: UInt64) -> [CursorAdvance] { readMarks.marks(at: now) }
 
-    /// Returns false if the client sends signals too fast.
+    /// Charges one signal to the rate limit. Returns false if the client sends signals too fast.
     mutating func takeSignal(now: UInt64) -> Bool { signals.take(Self.signalRate, now: now) == nil }
 
     /// Returns true if it is time to report again that the user is active.
@@ -40,7 +42,8 @@ struct ClientActivity: Sendable {
         return true
     }
 
-    /// Returns whether the client needs a `typing` frame. An empty list is sent only if the last one was not empty.
+    /// Records whether anybody is typing, and returns whether the client needs a `typing` frame. A frame that lists
+    /// nobody is sent only if the previous frame listed somebody.
     mutating func noteTyping(_ isAnybodyTyping: Bool, in conversation: ConversationID) -> Bool {
         guard isAnybodyTyping else { return typing.remove(conversation) != nil }
         typing.insert(conversation)

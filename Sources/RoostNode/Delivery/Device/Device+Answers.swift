@@ -2,7 +2,8 @@ internal import RoostChat
 import RoostModel
 import RoostProtocol
 
-/// Streamed answers: the pieces that the client writes, and those that it reads.
+/// Handles streamed answers, which are bots' messages that arrive in pieces. A session passes on the pieces that its
+/// client writes, and delivers the pieces that others write.
 extension Device {
     func take(own piece: TextPiece, in conversation: ConversationID) {
         let id = AnswerID(conversation, piece.seq)
@@ -18,13 +19,15 @@ extension Device {
         }
     }
 
-    /// Call for each change that the client makes.
+    /// Ends the client's streamed answer if the command finishes it. Call this method for each change that the client
+    /// makes.
     func endAnswer(by command: SendCommand) {
         guard let id = command.endedAnswer else { return }
         node.onCore { $0.features.answers.end(OpenAnswer(id: id, sender: command.sender)) }
     }
 
-    /// The leader lacks text. The client is asked only for what this node has not kept.
+    /// Handles the leader's report that it lacks the text of the client's streamed answer from `offset` on. The client
+    /// is asked to send it again only if this node has not kept that text.
     func resend(own seq: UInt64, in conversation: ConversationID, from offset: UInt32) {
         let answer = OpenAnswer(id: AnswerID(conversation, seq), sender: request.user)
         guard !node.onCore({ $0.features.answers.resend(answer, from: offset) }), socket?.isWritable == true
@@ -33,7 +36,8 @@ extension Device {
     }
 
     func offer(_ piece: TextPiece, in conversation: ConversationID) {
-        // The message comes first. When it does, `followAnswer` fetches the text.
+        // A piece is dropped if the client has not got its message yet. When the message is written later,
+        // `followAnswer` fetches the text.
         guard let socket, window.hasWritten(piece.seq, of: conversation) else { return }
         let now = context.clock.now()
         if answers.repeatsStop(of: AnswerID(conversation, piece.seq), now: now) {
@@ -49,7 +53,9 @@ extension Device {
         }
     }
 
-    /// Call for each event that is written.
+    /// Notes the end of a streamed answer, or asks for the text so far of an answer that is still open. Call this
+    /// method for each event that is written to the client.
+    /// - Parameter isLate: whether the event was read from the log, so that the client has missed the earlier pieces.
     func followAnswer(_ event: Message, isLate: Bool) {
         if event.endsStream, let change = event.change {
             answers.noteEnd(of: AnswerID(event.conversation, change.target), now: context.clock.now())

@@ -47,7 +47,7 @@ extension Device {
 
     // MARK: Read marks
 
-    /// Read marks are gathered and committed like acknowledgements.
+    /// Handles a read mark. Like acknowledgements, the marks of all sessions are gathered and committed in batches.
     private func markRead(_ mark: ClientRead) {
         let advance = CursorAdvance(user: request.user, device: .reader, conversation: mark.conversation, seq: mark.seq)
         if mark.thread != nil || mark.includesThreads { activity.noteThreads() }
@@ -58,7 +58,8 @@ extension Device {
         }
     }
 
-    /// Call it when the session has subscribed to the partition, for the first time or after a fault.
+    /// Sends the session's recent read marks for the partition again, because a fault may have lost them. Call this
+    /// method when the session has subscribed to the partition, for the first time or after a fault.
     func repeatReadMarks(in partition: PartitionID) {
         for mark in activity.recentReadMarks(now: context.clock.now())
         where context.partition(of: mark.conversation) == partition {

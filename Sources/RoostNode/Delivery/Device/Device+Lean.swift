@@ -4,13 +4,15 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// How many more events of its backlog a session wants, if it has named a number.
+/// Counts how many more events of its backlog, the events that it missed while offline, a session wants to receive.
+/// There is no limit unless the client has named one.
 struct BacklogBudget: Sendable {
     private var events: UInt64?
 
     init(events: UInt64?) { self.events = events }
 
-    /// Takes one read from the budget. Returns false, and takes nothing, if the conversation's backlog does not fit.
+    /// Charges one read of up to `limit` events to the budget. Returns false, and charges nothing, if the
+    /// conversation's whole remaining backlog does not fit.
     mutating func take(upTo limit: Int, of backlog: UInt64) -> Bool {
         guard let left = events else { return true }
         guard backlog <= left else { return false }
@@ -19,10 +21,11 @@ struct BacklogBudget: Sendable {
     }
 }
 
-/// Spares a session what it has asked to do without. See docs/internals/decisions/0065-lean-answers.md.
+/// Spares a session the part of its backlog that exceeds its budget. See docs/internals/decisions/0065-lean-answers.md.
 extension Device {
-    /// Takes a read of the backlog from the session's budget. If the conversation's rest does not fit, this ends the read
-    /// with a `reload` and returns false. The cursor moves only when the client has acknowledged that frame.
+    /// Charges the next read of a conversation's backlog to the session's budget. If the rest of that backlog does not
+    /// fit, this method skips it, tells the client with a `reload` frame to load the conversation itself, and returns
+    /// false. The device's cursor moves only when the client has acknowledged that frame.
     func affordsBacklog(of conversation: ConversationID, after: UInt64, limit: Int) -> Bool {
         let head = window.openingHead(of: conversation)
         guard head > after, !backlogBudget.take(upTo: limit, of: head - after) else { return true }

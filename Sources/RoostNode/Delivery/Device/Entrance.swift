@@ -2,9 +2,11 @@ import DequeModule
 import RoostChat
 import RoostCore
 
-/// Admits devices: paces them, and asks the user's leader whether each may have a session.
+/// Admits new sessions. It limits the rate at which they open, and asks the leader of the user's partition whether each
+/// device may have a session.
 final class Entrance: NodePart {
-    /// Unless a rate is set. One core can keep up the lowest beside its other work.
+    /// The range of sessions that may open per second, unless the configuration sets a fixed rate. The rate falls as
+    /// the node gets busier, and one core can sustain the lowest rate beside its other work.
     private static let opensPerSecond = 250...1_500
 
     let life: NodeLife
@@ -12,9 +14,9 @@ final class Entrance: NodePart {
     private let gossip: Gossip
     private let clock: ClusterClock
     private var admission: SessionAdmission
-    /// Sessions that wait, each for a few seconds at most.
+    /// The sessions that wait to be admitted, by an id from `count`. Each waits for a few seconds at most.
     private var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
-    /// Those of them that have a turn, in its order.
+    /// The ids of the waiting sessions that the rate limit has already given a turn, in the order of their turns.
     private var line: Deque<UInt64> = []
     private var count: UInt64 = 0
 
@@ -25,7 +27,7 @@ final class Entrance: NodePart {
         self.clock = clock
         let configuration = life.context.configuration
         let fixed = configuration.limits.maxSessionOpensPerSecond
-        // Holding a client costs less than its second attempt.
+        // Letting a client wait briefly costs less than refusing it and handling its second attempt.
         let hold = min(configuration.timing.httpTimeoutMilliseconds / 2, fixed > 0 ? 1_000 : 2_500)
         admission = SessionAdmission(
             perSecond: fixed > 0 ? fixed...fixed : Self.opensPerSecond, devices: configuration.limits.maxDevicesPerUser,
@@ -34,7 +36,9 @@ final class Entrance: NodePart {
 
     static func of(_ node: isolated Node) -> Entrance { node.entrance }
 
-    /// Gets a generation from the user's leader, and commits the device if it is new, before the client is answered.
+    /// Decides whether a session may open, before the client gets the response to its WebSocket upgrade. The leader of
+    /// the user's partition gives the session a generation, which tells the newer of a device's sessions from the
+    /// older. A new device is first registered in the log.
     func admit(_ request: SessionRequest, to node: isolated Node) async -> Result<any PendingSession, SessionRefusal> {
         if let refusal = refusalNow { return .failure(refusal) }
         if node.isolation.refuses(request) { return .failure(.isolated) }
@@ -88,7 +92,8 @@ final class Entrance: NodePart {
             session: SessionID(life.generator.next()), isLimited: node.isolation.isIsolated)
     }
 
-    /// Evicts the device that has been away longest. If all are connected, the oldest is signed out.
+    /// Makes room for a new device of a user who has too many. It evicts the device that has been away longest or, if
+    /// all are connected, signs out the oldest.
     private func makeRoom(for request: SessionRequest, at node: isolated Node) async -> Bool {
         let user = request.user
         guard case .success(let devices?) = await node.read(DevicesRead(of: user)) else { return false }
@@ -100,9 +105,10 @@ final class Entrance: NodePart {
         return await node.propose(eviction) == .done
     }
 
-    /// Waits for the `wake` that `arrange` sees to. Returns a refusal if one has become due meanwhile.
+    /// Suspends the caller until `wake` is called with the id that `arrange` receives. Returns a refusal if the node
+    /// can no longer take the session by then.
     private func wait(at node: isolated Node, _ arrange: (_ id: UInt64) -> Void) async -> SessionRefusal? {
-        // Other sessions may run before the closure does, so the id is taken within it.
+        // Other sessions may run before the closure does, so the id is taken from `count` inside the closure.
         await withCheckedContinuation { continuation in
             count += 1
             waiting[count] = continuation
@@ -127,7 +133,7 @@ final class Entrance: NodePart {
         }
     }
 
-    /// Wakes all waiting sessions, so that they are refused at once.
+    /// Wakes all waiting sessions when the node stops, so that they are refused at once.
     func endWaiting() {
         for (_, continuation) in exchange(&waiting, with: [:]).sorted(by: { $0.key < $1.key }) { continuation.resume() }
     }
@@ -137,8 +143,9 @@ final class Entrance: NodePart {
         return users.deviceCount < configuration.limits.maxConnections ? nil : .unavailable
     }
 
-    /// `now` goes back ten seconds plus possible clock skew: delivering too much is safer than too little. An explicit
-    /// time is compared exactly with `sent_at`. A time in the future means `now`.
+    /// Returns the time from which a new device receives messages, in microseconds since 1970. For `now`, it goes back
+    /// ten seconds plus possible clock skew, because delivering too much is safer than too little. An explicit time is
+    /// compared exactly with each message's `sent_at`. A time in the future means `now`.
     private func startAt(_ start: SessionRequest.Start) -> Int64 {
         let now = clock.time
         switch start {
@@ -151,22 +158,23 @@ final class Entrance: NodePart {
     }
 }
 
-/// A session whose upgrade is not answered yet.
+/// A session that has been admitted, but whose WebSocket upgrade has not had its response yet.
 struct AdmittedSession: PendingSession {
     let node: Node
     let request: SessionRequest
     let grant: SessionGrant
-    /// The user's footprint, and their own partition, which tells of further ones.
+    /// The partitions that the session subscribes to: those in which the user is or was a member of something, and the
+    /// partition of the user's account, which reports any further partitions.
     let partitions: PartitionSet
     let slot: UInt32
     let session: SessionID
-    /// The node reached no majority when it admitted the session.
+    /// Whether the node was cut off from the majority of the cluster when it admitted the session.
     let isLimited: Bool
 
     func attach(_ socket: any SessionSocket) -> any SessionEvents {
         node.onCore { $0.attach(self, socket) }
     }
 
-    /// Nothing was announced yet.
+    /// Does nothing, because the session has not been announced to the cluster yet.
     func abandon() {}
 }

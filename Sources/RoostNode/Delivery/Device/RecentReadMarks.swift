@@ -1,10 +1,11 @@
 import RoostChat
 internal import RoostModel
 
-/// The read marks that a session has sent lately. No leader confirms them, and a client repeats them only in its next
-/// session. So they are sent again after a change of leader or a lost link, either of which may have lost them.
+/// The read marks that a session has sent recently. A read mark says up to which message a user has read a
+/// conversation. No leader confirms a mark, and a client repeats it only in its next session. So the marks are sent
+/// again after a change of leader or a broken link between nodes, either of which may have lost them.
 struct RecentReadMarks: Sendable {
-    /// In nanoseconds. That outlasts an election or the restart of a node.
+    /// The nanoseconds for which a mark is kept. That is longer than an election or the restart of a node takes.
     private static let lifetime: UInt64 = 60_000_000_000
     private static let capacity: Int = 128
 

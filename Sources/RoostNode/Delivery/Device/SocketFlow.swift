@@ -1,18 +1,20 @@
 import RoostProtocol
 
-/// The frames that wait for a device's socket, and whether that socket should be read.
+/// Flow control for a device's socket: the frames that wait to be written, and whether the socket should be read.
 struct SocketFlow {
-    /// A blocked socket gets no more messages. Once this many bytes of answers pile up, it is no longer read either.
+    /// The limit for bytes that wait to be written. A socket whose buffer is full gets no more messages, but still gets
+    /// responses to the client's frames. Once this many bytes of responses pile up, the socket is no longer read.
     static let maxBytes = 262_144
 
     private var frames: [OutgoingFrame] = []
     private var bytes = 0
-    /// Written since the socket's buffer was full.
+    /// The bytes that have been written since the socket's buffer became full.
     private var stuckBytes = 0
     private var isReading = true
-    /// Too many sends have no answer.
+    /// Whether reading is paused because too many of the client's sends have no response yet.
     var isPausedBySends = false
-    /// It streams an answer, and the node is busy.
+    /// Whether reading is paused for a moment, because the client is streaming a message in pieces while the node is
+    /// busy.
     var isResting = false
 
     var isEmpty: Bool { frames.isEmpty }
@@ -30,7 +32,7 @@ struct SocketFlow {
     mutating func stuck(bytes: Int) { stuckBytes += bytes }
     mutating func unstuck() { stuckBytes = 0 }
 
-    /// Whether to read; nil if that has not changed since the last call.
+    /// Returns whether the socket should be read now, or nil if that has not changed since this method was last called.
     mutating func takeReading() -> Bool? {
         let wanted = !isPausedBySends && !isResting && stuckBytes < Self.maxBytes
         return exchange(&isReading, with: wanted) == wanted ? nil : wanted

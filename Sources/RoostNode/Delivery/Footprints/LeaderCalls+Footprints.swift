@@ -3,7 +3,8 @@ import RoostCore
 import RoostModel
 
 extension LeaderCalls {
-    /// Reads from the user's own partition, and their footprint with it.
+    /// Performs a read at the user's home, which is the partition of their account. The result also has the user's
+    /// footprint: the partitions in which they are or were a member of a conversation.
     func askHome<Read: HomeRead>(
         _ read: Read, _ patience: Patience = .waits, deadline: UInt64? = nil,
         _ completion: @escaping @Sendable (Result<HomeAnswer<Read.Answer>, Rejection>) -> Void
@@ -15,7 +16,8 @@ extension LeaderCalls {
         }
     }
 
-    /// Adds the partition to the users' footprints, with an entry for each home that lacks it.
+    /// Adds `partition` to the users' footprints, with one log entry in each of their home partitions that lacks it.
+    /// `completion` receives the users for whom that has failed.
     func note(
         _ partition: PartitionID, for users: [UserID], _ completion: @escaping @Sendable (_ failed: Set<UserID>) -> Void
     ) {

@@ -3,10 +3,10 @@ package import RoostCore
 internal import RoostModel
 package import RoostProtocol
 
-/// What could be read from several partitions.
+/// The result of reading from several partitions, which is incomplete if some of them failed.
 package struct Gathered<Value: Sendable>: Sendable {
     package var value: Value
-    /// Why something is missing.
+    /// The reason why a part of `value` is missing, or nil if nothing is missing.
     package var failure: Rejection?
 
     package func map<Other: Sendable>(_ transform: (Value) -> Other) -> Gathered<Other> {
@@ -14,40 +14,44 @@ package struct Gathered<Value: Sendable>: Sendable {
     }
 }
 
-/// Reads on behalf of a user, which ask only the partitions that they must, and wait for none that is down.
+/// Reads on behalf of a user. They ask only the partitions that they need, and wait for no partition that is down.
 extension NodeService {
-    /// All partitions if the user's own cannot be asked.
+    /// Returns the user's footprint: the partitions in which they are or were a member of a conversation. Returns all
+    /// partitions if the partition of the user's account is unavailable.
     package func footprint(of user: UserID) async -> [PartitionID] { await home(of: user).footprint.all }
 
-    /// Returns no account, and all partitions, if the user's own cannot be asked.
+    /// Returns the user's account and footprint. If the partition of the account is unavailable, the result has no
+    /// account, and all partitions as the footprint.
     package func home(of user: UserID) async -> HomeAnswer<AccountRecord?> {
         let found = try? await readHome(AccountRead(user), .skipsLeaderless).get()
         return found ?? HomeAnswer(nil, footprint: PartitionSet(count: configuration.partitions))
     }
 
-    /// The answers are in the order of `partitions`.
+    /// Performs a read at each of the partitions. Returns the successful results in the order of `partitions`.
     package func gather<Read: PartitionRead>(
         from partitions: [PartitionID], _ question: @Sendable (PartitionID) -> Read
     ) async -> Gathered<[(partition: PartitionID, answer: Read.Answer)]> {
         var gathered = Gathered<[(partition: PartitionID, answer: Read.Answer)]>(value: [])
         guard !partitions.isEmpty else { return gathered }
-        let answers = await read(among: partitions, .skipsLeaderless) { question($0).request }
-        for (partition, answer) in zip(partitions, answers) {
-            switch question(partition).result(answer) {
-            case .success(let answer): gathered.value.append((partition, answer))
+        let results = await read(among: partitions, .skipsLeaderless) { question($0).request }
+        for (partition, result) in zip(partitions, results) {
+            switch question(partition).result(result) {
+            case .success(let value): gathered.value.append((partition, value))
             case .failure(let rejection): gathered.failure = gathered.failure ?? rejection
             }
         }
         return gathered
     }
 
-    /// The users' public profiles; unknown users are omitted. Where a partition has no leader, any replica answers, so
-    /// that nobody's list depends on the partitions of those whom they talk to.
+    /// Returns the public profiles of the users, and omits unknown users. If a partition has no leader, any of its
+    /// replicas is read, so that a user's list of conversations does not depend on the partitions of the people they
+    /// talk to.
     package func findPeople(_ users: some Sequence<UserID>) async -> Gathered<[UserID: Person]> {
         await lookUpPeople(users).people
     }
 
-    /// - Returns: what `findPeople` does, and whether leaders have answered for all. Otherwise a name may be old.
+    /// Returns the same profiles as `findPeople`, and whether all of them came from leaders. If not, a name may be out
+    /// of date.
     func lookUpPeople(_ users: some Sequence<UserID>) async -> (people: Gathered<[UserID: Person]>, isCurrent: Bool) {
         let asked = byPartition(Set(users).sorted())
         let found = await gather(from: asked.keys.sorted()) { PeopleRead(asked[$0] ?? []) }
@@ -64,7 +68,7 @@ extension NodeService {
     private func lastKnown(_ users: [UserID], of partition: PartitionID) async -> [Person]? {
         let question = LastKnownPeopleRead(users)
         for node in await partitionPlacement().holders.dropFirst(Int(partition.value)).first ?? [] {
-            // A replica that is being filled lacks some.
+            // A replica that is still receiving its data lacks some users, so only a complete result is used.
             let people = try? question.result(await read(question.request, at: node)).get()
             if people?.count == users.count { return people }
         }

@@ -2,9 +2,12 @@ import RoostChat
 import RoostCore
 import RoostModel
 
-/// Sees to it that a footprint is noted before a membership, and that sessions hear of it.
+/// Maintains footprints. A user's *footprint* is the set of partitions in which they are or were a member, and is
+/// stored with their account. A leader adds its partition there before it makes the user a member, and the leader of
+/// the account's partition tells the user's sessions.
 extension Partition {
-    /// Every proposal passes here on its way into the log. True if it is not to be gathered now.
+    /// Checks each proposal on its way into the log. Returns true if the proposal must not be appended now, because it
+    /// waits for footprints to be updated or has been refused.
     func holdsBack(_ proposal: ProposalTable.Gathered, _ command: Command) -> Bool {
         let newcomers = inPlace(&state) { $0.newcomers(by: command) }
         guard !newcomers.isEmpty || !inPlace(&proposals, { $0.held.isEmpty }), let conversation = command.conversation,
@@ -39,7 +42,8 @@ extension Partition {
         }
     }
 
-    /// For users whose home this is.
+    /// Sends the users' footprints to the nodes that have sessions of theirs. The users' accounts are in this
+    /// partition.
     func tellFootprints(of users: [UserID]) {
         guard isLeader, !users.isEmpty else { return }
         let subscriptions = subscriptions

@@ -2,19 +2,24 @@ package import RoostChat
 package import RoostCore
 import RoostModel
 
-/// Tells the partitions of a user's conversations of a change in their account, and then settles its `OwedTouch`. The node
-/// that was asked for the change tries first. What it leaves undone, the account's leader repeats until it succeeds.
+/// Tells the partitions of a user's conversations about a change in the user's account, such as a new name, so that
+/// lists of conversations show it. Such a command to a partition is called a *touch*.
+///
+/// The account's partition records an `OwedTouch` with the change. That record is *settled*, which removes it, when all
+/// partitions have been touched. The node that received the request for the change tries first. The leader of the
+/// account's partition repeats whatever is left until it succeeds.
 final class ListToucher: NodeFeature {
-    /// The leader takes up the touches of at most so many users each second.
+    /// The most users whose touches a leader repeats each second.
     private static let repeatedAtOnce: Int = 256
-    /// An attempt waits so many nanoseconds for each answer.
-    private static let patience: UInt64 = 1_000_000_000
+    /// The nanoseconds that an attempt waits for the result of each call.
+    private static let timeout: UInt64 = 1_000_000_000
 
     let life: NodeLife
     private let leaders: LeaderCalls
     private let streams: IncomingStreams
     private let replicas: Replicas
-    /// These touches were owed a second ago, so their first attempt has had its time.
+    /// The touches that were already owed a second ago. Their first attempt has had enough time, so they may be
+    /// repeated.
     private var owedBefore: Set<OwedTouch> = []
     private var underWay: Set<UserID> = []
 
@@ -42,13 +47,14 @@ final class ListToucher: NodeFeature {
         }
     }
 
-    /// While one partition has no leader, each attempt would only make the others tell their sessions again.
+    /// Returns whether all partitions in which the user has conversations have a leader. While one has none, an attempt
+    /// cannot succeed, and would only make the other partitions notify their sessions again.
     private func canReachAll(of user: UserID) -> Bool {
         replicas[of: user]?.onCore { $0.state.footprint(of: user) }.all.contains(where: streams.isLeaderless) == false
     }
 
     func settleTouches(of user: UserID, then done: @escaping @Sendable () -> Void) {
-        let answered = callback { (toucher, result: Result<HomeAnswer<[OwedTouch]>, Rejection>) in
+        let received = callback { (toucher, result: Result<HomeAnswer<[OwedTouch]>, Rejection>) in
             guard case .success(let owed) = result, !owed.value.isEmpty else { return done() }
             let settle = Command(SettleTouchesCommand(owed.value, of: user))
             let proposed = toucher.callback { (toucher, areAllDone: Bool) in
@@ -57,12 +63,12 @@ final class ListToucher: NodeFeature {
             }
             toucher.propose(owed.value.flatMap { owed.footprint.all.map($0.command) }, then: proposed)
         }
-        leaders.ask(OwedTouchesRead(of: user), deadline: now + Self.patience, answered)
+        leaders.ask(OwedTouchesRead(of: user), deadline: now + Self.timeout, received)
     }
 
     func propose(_ commands: [TouchConversationsCommand], then done: @escaping @Sendable (_ areAllDone: Bool) -> Void) {
         let calls: [(PartitionID, CallKind)] = commands.map { ($0.partition, .propose(Command($0))) }
-        leaders.callEach(calls, .skipsLeaderless, deadline: now + Self.patience) { outcomes in
+        leaders.callEach(calls, .skipsLeaderless, deadline: now + Self.timeout) { outcomes in
             done(outcomes.allSatisfy { $0.result == .done })
         }
     }
@@ -73,7 +79,8 @@ extension Node {
         guard links.spoken < News.since else {
             return await withCheckedContinuation { done in features.lists.settleTouches(of: user) { done.resume() } }
         }
-        // During an upgrade there is only this one attempt. If it fails, `ListState.lifetime` mends the lists.
+        // While some node speaks an older peer protocol, only this one attempt is made. If it fails, clients see the
+        // change when they next get their whole list, at the latest after `ListState.lifetime`.
         let commands = await footprint(of: user).map { TouchConversationsCommand(of: user, in: $0, cause: cause) }
         await withCheckedContinuation { done in features.lists.propose(commands) { _ in done.resume() } }
     }

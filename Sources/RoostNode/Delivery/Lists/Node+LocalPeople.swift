@@ -3,6 +3,8 @@ package import RoostCore
 package import RoostProtocol
 
 extension Node {
+    /// Returns the profiles of those users whom this node can look up without asking a leader: from its own replicas if
+    /// they are recent enough for the list of conversations, or else from its cache.
     package func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person] {
         for (partition, index) in list.leaderIndexes {
             replicas[partition]?.onCore { $0.noteLeaderIndex(index, askedAt: list.askedAt) }
@@ -45,7 +47,9 @@ extension Partition {
         freshness.note(leaderIndex: index, askedAt: askedAt, applied: inPlace(&state) { $0.appliedIndex })
     }
 
-    /// Whether this replica certainly has every name that leaders no longer call new.
+    /// Returns whether this replica is recent enough to supply names for a list. For some seconds after a name has
+    /// changed, leaders report it as new, and it is read from a leader. The replica must be proven to have all older
+    /// changes.
     fileprivate func hasOldNames(now: UInt64) -> Bool {
         !isAbandoned && !inPlace(&raft) { $0.hasDiverged }
             && freshness.isYounger(than: RecentPeople.maxAge, now: now, applied: inPlace(&state) { $0.appliedIndex })

@@ -3,9 +3,9 @@ package import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// A page of the conversations that have a name which the user is looking for.
+/// A page of the user's conversations whose names match a search.
 package struct FoundConversations: Sendable {
-    /// A search gives a cursor once it has looked at this many conversations.
+    /// A search stops and returns a cursor once it has examined this many conversations.
     fileprivate static let maxExamined: Int = 2_000
 
     package var shown: ShownList
@@ -14,7 +14,8 @@ package struct FoundConversations: Sendable {
 }
 
 extension NodeService {
-    /// Compares the names first, and describes only what matches. A conversation without a name goes by its other members.
+    /// Searches the user's conversations by name. It reads only the names first, and then the full descriptions of the
+    /// matches. A conversation without a name is matched by the names of its other members.
     package func find(
         _ read: ConversationListRead, in footprint: [PartitionID], isLean: Bool, where isMatch: ([String]) -> Bool
     ) async -> Gathered<FoundConversations> {
@@ -26,15 +27,18 @@ extension NodeService {
             let page = ConversationListRead(
                 of: read.user, after: next, limit: UInt32(ReadLimits.conversations), isPinned: read.isPinned)
             let found = await gather(from: footprint) { _ in ConversationNamesRead(page) }
-            let pages: [ListedConversations] = found.value.map(\.answer)
+            let pages = found.value.map(\.answer)
             let rows = pages.flatMap(\.conversations)
             let people = await findPeople(rows.filter { $0.name == nil }.flatMap { $0.members.map(\.user) })
             let wanted = Set(rows.filter { isMatch($0.names(for: read.user, people.value)) }.map(\.id))
-            // Beyond the end of a full page, its partition may have more.
+            // A partition that returned a full page may have more conversations after it. So this round covers only the
+            // places up to the earliest end of a full page.
             let end = pages.filter { $0.places.count == page.limit }.compactMap(\.places.last).min()
             let places = pages.flatMap(\.places).filter { $0 <= end ?? $0 }
             matches += places.filter { wanted.contains($0.conversation) }.sorted()
-            (next, examined, failure) = (end, examined + places.count, failure ?? found.failure ?? people.failure)
+            next = end
+            examined += places.count
+            failure = failure ?? found.failure ?? people.failure
         } while next != nil && matches.count <= read.limit && examined < FoundConversations.maxExamined
         let list = await complete(
             ConversationList(isWhole: true, state: .unusable, isLean: isLean), of: read,

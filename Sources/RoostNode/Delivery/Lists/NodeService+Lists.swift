@@ -3,40 +3,45 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// A page of a user's list of conversations, or of those in it that have changed.
+/// A page of a user's list of conversations, or of only those conversations that have changed since an earlier list.
 package struct ConversationList: Sendable {
-    /// Reading names from this many leaders costs no more than asking first whether that is necessary.
+    /// If people's accounts are in at most this many partitions, their names are read from the leaders directly. That
+    /// costs no more than first asking whether this node's own copies are recent enough.
     fileprivate static let fewPartitions = 3
 
     package var places: [ConversationPlace] = []
-    /// These lack the conversations that the user has just left. They are in the same order, except that messages from a
-    /// blocked user move nothing up.
+    /// The descriptions of the conversations in `places`, except those that the user has just left. They are in the
+    /// same order, except that a message from a blocked user does not move its conversation up.
     package var conversations: [ConversationSnapshot] = []
-    /// Whether the page is one of the whole list. Otherwise it has only what has changed.
+    /// Whether the page belongs to the whole list. Otherwise it has only the conversations that have changed.
     package var isWhole: Bool
     /// The conversations that have left the list. It is empty for the whole list.
     package var removed: [ConversationID] = []
-    /// What a client knows once it has this page and all that follow it.
+    /// The position in each partition's log that a client has reached once it has this page and all following pages.
+    /// The client passes this state later to get only what has changed.
     package var state: ListState
+    /// Whether the rows are *lean*, which means that a named group lists only the viewer among its members.
     package var isLean: Bool = false
-    /// These people belong into a lean answer, although none of its rows may name them.
+    /// The users whose profiles a lean list must include, even if none of its rows names them.
     var people: [UserID] = []
-    /// Whether the members' names have to be read from their leaders.
+    /// Whether a member's name may have changed so recently that names must be read from the leaders of the accounts.
     var hasNewNames: Bool = true
-    /// When the leaders were asked, on the node's clock, and how far each had applied its log when it answered.
+    /// The time on this node's clock at which the leaders were asked. `leaderIndexes` says how far each leader had
+    /// applied its log when it responded.
     var askedAt: UInt64 = 0
     var leaderIndexes: [(partition: PartitionID, index: UInt64)] = []
 }
 
-/// A list with all that its user is shown.
+/// A page of a user's list of conversations, together with the profiles of the people in it.
 package struct ShownList: Sendable {
     package var list: ConversationList
     package var people: [UserID: Person]
 }
 
 extension NodeService {
-    /// Adds to `list` what depends on the members' accounts. If any part is missing or may be old, the state does
-    /// not move.
+    /// Reads a page of the list with `list`, and adds what depends on the members' accounts, such as their names. If
+    /// any part is missing or may be out of date, the list's state does not advance, so the client gets those changes
+    /// again.
     package func show(
         _ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil, isLean: Bool = false
     ) async
@@ -48,14 +53,15 @@ extension NodeService {
     func show(_ found: Gathered<ConversationList>, of read: ConversationListRead, since given: ListState?) async
         -> Gathered<ShownList>
     {
-        var list: ConversationList = found.value
+        var list = found.value
         func isShown(_ conversation: ConversationSnapshot) -> Bool {
             conversation.isListed && (read.isPinned == nil || read.isPinned == conversation.settings.isPinned)
         }
-        // A later page of changes may have become one of the whole list, which then replaces nothing.
+        // A later page of changes may have fallen back to the whole list. The client still treats that page as changes,
+        // and does not replace its list, so it must be told which conversations to remove.
         let isChange = !list.isWhole || given != nil && read.after != nil
         if isChange { list.removed += list.conversations.filter { !isShown($0) }.map(\.id) }
-        let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions(
+        let counted = await withoutBlockedMentions(
             list.conversations.filter(isShown), for: read.user)
         list.conversations = counted.value
         var areTicksCurrent = true
@@ -67,15 +73,16 @@ extension NodeService {
         }
         var users = Set(list.people)
         for conversation in list.conversations { for member in conversation.members { users.insert(member.user) } }
-        let (people, areNamesCurrent): (Gathered<[UserID: Person]>, Bool) = await self.people(users, in: list)
+        let (people, areNamesCurrent) = await self.people(users, in: list)
         if counted.failure != nil || !areNamesCurrent || !areTicksCurrent {
             list.state = list.isWhole ? .unusable : given ?? .unusable
         }
         return Gathered(value: ShownList(list: list, people: people.value), failure: found.failure ?? people.failure)
     }
 
-    /// Returns the members that a conversation shows to one of them. If they are spread over many partitions, they are
-    /// found as for a list, and only the conversation's leader is asked whether any of their names is new.
+    /// Returns the profiles of the members that a conversation shows to `user`. If their accounts are in many
+    /// partitions, this node's own copies are used as for a list, and only the conversation's leader is asked whether
+    /// any name has changed recently.
     package func members(of conversation: ConversationSnapshot, for user: UserID) async -> Gathered<[UserID: Person]> {
         let users = conversation.members.map(\.user)
         guard byPartition(users).count > ConversationList.fewPartitions else { return await findPeople(users) }
@@ -93,8 +100,9 @@ extension NodeService {
 
     private typealias FoundPeople = (people: Gathered<[UserID: Person]>, isCurrent: Bool)
 
-    /// Makes rows lean, with ticks for which disabled members do not count. Most rows need one account at most.
-    /// The result has a failure if an account may have been out of date.
+    /// Makes the rows lean. A lean row has the *ticks* (delivered, read) of the viewer's last message in place of each
+    /// member's marks. Disabled members do not count for the ticks, and most rows need at most one account to be looked
+    /// up for that. The result has a failure if an account may have been out of date.
     private func lean(
         _ rows: [ConversationSnapshot], for user: UserID, lookUp: (Set<UserID>) async -> FoundPeople
     ) async -> Gathered<[ConversationSnapshot]> {
@@ -113,7 +121,8 @@ extension NodeService {
         return Gathered(value: rows.map { $0.lean(for: user, disabled: disabled) }, failure: failure)
     }
 
-    /// Takes the names from this node's own replicas and its last lists, as far as they have them and none is new.
+    /// Looks up the users' profiles. Unless a name has changed recently, it takes what it can from this node's own
+    /// replicas and from its cache of recent lists, and asks leaders only for the rest.
     private func people(_ users: Set<UserID>, in list: ConversationList) async -> FoundPeople {
         var people: [UserID: Person] = [:]
         if !users.isEmpty { people = await localPeople(users.sorted(), for: list) }
@@ -124,8 +133,10 @@ extension NodeService {
         return rest
     }
 
-    /// Partitions say where their conversations stand in the list, and describe them at once if they have only a few.
-    /// The rest of the page is read in a second round. If `given` is of no use, the page is one of the whole list.
+    /// Reads a page of the user's list from the partitions in `footprint`, which hold the user's conversations. Each
+    /// partition returns the places of its conversations in the list, and describes the first few at once. The rest of
+    /// the page is described in a second round. If the state `given` cannot be used, the page belongs to the whole
+    /// list.
     package func list(
         _ read: ConversationListRead, in footprint: [PartitionID], since given: ListState? = nil, isLean: Bool = false
     ) async
@@ -133,7 +144,7 @@ extension NodeService {
     {
         let fresh = ListState(for: read, isLean: isLean, in: await clusterID(), at: wall())
         let since: ListState? = given?.isUsable(inPlaceOf: fresh) == true ? given : nil
-        // Together the partitions describe about two pages at most.
+        // The limit is chosen so that all partitions together describe at most about two pages of conversations.
         let page = ConversationPageRead(
             read, describing: 1 + 2 * read.limit / UInt32(max(1, footprint.count)))
         var list = ConversationList(isWhole: since == nil, state: since ?? fresh, isLean: isLean)
@@ -149,7 +160,7 @@ extension NodeService {
             list.removed += changes.removed
             list.people += changes.people ?? []
         }
-        var whole: Gathered<ConversationList> = await complete(
+        var whole = await complete(
             list, of: read, from: Gathered(value: found.value.map(\.answer.listed)), asksForLean: isLean)
         if whole.failure != nil || whole.value.conversations.contains(where: { $0.reading == nil }) {
             whole.value.state = since ?? .unusable
@@ -157,13 +168,13 @@ extension NodeService {
         return Gathered(value: whole.value, failure: found.failure ?? whole.failure)
     }
 
-    /// Chooses the page from the partitions' pages, and asks for the descriptions that are missing.
+    /// Merges the partitions' pages into one page, and reads the descriptions that are still missing.
     func complete(
         _ list: ConversationList, of read: ConversationListRead, from first: Gathered<[ListedConversations]>,
         asksForLean: Bool = false
     ) async -> Gathered<ConversationList> {
         let places = Array(first.value.flatMap(\.places).sorted().prefix(Int(read.limit)))
-        // A description is large, so only its index is moved around.
+        // A description is large, so the lookup and the sorting work with its index in `described`.
         var described: [ConversationSnapshot] = []
         var indexes: [ConversationID: Int] = [:]
         described.reserveCapacity(places.count)
@@ -181,7 +192,7 @@ extension NodeService {
             ? await gather(from: missing.keys.sorted()) { LeanConversationsRead(rest(of: $0)) }
             : await gather(from: missing.keys.sorted()) { rest(of: $0) }
         for page in second.value { add(page.answer) }
-        var list: ConversationList = list
+        var list = list
         list.places = places
         list.conversations = places.map { place in
             let activeAt: Int64? = indexes[place.conversation].flatMap { described[$0].reading?.details?.activeAt }
@@ -191,12 +202,12 @@ extension NodeService {
         return Gathered(value: list, failure: first.failure ?? second.failure)
     }
 
-    /// Reads those conversations again whose mentions may be from somebody whom the user has blocked. If that fails,
-    /// their counts stay as they are.
+    /// Corrects the counts of mentions, which may include mentions by people whom the user has blocked. The
+    /// conversations with mentions are read again for that. If the read fails, their counts stay as they are.
     package func withoutBlockedMentions(_ conversations: [ConversationSnapshot], for user: UserID) async
         -> Gathered<[ConversationSnapshot]>
     {
-        let asked: [PartitionID: [ConversationID]] = byPartition(
+        let asked = byPartition(
             conversations.filter(\.hasMentions).map(\.id))
         guard !asked.isEmpty else { return Gathered(value: conversations) }
         guard case .success(let home) = await readHome(AccountRead(user), .skipsLeaderless) else {
@@ -208,21 +219,22 @@ extension NodeService {
         }
         let counted: [ConversationSnapshot] = found.value.flatMap(\.answer)
         let merged: [ConversationSnapshot] = conversations.map { first in
-            var again: ConversationSnapshot = counted.first { $0.id == first.id } ?? first
-            // The blocks may be older than the second read, so only the first revision is known to include them.
+            var again = counted.first { $0.id == first.id } ?? first
+            // The user's blocks were read before the second read, and may have changed in between. So the conversation
+            // keeps its first revision, which is the only revision known to reflect them.
             again.reading?.details?.revision = first.reading?.details?.revision ?? 0
             return again
         }
         return Gathered(value: merged, failure: found.failure)
     }
 
-    /// Renders a conversation for a session. Nil if a part of it is unavailable right now.
+    /// Returns the frame that describes a conversation to a session, or nil if a part of it is unavailable right now.
     package func describe(_ conversation: ConversationID, for user: UserID, isLean: Bool = false) async
         -> ConversationFrame?
     {
         switch await read(ConversationRead(conversation, for: user)) {
         case .success(let first?):
-            let counted: Gathered<[ConversationSnapshot]> = await withoutBlockedMentions([first], for: user)
+            let counted = await withoutBlockedMentions([first], for: user)
             guard counted.failure == nil, var found = counted.value.first else { return nil }
             let rows = isLean ? await lean([found], for: user) { await lookUpPeople($0) } : Gathered(value: [found])
             found = rows.value.first ?? found
@@ -231,14 +243,16 @@ extension NodeService {
             frame.hasOldProfiles = !areCurrent || rows.failure != nil
             return frame
         case .success(nil), .failure(.notMember):
-            // If they are a member again by now, news of that follows.
+            // If the user has joined again in the meantime, the leader will tell the session, which then gets a new
+            // frame.
             guard case .success(let left) = await left(conversation, by: user) else { return nil }
             return ConversationFrame(left: conversation, settings: left?.settings, revision: left?.revision)
         case .failure: return nil
         }
     }
 
-    /// What a former member keeps of a conversation. Nil for somebody who never was a member.
+    /// Returns what a former member keeps of a conversation, such as their settings, or nil if the user never was a
+    /// member.
     package func left(
         _ conversation: ConversationID, by user: UserID
     ) async -> Result<LeftConversationRead.Left?, Rejection> {

@@ -2,11 +2,13 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostProtocol
 
-/// The people whom leaders have just described to this node. In a cluster with more nodes than copies, they spare most
-/// lists a second round. Times are nanoseconds of the node's clock.
+/// A cache of the profiles that this node has recently read from leaders. In a cluster with more nodes than replicas
+/// per partition, it spares most lists of conversations a second round of reads. Times are nanoseconds on the node's
+/// clock.
 struct RecentPeople {
-    /// A copy of this age has every name that leaders no longer call new. Half of that time is left as a margin for
-    /// their clocks.
+    /// The age up to which a cached profile is used. For `newNameMicroseconds` after a name has changed, leaders report
+    /// it as new, and lists bypass the cache. So a copy that is younger than that period has all other changes. Half of
+    /// the period is left as a margin for differences between the clocks.
     static let maxAge: UInt64 = UInt64(ListChanges.newNameMicroseconds) * 1_000 / 2
     static let capacity: Int = 4_096
 
@@ -16,7 +18,7 @@ struct RecentPeople {
         people[user].flatMap { now < $0.askedAt + Self.maxAge ? $0.person : nil }
     }
 
-    /// Adds nothing if there is no room for all of them.
+    /// Caches the profiles, which were requested at `askedAt`. Adds none of them if there is no room for all.
     mutating func add(_ found: [UserID: Person], askedAt: UInt64) {
         guard people.count + found.count <= Self.capacity else { return }
         for (user, person) in found { people[user] = (person, askedAt) }

@@ -4,14 +4,15 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Keeps a client's conversations, receipts, profiles and team up to date. Whatever cannot be written at once is remembered
-/// in `OutdatedParts`, so nothing is dropped for good.
+/// Keeps a client's conversations, receipts, profiles and team up to date. Each of those is called a *part*. A part
+/// that cannot be written at once is remembered in `OutdatedParts` and looked up later, so no change is lost for good.
 extension Device {
     private static let retryMilliseconds = 1_000
 
     var wantsNews: Bool { request.signals || wantsState }
 
-    /// Takes a frame that the leader has written out: `receipts`, or `user` in a cluster without `News`.
+    /// Writes a frame that the leader has already encoded, or marks its part as outdated if that is not possible now.
+    /// It is a `receipts` frame, or a `user` frame while the cluster speaks a peer protocol older than `News.since`.
     func offer(_ text: ByteBuffer, about conversation: ConversationID) {
         var part = ShownPart.receipts(conversation)
         if text.readableBytesView.starts(with: #"{"op":"user""#.utf8),
@@ -19,30 +20,34 @@ extension Device {
         {
             part = .profile(frame.user)
         }
-        // A description that is being read may have older marks, so the receipts must come after it.
+        // If the conversation is being looked up right now, the result may have older read marks. So the receipts must
+        // be sent after that result.
         let isBehind = part == .receipts(conversation) && outdated.current == .conversation(conversation)
         if socket?.isWritable == true, !isBehind { write(text, as: part) } else { refresh(part) }
     }
 
-    /// Sends the whole conversation, with its members.
+    /// Sends the client a description of the whole conversation, with its members.
     func describe(_ conversation: ConversationID) {
         if request.describe != nil { refresh(.conversation(conversation)) }
     }
 
-    /// Sends the present value of the part as soon as that is possible.
+    /// Sends the current value of the part as soon as possible.
     func refresh(_ part: ShownPart) {
-        // Until a session has caught up, its client is loading everything anyway.
+        // The session ends if too many parts are outdated, but not while it is still catching up, because its client is
+        // then loading everything anyway.
         guard outdated.add(part) || !window.isCaughtUp else { return endOutdatedSession() }
         refreshNext()
     }
 
-    /// This is the last resort: a client loads its list, account and blocks after each `welcome`.
+    /// Closes a session that has missed too much. This last resort works because a client loads its list of
+    /// conversations, its account and its blocks again after the `welcome` frame of each new session.
     func endOutdatedSession() {
         context.counters.sessionsOutdated.increment()
         close(code: 1013, reason: "the session has missed too much: connect again")
     }
 
-    /// The user's first conversations in a partition may have begun before the session subscribed there.
+    /// Describes the user's conversations in a partition that the session has newly subscribed to. They may have begun
+    /// before the subscription, in which case the session has not heard of them.
     func describeConversations(ofNew partition: PartitionID) {
         guard outdated.beginList(of: partition) else { return }
         let read = ConversationListRead(of: user.id, after: nil, limit: UInt32(ReadLimits.conversations))
@@ -77,6 +82,7 @@ extension Device {
         refreshed(.conversation(conversation), isFinal ? .success(nil) : .failure(.unavailable))
     }
 
+    /// Finishes the lookup of a part, and retries it later if it has failed.
     /// - Parameter result: the frame to write, or nil if the session needs none.
     func refreshed(_ part: ShownPart, _ result: Result<ByteBuffer?, Rejection>) {
         outdated.done()
@@ -88,8 +94,9 @@ extension Device {
         refreshNext()
     }
 
-    /// Every partition in which two people meet tells of a new profile, but the client is told once. The user's own comes
-    /// again unchanged to say that their account has changed.
+    /// Writes a part's frame, unless it repeats another user's profile. Every partition in which two people share a
+    /// conversation reports a new profile, but the client is told only once. The user's own profile is written even if
+    /// it is unchanged, because it signals that their account has changed.
     private func write(_ text: ByteBuffer, as part: ShownPart) {
         if case .profile(let other) = part, other != user.id, !outdated.noteWritten(text) { return }
         write(text)

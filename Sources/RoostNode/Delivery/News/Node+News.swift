@@ -2,9 +2,11 @@ import RoostChat
 import RoostCore
 import RoostModel
 
-/// Passes the leaders' news on to the sessions that it concerns.
+/// Passes the news from partitions' leaders on to the sessions that it concerns. News says that something other than a
+/// message has changed, such as a profile, a receipt or an account.
 extension Node {
-    /// News does no harm if it is late or comes twice, so that of a broken stream is passed on too.
+    /// Handles a batch of news. News does no harm if it is late or comes twice, so the batch is passed on even if the
+    /// leader's numbered stream to this node has a gap.
     func receive(_ batch: NewsBatch, from node: NodeID) {
         streams.received(batch, from: node)
         tellSessions(batch.sessions)

@@ -3,11 +3,13 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// How far a leader has told the changes in its `NewsJournal`.
+/// How far a leader has got in announcing the changes of profiles and accounts, which its `NewsJournal` lists in
+/// memory.
 struct NewsProgress {
     var accountsIndex: UInt64
     var members: MemberAnnouncer
-    /// It tells a step that has waited through a restart of the news that it is void.
+    /// A counter that rises with each `restartNews`. A delayed step compares it, and does nothing if the news was
+    /// restarted meanwhile.
     var round: UInt64 = 0
 
     init(after index: UInt64) {
@@ -16,11 +18,16 @@ struct NewsProgress {
     }
 }
 
-/// Sends a leader's news in its numbered streams, and repeats what a node has missed when it opens them again.
+/// Sends a leader's *news*, which tells sessions that something other than a message has changed, such as a profile.
+///
+/// A leader has a numbered *stream* to each node with subscribers. A node that sees a gap opens the stream again, and
+/// the leader then repeats the news that it has missed. The *told index* is the log index up to which all news has been
+/// sent.
 extension Partition {
     private var numbersNews: Bool { node.onCore { $0.links.spoken } >= News.since }
 
-    /// What was applied until now is told only to the nodes that open their streams.
+    /// Begins the news anew at the applied index. The news of earlier entries is sent only to nodes that open their
+    /// streams.
     func restartNews() {
         let round = news.round + 1
         news = NewsProgress(after: state.appliedIndex)
@@ -51,10 +58,12 @@ extension Partition {
         }
     }
 
-    /// The news that goes with the answer to an open takes no position, because that answer names the last one.
+    /// Sends news without giving it a position in the stream. The news that accompanies the result of opening a stream
+    /// needs this, because that result already names the stream's last position.
     func send(unnumbered sessions: [SessionNews], to target: NodeID) {
         node.onCore { node in
-            // During an upgrade, a description takes the place of what some node could not read.
+            // While some node speaks an older peer protocol, news that it could not decode is replaced with `.changed`,
+            // which makes the session get a new description of the conversation.
             let readable = sessions.map {
                 $0.since <= node.links.spoken ? $0 : SessionNews(.changed, in: $0.conversation, for: $0.slots)
             }
@@ -66,7 +75,8 @@ extension Partition {
         min(inPlace(&streams) { $0.toldIndex }, inPlace(&state) { news.members.toldIndex($0) })
     }
 
-    /// Call it before a stream's status. It keeps what would be repeated after a fault short, even if there is no news.
+    /// Sends the current told index to a node, even if there is no news, so that little has to be repeated after a
+    /// fault. Call this method before sending the stream's periodic status.
     func sendToldIndex(to target: NodeID) {
         guard let stream = stream(to: target), stream.toldIndex != toldIndex, numbersNews else { return }
         send([], to: target)
@@ -74,7 +84,7 @@ extension Partition {
 
     // MARK: Accounts
 
-    /// Tells what the entries that were just applied have changed in accounts.
+    /// Announces the changes that the newly applied log entries have made to accounts.
     func announceAccounts() {
         let accounts = inPlace(&state) { $0.accountNews(after: news.accountsIndex) }
         news.accountsIndex = inPlace(&state) { $0.appliedIndex }
@@ -123,7 +133,8 @@ extension Partition {
         return told
     }
 
-    /// The batch is sent even if it is empty. Its position then shows the node if the leader forgets the stream.
+    /// Repeats the news about accounts that a node may have missed before it opened its stream again. The batch is sent
+    /// even if it is empty, because its position lets the node notice if the leader later forgets the stream.
     func repeatAccountNews(for request: OpenRequest, to origin: NodeID) {
         guard let resumption = request.resumption, numbersNews, stream(to: origin) != nil else { return }
         let needed = appliedTimes.index(milliseconds: resumption.neededMilliseconds, before: context.clock.now())
@@ -135,10 +146,12 @@ extension Partition {
         zip(request.partitions, request.resumption?.toldIndexes ?? []).first { $0.0 == id }?.1 ?? 0
     }
 
-    // MARK: Clusters without `News`
+    // MARK: Clusters whose peer protocol is older than `News.since`
 
-    /// Covers the user's most recently active conversations, except large ones.
-    /// - Parameter isHome: the account is in this partition, so it tells the user's own devices.
+    /// Sends a user's new profile to the members of their most recently active conversations, except large
+    /// conversations.
+    /// - Parameter isHome: whether the user's account is in this partition, which then also tells the user's own
+    ///   devices.
     func tellProfile(_ person: Person, isHome: Bool) {
         guard isLeader, !subscriptions.isEmpty else { return }
         let user = person.user

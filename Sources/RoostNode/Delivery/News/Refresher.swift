@@ -4,10 +4,11 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Looks up the profiles and receipts that this node's sessions lack. Sessions that lack the same part share one read.
+/// Looks up the current profiles and receipts for sessions on this node whose clients have outdated copies. Sessions
+/// that need the same profile or the same conversation's receipts share one read.
 final class Refresher: NodeFeature {
-    /// A lookup is given up after so many nanoseconds, so that it does not hold up the other parts of its sessions.
-    private static let patience: UInt64 = 1_000_000_000
+    /// The nanoseconds after which a lookup is given up, so that it does not hold up the sessions' other lookups.
+    private static let timeout: UInt64 = 1_000_000_000
 
     let life: NodeLife
     private let leaders: LeaderCalls
@@ -24,7 +25,7 @@ final class Refresher: NodeFeature {
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
     func stop() { rounds.removeAll() }
 
-    /// The device's `refreshed` is called with the outcome.
+    /// Adds a device to the next lookup of `part`. The device's `refreshed` method is called with the outcome.
     func add(_ device: Device, to part: ShownPart) {
         if rounds.join(part, { $0.append(device) }) { schedule(after: 0) { $0.beginRound(part) } }
     }
@@ -39,11 +40,12 @@ final class Refresher: NodeFeature {
             }
             refresher.beginRound(part)
         }
-        let deadline = now + Self.patience
+        let deadline = now + Self.timeout
         switch part {
         case .receipts(let id): leaders.ask(ReceiptFramesRead(of: id, for: viewers), deadline: deadline, done)
         case .profile(let user):
-            // Unlike a `PeopleRead`, this read proves that the leader is still in office.
+            // `AccountRead` is used because, unlike `PeopleRead`, it proves that the responding node is still the
+            // leader.
             leaders.ask(AccountRead(user), deadline: deadline) { [context] result in
                 let person = result.map { $0.map { Person($0).current(at: context.clusterTime) } }
                 done(person.map { $0.map { [ViewedFrame(UserFrame($0).text, for: viewers)] } ?? [] })

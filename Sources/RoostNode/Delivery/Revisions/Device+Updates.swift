@@ -4,29 +4,37 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Sends a session with `features=state` the new copy of whatever an event or news has changed.
+/// Serves a session that has asked for `features=state`. Such a client does not apply changes itself: it is sent an
+/// *update*, a new copy of each message or conversation that has changed. If too much has changed, a `reload` frame
+/// tells it to load the conversation again.
 extension Device {
     typealias EncodedUpdate = (seq: UInt64, tail: ByteBuffer)
 
-    /// Call it before the event is written, because a `reload` must be handled before the event is acknowledged.
-    /// - Parameter isLate: the event comes from the log, so the news that went with it is gone.
+    /// Notes which updates an event makes necessary. Call this method before the event is written, because the client
+    /// must handle a `reload` before it acknowledges the event.
+    /// - Parameters:
+    ///   - isPassedOver: whether the event is not sent to the client, for example because it is the device's own.
+    ///   - isLate: whether the event was read from the log, so that the session has missed the notices that the leader
+    ///     sent along with it.
     func noteUpdates(after event: Message, isPassedOver: Bool, isLate: Bool) {
-        let conversation: ConversationID = event.conversation
-        let user: UserID = request.user
+        let conversation = event.conversation
+        let user = request.user
         switch event.change?.kind {
         case .members(let members):
-            // What the user can read depends on their membership.
+            // The client must reload if its own user has joined or left, because that changes what the user can read.
             if members.added.contains(user) || members.removed.contains(user) { reload(conversation) }
-            // In a large conversation, no news tells the others of its new size.
+            // The counts must be updated, because in a large conversation the leader does not tell the other members of
+            // its new size.
             if isLate { describe(conversation) } else { note(.counts, in: conversation) }
         case .conversation:
-            // The log keeps only the last of these events, so an earlier one may have changed `history`.
+            // The log keeps only the last change of a conversation's settings. So if the event is read from the log, an
+            // earlier change may have altered `history`, the rule for which old messages members can read.
             let mayChangeHistory = isLate || event.change?.update?.changed.contains(.history) == true
             note(mayChangeHistory ? .messages : .counts, in: conversation)
         default:
             let mayBeRewritten = isPassedOver && context.configuration.features.beforeSend != nil
             guard event.change != nil || event.details != nil || event.state != nil || mayBeRewritten else { return }
-            let mustReload: Bool = updates.note(
+            let mustReload = updates.note(
                 event, for: user, isPassedOver: isPassedOver, mayBeRewritten: mayBeRewritten)
             if mustReload { reload(conversation) }
             askForUpdates(of: conversation)
@@ -34,7 +42,8 @@ extension Device {
     }
 
     func note(_ outdated: Outdated, in conversation: ConversationID) {
-        // What a session has missed while it opened may include members and their names.
+        // A session that is still catching up gets the whole conversation, because it may also have missed changes of
+        // members and their names.
         if outdated == .counts, !window.isCaughtUp { return describe(conversation) }
         if updates.note(outdated, in: conversation) { reload(conversation) }
         askForUpdates(of: conversation)
@@ -57,7 +66,8 @@ extension Device {
         askForUpdates(of: conversation)
     }
 
-    /// Copies that are being read may show the conversation as the user saw it before, so they are read again.
+    /// Tells the client to load the conversation again. Updates that are being fetched may show the conversation as the
+    /// user saw it before, so they are discarded and fetched again.
     func reload(_ conversation: ConversationID, as n: UInt64? = nil) {
         write(ReloadFrame(conversation, n: n))
         updates.failed(conversation)
@@ -69,11 +79,12 @@ extension Device {
     }
 
     func updateRequest(for conversation: ConversationID) -> UpdateRequest? {
-        let room: Int = socket != nil && window.hasRoom ? max(1, window.size - window.unacknowledged) : 0
+        let room = socket != nil && window.hasRoom ? max(1, window.size - window.unacknowledged) : 0
         return updates.request(for: conversation, by: request.user, room: room)
     }
 
-    /// The window has room again.
+    /// Requests the updates that were held back. Call this method when the window of unacknowledged frames has room
+    /// again.
     func resumeUpdates() {
         guard window.hasRoom, updates.takeHeld() else { return }
         for conversation in updates.waitingConversations { askForUpdates(of: conversation) }
@@ -88,7 +99,7 @@ extension Device {
         guard socket != nil else { return }
         guard updates.expectsResult(for: conversation) else { return askForUpdates(of: conversation) }
         for (seq, tail) in copies {
-            let n: UInt64? = window.takeNumber(for: conversation)
+            let n = window.takeNumber(for: conversation)
             updates.wrote(seq, of: conversation, as: n)
             if let n { write(OutgoingFrame(.updated, n: n, tail: tail)) }
         }
@@ -99,10 +110,12 @@ extension Device {
         writeCaughtUpIfDue()
     }
 
-    /// A frame that lacks a message which the client has got is followed by another, so that the last one is right.
+    /// Writes a conversation's frame. If the frame is older than a message that the client already has, another frame
+    /// is requested, so that the client's last frame is correct.
     func write(_ frame: ConversationFrame, of conversation: ConversationID) {
         if frame.hasLeft {
-            // The event and the leader's news each ask for this frame.
+            // The frame that says that the user has left is written only once, although both the event and the leader's
+            // notice of it ask for that frame.
             guard !wantsState || outdated.noteWritten(frame.text) else { return }
             user.onCore { $0.reviewWatched(by: self) { _ in true } }
         }
@@ -122,7 +135,7 @@ extension Device {
 }
 
 extension SessionRequest {
-    /// The features that a session can name.
+    /// The protocol features that a client can ask for when it opens a session.
     static let offeredFeatures: [String] = [
         "buttons", "calls", "changes", "lean", "notices", "polls", "signals", "state", "streams",
     ]

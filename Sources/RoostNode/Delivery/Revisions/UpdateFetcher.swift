@@ -4,8 +4,9 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Fetches the copies that this node's sessions with `features=state` are owed. The sessions of a conversation share
-/// one read, and what changes meanwhile is gathered for the next.
+/// Fetches updates for this node's sessions with `features=state`, whose clients get a new copy of each message or
+/// conversation that has changed. The sessions of a conversation share one round of reads, and whatever changes during
+/// a round is gathered for the next.
 final class UpdateFetcher: NodeFeature {
     /// The pause after a round, in milliseconds. It grows by a millisecond for every two sessions, up to the maximum.
     private static let pause: ClosedRange<Int> = 40...500
@@ -14,7 +15,8 @@ final class UpdateFetcher: NodeFeature {
     let life: NodeLife
     private let leaders: LeaderCalls
     private let users: Users
-    /// The sessions wait by their slots.
+    /// The sessions that wait for each conversation's next round. A session is identified by its slot, its number on
+    /// this node.
     private var rounds = Rounds<ConversationID, OrderedSet<UInt32>>(nobody: [])
     private var isStopped: Bool = false
 
@@ -44,11 +46,12 @@ final class UpdateFetcher: NodeFeature {
         fetch(conversation, for: Array(slots)[...], of: slots.count)
     }
 
-    /// Serves these sessions one read after the other, and then rests.
-    /// - Parameter total: how many sessions the round has.
+    /// Fetches the updates for the sessions in `slots`, in one read after another, and then pauses before the next
+    /// round.
+    /// - Parameter total: the number of sessions in the whole round.
     private func fetch(_ conversation: ConversationID, for slots: ArraySlice<UInt32>, of total: Int) {
         guard !slots.isEmpty, !isStopped else {
-            let pause: Int = min(Self.pause.lowerBound + total / 2, Self.pause.upperBound)
+            let pause = min(Self.pause.lowerBound + total / 2, Self.pause.upperBound)
             return schedule(afterMilliseconds: pause) { $0.beginRound(conversation) }
         }
         let asked: [(device: Device, request: UpdateRequest)] = slots.prefix(UpdatesRead.maxRequests).compactMap {
@@ -57,9 +60,9 @@ final class UpdateFetcher: NodeFeature {
                 device.onCore { $0.updateRequest(for: conversation) }.map { (device, $0) }
             }
         }
-        let rest: ArraySlice<UInt32> = slots.dropFirst(UpdatesRead.maxRequests)
+        let rest = slots.dropFirst(UpdatesRead.maxRequests)
         guard !asked.isEmpty else { return fetch(conversation, for: rest, of: total) }
-        let devices: [Device] = asked.map(\.device)
+        let devices = asked.map(\.device)
         let done = callback { (fetcher, found: (updates: Updates, blockers: Set<UserID>)?) in
             guard let found else {
                 for device in devices { device.onCore { $0.updatesFailed(conversation) } }
@@ -70,18 +73,19 @@ final class UpdateFetcher: NodeFeature {
             Self.hand(found.updates, of: conversation, to: devices, blockers: found.blockers)
             fetcher.fetch(conversation, for: rest, of: total)
         }
-        let answered = callback { (fetcher, result: Result<Updates, Rejection>) in
+        let received = callback { (fetcher, result: Result<Updates, Rejection>) in
             guard case .success(let updates) = result else { return done(nil) }
             let mentioned: [UserID] = zip(devices, updates.items).compactMap { device, item in
                 item.hasMentions ? device.user.id : nil
             }
             fetcher.findBlockers(among: mentioned) { done((updates, $0)) }
         }
-        leaders.ask(UpdatesRead(of: conversation, asked.map(\.request)), answered)
+        leaders.ask(UpdatesRead(of: conversation, asked.map(\.request)), received)
     }
 
-    /// A block is in the user's account, which the conversation's partition cannot see. Those whose partition does not
-    /// answer count as blockers.
+    /// Finds which of the mentioned users have blocked somebody, because their counts of mentions may need correcting.
+    /// Blocks are stored in the user's account, which the conversation's partition cannot see. A user whose partition
+    /// does not respond counts as a blocker.
     private func findBlockers(among mentioned: [UserID], _ done: @escaping @Sendable (Set<UserID>) -> Void) {
         let reads: [(PartitionID, BlockersRead)] = Dictionary(grouping: mentioned) { context.partition(of: $0) }
             .sorted { $0.key < $1.key }.map { ($0.key, BlockersRead(among: $0.value)) }

@@ -4,7 +4,8 @@ internal import RoostChat
 import RoostModel
 import RoostProtocol
 
-/// Feeds a session's `SendQueue` with the client's frames, and performs its actions.
+/// Passes the client's messages and changes to the session's `SendQueue`, a state machine without I/O, and performs the
+/// actions that the queue asks for.
 extension Device {
     func handle(_ send: ClientSend) {
         beginTrace(send.trace, of: send.id)
@@ -45,20 +46,22 @@ extension Device {
         performSendActions()
     }
 
-    /// Charges a piece of a streamed answer or a call's signal, and returns the milliseconds to wait if it comes too fast.
+    /// Charges a piece of a streamed answer, or a signalling frame of a voice call, to the user's rate limit. Returns
+    /// the milliseconds to wait if the limit is exceeded.
     func chargePiece(of size: Int) -> UInt32? {
         defer { performSendActions() }
         return sends.countRefusal(chargeRateLimit(for: size, isPiece: true))
     }
 
-    /// Charges a message to the user. If they are over their limit, it returns the milliseconds to wait.
+    /// Charges a message to the user's rate limit. Returns the milliseconds to wait if the limit is exceeded.
     private nonisolated func chargeRateLimit(for size: Int, isPiece: Bool = false) -> UInt32? {
         guard let nanoseconds = user.onCore({ $0.chargeRateLimit(of: size, isPiece: isPiece) }) else { return nil }
         context.counters.sendsLimited.increment()
         return UInt32(clamping: nanoseconds / 1_000_000 + 1)
     }
 
-    /// An action may feed the queue again at once. Its new actions are then performed after those that already wait.
+    /// Performs the queue's actions in order. An action may feed the queue again at once, and the new actions are then
+    /// performed after those that were already waiting.
     private func performSendActions() {
         while let action = sends.nextAction() {
             switch action {
@@ -78,7 +81,7 @@ extension Device {
         }
     }
 
-    /// Gives the queue a result that has come later.
+    /// Gives the queue the result of an asynchronous action, and performs the actions that follow from it.
     private nonisolated func feedSends(_ event: @Sendable (inout SendQueue, _ now: UInt64) -> Void) {
         onCore { device in
             event(&device.sends, device.context.clock.now())
@@ -86,7 +89,8 @@ extension Device {
         }
     }
 
-    /// If this node has the conversation, both users exist and have been allowed to talk. Otherwise their leaders are asked.
+    /// Checks whether the user may write to `peer`. If this node already has their direct conversation, both users
+    /// exist and have been allowed to talk. Otherwise the leaders of their accounts' partitions are asked.
     private func checkContact(with peer: UserID, in conversation: ConversationID) {
         let done: Contacts.Answer = { [weak self] reception in
             self?.feedSends { $0.contactChecked(in: conversation, reception, now: $1) }

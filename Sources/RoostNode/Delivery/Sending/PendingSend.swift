@@ -2,12 +2,13 @@ import NIOCore
 import RoostChat
 import RoostModel
 
-/// A message or a change of one, as a client has sent it.
+/// A message, or a change of a message such as an edit, as a client has sent it. Both are called a *send*.
 struct Submission: Sendable {
     var command: SendCommand
-    /// The id that the client gave it. Without one, the command has an id that the node has made up.
+    /// The id that the client gave the send. If it is nil, the command has an id that the node has generated.
     var clientID: MessageID?
-    /// Whether the node's features must see it before it is proposed. See `Screening`.
+    /// Whether the send needs *screening* before it is proposed to the log. In screening, the node's features complete
+    /// or refuse it, for example by checking its attachments.
     var needsScreening: Bool
     let isChange: Bool
 
@@ -18,10 +19,10 @@ struct Submission: Sendable {
         isChange = command.change != nil
     }
 
-    /// Large sends count more against `max_pending_sends`.
+    /// How much the send counts against the limit `max_pending_sends`. A large send counts as several.
     var weight: Int { 1 + command.content.readableBytes / 4_096 }
 
-    /// Returns a copy that can wait without keeping the socket's whole buffer in memory.
+    /// Returns a copy with its own storage, which can wait without keeping the socket's whole buffer in memory.
     func detached() -> Submission {
         var copy = self
         copy.command.content = ByteBuffer(buffer: command.content)
@@ -29,24 +30,25 @@ struct Submission: Sendable {
     }
 }
 
-/// A message or change that has no response yet.
+/// A message or change whose client has not had a response yet.
 struct PendingSend: Sendable {
-    /// Identifies a send in one stage, so that a late result for an abandoned send finds nothing.
+    /// Identifies a send in one stage of its processing, so that a late result for an abandoned send matches nothing.
     typealias Ticket = UInt64
 
     /// A send goes through these states from top to bottom, and skips those that it does not need.
     enum State: Sendable {
         /// It is not known yet whether the user may write to the recipient.
         indirect case checkingContact(Submission)
-        /// Too many sends to its conversation are being screened.
+        /// The send waits, because too many sends to its conversation are being screened.
         indirect case queuedForScreening(Submission)
-        /// The node's features are looking at it.
+        /// The node's features are screening the send.
         indirect case screening(Submission)
-        /// It has its verdict or needs none, and waits for the sends before it.
+        /// The send has its verdict or needs none, and waits for the sends before it.
         indirect case screened(Submission, Screening.Verdict)
-        /// The leader has been sent this message, with this counter in its `SendOrder`.
+        /// The message has been proposed to the leader. `counter` is its number among the session's messages to the
+        /// conversation, by which the log keeps them in order.
         case proposed(counter: UInt64)
-        /// The leader has been sent this change. A change has no place in the order.
+        /// The change has been proposed to the leader. A change has no counter, because changes are not kept in order.
         indirect case changeProposed(SendCommand)
     }
 
@@ -57,14 +59,14 @@ struct PendingSend: Sendable {
     let isChange: Bool
     let weight: Int
     var state: State
-    /// The call to the leader that carries a proposed message.
+    /// The id of the call that carries a proposed send to the leader.
     var call: UInt64?
 
     var counter: UInt64? { if case .proposed(let counter) = state { counter } else { nil } }
 
     var isCheckingContact: Bool { if case .checkingContact = state { true } else { false } }
 
-    /// Whether it is in one of the three states of screening.
+    /// Whether the send is in one of the three states of screening.
     var isInScreening: Bool {
         switch state {
         case .queuedForScreening, .screening, .screened: true
@@ -73,7 +75,7 @@ struct PendingSend: Sendable {
     }
 }
 
-/// A session's pending sends, in the order in which they entered their stage. It keeps the sum of their weights.
+/// A session's pending sends, in the order in which they entered their current stage, and the sum of their weights.
 struct PendingSends: Sendable {
     private(set) var all: [PendingSend] = []
     private(set) var weight = 0

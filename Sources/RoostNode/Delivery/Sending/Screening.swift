@@ -1,22 +1,25 @@
 import RoostChat
 internal import RoostModel
 
-/// Takes a send past the node's features before it is proposed. The first refusal ends it.
+/// Shows a send (a message or an edit) to each of the node's features before it is proposed to the log. The features
+/// may complete it or refuse it, in three stages. The first refusal ends the screening.
 final class Screening: NodePart {
     enum Stage: Sendable {
-        /// Fill in what the sender only refers to, so that it can be judged.
+        /// The features fill in what the sender only refers to, such as attachments, so that the send can be judged.
         case complete
-        /// The conversation's leader would accept it as a new message.
+        /// The features may object to the send. The preview from the conversation's leader has shown that the leader
+        /// would accept it as a new message.
         case judge(SendPreview)
-        /// Nobody objects. What is done only now is not done for a refused send.
+        /// No feature has objected. The features now do the work that must not be done for a refused send.
         case admit
     }
 
     enum Verdict: Sendable {
-        /// It goes on in this form.
+        /// The send goes on, in the form that the features have given it.
         case accept(SendCommand)
         case reject(Rejection, detail: String)
-        /// It was not judged: it repeats an accepted one, would be refused anyway, or must be tried again.
+        /// The send has this result without being judged: it repeats an accepted send, would be refused anyway, or must
+        /// be tried again.
         case settled(CommandResult)
     }
 
@@ -41,7 +44,8 @@ final class Screening: NodePart {
 
     static func of(_ node: isolated Node) -> Screening { node.features.screening }
 
-    /// - Parameter deadline: for the answer of the conversation's leader, on the node's clock.
+    /// Screens a send, and calls `done` with the verdict.
+    /// - Parameter deadline: the time on the node's clock until which to wait for the conversation's leader.
     func screen(_ send: SendCommand, deadline: UInt64? = nil, _ done: @escaping Completion) {
         pass(send, .complete, Job(original: send, deadline: deadline, done: done))
     }
@@ -61,19 +65,22 @@ final class Screening: NodePart {
         }
     }
 
-    /// A preview costs a round trip. A send does without it if it is complete, and there is nothing to judge or admit.
+    /// Returns whether the leader must be asked for a preview of what it would do with the send. That costs a round
+    /// trip, so it is skipped if the send is complete, and no feature has anything to judge or admit.
     private func needsPreview(_ send: SendCommand) -> Bool {
         context.judgingTime != nil || send.details?.usedFiles.isEmpty == false || send.refusalByExtensions != nil
     }
 
-    /// Without this, a message that is sent again after a lost answer could be reported as rejected although everybody
-    /// has it.
+    /// Asks the conversation's leader for a preview. Without it, a message that is sent again after a lost response
+    /// could be judged again and reported as rejected, although everybody has already received it.
     private func askLeader(about send: SendCommand, _ job: Job) {
         leaders.ask(
             SendPreviewRead(send), deadline: job.deadline,
-            callback { screening, answer in
-                guard case .success(let preview) = answer else { return job.done(.settled(.rejected(.unavailable))) }
-                // The read does not carry `originalHash`, so such a send must be compared as its sender wrote it.
+            callback { screening, outcome in
+                guard case .success(let preview) = outcome else { return job.done(.settled(.rejected(.unavailable))) }
+                // If a feature has replaced the content, `originalHash` identifies what the sender wrote. The read does
+                // not carry that hash, so a retry looks like a reused id, and must be compared again in its original
+                // form.
                 if preview.result == .rejected(.idReused), send.originalHash != job.original.originalHash {
                     return screening.askLeader(about: job.original, job)
                 }
@@ -84,7 +91,8 @@ final class Screening: NodePart {
 }
 
 extension SendCommand {
-    /// An extension must complete it, or it brings content and all content is judged.
+    /// Returns whether the send must be screened: either a feature must complete it, or the application's server judges
+    /// all new content. Imported messages, and changes other than edits, are never screened.
     func needsScreening(_ context: NodeContext) -> Bool {
         (context.judgingTime != nil || needsCompletion)
             && (change == nil || change?.kind == .edit) && importedTime == nil

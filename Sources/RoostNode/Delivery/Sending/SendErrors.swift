@@ -2,7 +2,7 @@ import RoostChat
 import RoostModel
 import RoostProtocol
 
-/// The `error` frames with which a send or a change is refused.
+/// The `error` frames with which a client's message, or its change to a message, is refused.
 extension ServerError {
     static let tooFastDetail = "the user sends more messages or bytes a second than allowed"
 
@@ -14,7 +14,7 @@ extension ServerError {
         ServerError(code: .rateLimited, detail: "too many sends not yet answered", retryAfterMilliseconds: 250, id: id)
     }
 
-    /// Asks the client to send it again.
+    /// Returns an error that asks the client to send the message or change again after `delay` milliseconds.
     static func retry(_ id: MessageID?, _ reason: SendHalt.Reason, after delay: UInt32 = 250) -> ServerError {
         switch reason {
         case .unavailable:
@@ -26,7 +26,7 @@ extension ServerError {
         }
     }
 
-    /// Nil if the user may write to the recipient.
+    /// Creates the error for the result of checking whether the user may write to a recipient. Returns nil if they may.
     init?(_ reception: Reception, id: MessageID?) {
         switch reception {
         case .welcome: return nil
@@ -37,7 +37,9 @@ extension ServerError {
         }
     }
 
-    /// - Parameter command: nil for a proposed message, whose command is not kept.
+    /// Creates the error for a rejection by the leader.
+    /// - Parameter command: the rejected command. It is nil for a message that has been proposed, because the session
+    ///   does not keep its command.
     init(_ rejection: Rejection, of command: SendCommand?, id: MessageID?) {
         let (code, detail) =
             command?.explanation(of: rejection) ?? Self.explanation(of: rejection, to: command)
@@ -56,7 +58,8 @@ extension ServerError {
         }
         guard rejection == .notAllowed else { return nil }
         guard command.conversation.isDerived else { return (.notAllowed, "seq: this message is not yours to change") }
-        // A block is not revealed, but it is the only cause for which a direct conversation refuses a reaction.
+        // The text must not reveal a block, which is the only reason for which a direct conversation refuses a
+        // reaction. So it stays vague.
         let closed = "this conversation takes no changes to this message from you at the moment"
         let needsAuthor = change.kind == .edit || change.kind == .delete
         return (.notAllowed, needsAuthor ? "seq: either you did not send it, or \(closed)" : "seq: \(closed)")

@@ -3,16 +3,22 @@ import RoostChat
 import RoostModel
 import RoostProtocol
 
-/// Takes the messages and changes of one session from their frames to their responses.
+/// Takes the *sends* of one session from the client's frames to their responses. A send is a message, or a change of a
+/// message such as an edit.
 ///
-/// A send passes up to three stages: the contact check, screening, and the leader's decision. `PendingSend.State` names
-/// where it is. The queue keeps three promises:
+/// A send passes up to three stages, and `PendingSend.State` says where it is. The *contact check* finds out whether
+/// the user may write to the recipient of a direct message. In *screening*, the node's features complete or refuse the
+/// send. Then it is proposed to the log, and the partition's leader decides.
+///
+/// The queue keeps three promises:
 /// 1. Each send gets one response, unless the session ends first.
 /// 2. The messages to one conversation are proposed in the order in which they came.
-/// 3. No message overtakes one that the client has to send again. See docs/internals/decisions/0007-refusals-hold-the-line.md.
+/// 3. No message overtakes a message that the client has to send again. Such a refusal *halts* the conversation:
+///    further messages to it are refused until the client retries. See
+///    docs/internals/decisions/0007-refusals-hold-the-line.md.
 ///
-/// The queue does no I/O. Each event is a method, which adds to the actions that `Device` takes with `nextAction`. Times are
-/// nanoseconds on the node's clock.
+/// The queue does no I/O. Each event is a method, which adds to the actions that `Device` takes with `nextAction`.
+/// Times are nanoseconds on the node's clock.
 struct SendQueue: Sendable {
     typealias Ticket = PendingSend.Ticket
 
@@ -21,14 +27,16 @@ struct SendQueue: Sendable {
         case checkContact(UserID, ConversationID)
         /// Show the send to the node's features, and then call `screened`.
         case screen(SendCommand, Ticket)
-        /// Propose the send and name its call with `noteCall`. Then call `decided`.
+        /// Propose the send to the leader, and report the id of that call with `noteCall`. Then pass its result to
+        /// `decided`.
         case propose(SendCommand, Ticket)
         /// Stop repeating these calls to leaders.
         case cancel(calls: [UInt64])
-        /// The send is in the log. A client that gave no id may not be waiting for the frame.
+        /// The send is in the log. `writesFrame` says whether to tell the client, which may not expect the frame if it
+        /// gave the send no id.
         case accept(AcceptedFrame, writesFrame: Bool)
         case refuse(ServerError)
-        /// Count a send whose outcome is unknown.
+        /// Count, in the node's metrics, a send whose outcome is unknown.
         case countUnavailable
         /// Stop or resume reading from the socket.
         case setPaused(Bool)
@@ -52,8 +60,9 @@ struct SendQueue: Sendable {
     private var actions: Deque<Action> = []
 
     /// - Parameters:
-    ///   - maxPending: reading pauses at this weight of pending sends, and further sends are refused at twice as much.
-    ///   - confirmsEveryMessage: a message without an id of the client's gets an `accepted` frame too.
+    ///   - maxPending: the weight of pending sends at which reading from the socket pauses. At twice that weight,
+    ///     further sends are refused. A send weighs 1, or more if it is large.
+    ///   - confirmsEveryMessage: whether a message gets an `accepted` frame even if the client gave it no id.
     init(session: SessionID, maxPending: Int, confirmsEveryMessage: Bool) {
         self.session = session
         self.maxPending = maxPending
@@ -64,7 +73,9 @@ struct SendQueue: Sendable {
 
     // MARK: Admission
 
-    /// - Parameter charge: charges the send to the user's rate limit. If that is exceeded, it returns the milliseconds to wait.
+    /// Takes a new message from the client.
+    /// - Parameter charge: charges the send to the user's rate limit, and returns the milliseconds to wait if that
+    ///   limit is exceeded.
     mutating func submit(message: Submission, now: UInt64, charge: () -> UInt32?) {
         let id = message.clientID
         let conversation = message.command.conversation
@@ -82,7 +93,8 @@ struct SendQueue: Sendable {
         enterContactCheck(message)
     }
 
-    /// A change needs no contact check and no place in the order, because its client has seen the message committed.
+    /// Takes a change from the client. A change needs no contact check and no place in the order of messages, because
+    /// its client has already seen that the message was committed.
     mutating func submit(change: Submission, charge: () -> UInt32?) {
         var change = change
         changes.begin(&change.command)
@@ -91,7 +103,8 @@ struct SendQueue: Sendable {
         enterScreening(change)
     }
 
-    /// Takes the outcome of charging the rate limit, and returns it. Streamed pieces and the signals of calls count too.
+    /// Counts consecutive refusals by the rate limit, and returns `delay` unchanged. `delay` is nil if the limit has
+    /// allowed the frame. The pieces of streamed answers and the signalling frames of voice calls count too.
     mutating func countRefusal(_ delay: UInt32?) -> UInt32? {
         refusalsInARow = delay == nil ? 0 : refusalsInARow + 1
         if refusalsInARow > Self.maxRefusalsInARow {
@@ -100,12 +113,14 @@ struct SendQueue: Sendable {
         return delay
     }
 
-    /// Reading pauses at half this limit, so only frames that were already read can reach it.
+    /// Whether another send may be queued. Reading pauses at half this limit, so only frames that were already read can
+    /// reach it.
     private var hasRoom: Bool { pending.weight < 2 * maxPending }
 
     // MARK: Stage 1: the contact check
 
-    /// One check serves the conversation, and later messages to it wait for that check too.
+    /// Starts the contact check if the message needs it. A conversation has one check at a time, and later messages to
+    /// the conversation wait for the same check.
     private mutating func enterContactCheck(_ message: Submission) {
         let conversation = message.command.conversation
         if pending.firstIndex(in: conversation, where: { $0.isCheckingContact }) == nil {
@@ -132,7 +147,8 @@ struct SendQueue: Sendable {
 
     // MARK: Stage 2: screening
 
-    /// A message that needs no screening still waits behind those that do.
+    /// Starts screening a send, or proposes it at once. A message that needs no screening still waits behind the sends
+    /// to its conversation that are being screened.
     private mutating func enterScreening(_ send: Submission) {
         let conversation = send.command.conversation
         if send.needsScreening {
@@ -159,7 +175,8 @@ struct SendQueue: Sendable {
         }
     }
 
-    /// Verdicts come in any order, and the sends leave this stage in the order in which they entered it.
+    /// Takes the verdict of a send's screening. Verdicts come in any order, but the sends leave this stage in the order
+    /// in which they entered it.
     mutating func screened(_ ticket: Ticket, _ verdict: Screening.Verdict, now: UInt64) {
         guard let index = pending.index(of: ticket), case .screening(let submission) = pending.all[index].state
         else { return }
@@ -189,8 +206,11 @@ struct SendQueue: Sendable {
 
     // MARK: Stage 3: the leader's decision
 
-    /// The log applies a session's messages to a conversation in the order of their `counter`. It waits for none below the
-    /// `base`, which is the oldest without a result. A new `run` begins when proposed messages are abandoned.
+    /// Numbers a message and proposes it. A change is proposed without a number.
+    ///
+    /// The log applies a session's messages to a conversation in the order of their `counter`. It does not wait for
+    /// counters below `base`, which is that of the oldest message without a result. A new `run` of counters begins when
+    /// proposed messages are abandoned.
     private mutating func propose(_ send: Submission) {
         var command = send.command
         guard !send.isChange else {
@@ -208,8 +228,8 @@ struct SendQueue: Sendable {
         pending.firstIndex(in: conversation) { $0.counter != nil }.flatMap { pending.all[$0].counter }
     }
 
-    /// Returns a message that came too early for the log, ready to be proposed again. The messages that it waits for may
-    /// have got their results without an entry, so its base is renewed. Returns nil if its run is over.
+    /// Prepares a message to be proposed again, after it reached the log before its predecessors. Those may have got
+    /// their results without a log entry, so the message gets the current `base`. Returns nil if its run is over.
     func rebased(_ command: Command) -> Command? {
         guard case .send(var send) = command, send.order.run == sequences.run(of: send.conversation),
             let base = oldestCounter(in: send.conversation)
@@ -247,7 +267,8 @@ struct SendQueue: Sendable {
         sequences.halt(conversation, at: id, reason, now: now)
     }
 
-    /// Abandons all proposed messages if the outcome of one is unknown, or only the later ones if it came too fast.
+    /// Abandons the other proposed messages to the conversation of `refused`. All are abandoned if the outcome of
+    /// `refused` is unknown, but only the later messages if it was refused by a rate limit.
     private mutating func abandonProposed(with refused: PendingSend, _ reason: SendHalt.Reason, now: UInt64) {
         let first = reason == .rateLimited ? refused.counter ?? 0 : 0
         let abandoned = pending.remove { $0.conversation == refused.conversation && $0.counter ?? 0 > first }
@@ -259,7 +280,8 @@ struct SendQueue: Sendable {
         }
     }
 
-    /// Refuses everything that is not proposed yet, because it would overtake a send that has to be sent again.
+    /// Refuses the conversation's sends that are not proposed yet, because they would overtake a send that the client
+    /// has to send again.
     private mutating func rejectQueued(in conversation: ConversationID, _ reason: SendHalt.Reason, now: UInt64) {
         let queued = pending.remove { $0.conversation == conversation && ($0.isInScreening || $0.isCheckingContact) }
         for send in queued {
@@ -268,7 +290,8 @@ struct SendQueue: Sendable {
         }
     }
 
-    /// A halt ends by time only after a pong has shown that the client has seen the refusal. See `SendBarriers`.
+    /// Whether the session should send a WebSocket ping. A halt can time out only after the pong has shown that the
+    /// client has seen the refusal.
     var needsPing: Bool { sequences.barriers.needsPing }
     mutating func wrote(ping: UInt64) { sequences.barriers.wrote(ping: ping) }
     mutating func pong(_ ping: UInt64) { sequences.barriers.pong(ping) }
@@ -311,8 +334,9 @@ struct SendQueue: Sendable {
         actions.append(.setPaused(false))
     }
 
-    /// Forgets all sends and actions, and returns the calls to cancel. The client will send its messages again, perhaps at
-    /// another node, and one that is still being repeated here must not overtake an earlier one.
+    /// Forgets all sends and actions when the session ends, and returns the ids of the calls to cancel. The client will
+    /// send its messages again, perhaps to another node, and a message that this node is still retrying must not
+    /// overtake an earlier message.
     mutating func close() -> [UInt64] {
         var calls = pending.remove { _ in true }.filter { !$0.isChange }.compactMap(\.call)
         for case .cancel(let abandoned) in actions { calls += abandoned }

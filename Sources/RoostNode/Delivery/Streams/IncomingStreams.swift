@@ -5,35 +5,45 @@ internal import RoostModel
 import RoostProtocol
 internal import RoostStorageAPI
 
-/// The receiving side of the leaders' streams: knows who leads each partition, opens the streams, checks for gaps, and
-/// passes messages to devices.
+/// The receiving side of the leaders' streams. It tracks who leads each partition, opens the streams, checks them for
+/// gaps, and passes their messages to this node's devices.
+///
+/// A *stream* is the numbered sequence of batches that a partition's leader sends to one node. It carries messages, and
+/// *news* of other changes such as profiles and receipts. An *open* request subscribes sessions to a stream, and the
+/// leader replies with their unread conversations. A request that *resets* the stream also restarts it, and replaces
+/// all of this node's subscriptions. After a gap, the stream is closed and opened again with a reset.
 final class IncomingStreams: NodePart {
     private struct Request {
         struct Awaited {
             let partition: PartitionID
-            /// How many sessions the partition has not answered for yet.
+            /// The number of sessions for which the partition has not replied yet.
             var sessions: Int
             let witness: Witnesses.Witness?
         }
 
-        var unanswered: [Awaited]
+        var outstanding: [Awaited]
         var reset: Bool
-        /// The request is one of those that open the streams again. Only the first of them resets.
+        /// Whether the request is part of opening the streams again. That may take several requests, of which only the
+        /// first has `reset` set.
         var isReopening: Bool
         var leader: NodeID
         /// How long the leader may stay silent, in nanoseconds.
-        var patience: UInt64
+        var timeout: UInt64
         var deadline: UInt64
     }
 
-    /// Sessions that arrive within this many nanoseconds share one frame per leader.
+    /// The shortest interval between open requests for new sessions, in nanoseconds. The sessions that arrive within it
+    /// share one frame per leader.
     private static let openingInterval: UInt64 = 20_000_000
-    /// How long a leader may go on serving a session that has ended. Its digest must still be remembered by then.
+    /// The nanoseconds for which this node may delay telling a leader that a session has ended. The leader's status has
+    /// a digest of the subscriptions, and this node must still remember that older digest, or it would reopen the
+    /// stream.
     private static let endDelay = DigestHistory.memory / 3
-    /// News counts as missed from so many nanoseconds before a session began, because a request takes time to be
-    /// answered. After a gap it is twice as long, because a deposed leader may still have sent its status.
+    /// A margin in nanoseconds. News counts as missed from this long before a session began, because a request takes
+    /// time to get its response. After a gap the margin is doubled, because the last status may have come from a leader
+    /// that was already deposed.
     private static let newsMargin: UInt64 = 2_000_000_000
-    /// About 100 bytes each.
+    /// The most sessions in one open request. Each takes about 100 bytes.
     private static let sessionsAFrame = 500
 
     let life: NodeLife
@@ -45,16 +55,20 @@ final class IncomingStreams: NodePart {
     private(set) var receivers: [StreamReceiver]
     private var nextID: UInt64
     private var underWay: [UInt64: Request] = [:]
-    /// By leader: the earliest request that it has answered since deadlines were last looked at, and its last answer.
+    /// For each leader, the id of the earliest request that it has replied to since `expireOpens` last ran, and the
+    /// time of its last reply.
     private var progress: [NodeID: (request: UInt64, at: UInt64)] = [:]
     private var subscriptions: OwnSubscriptions
-    /// By partition: ticks since a leader was heard of. A node that was paused has counted none.
+    /// For each partition, the number of ticks since this node last heard of its leader. Counting ticks and not time
+    /// means that a pause of this node does not count as silence.
     private var silences: [Int]
-    /// By partition: when its stream was last known to have no gap.
+    /// For each partition, the time at which its stream was last known to have no gap.
     private var wholeAt: [UInt64]
-    /// By partition: the highest `NewsBatch.toldIndex` that has arrived, and the highest with no gap before it.
+    /// For each partition, the log index up to which its news has been sent. `offered` is the highest index that a
+    /// batch has named, and `whole` is the highest that is known to have no gap before it.
     private var toldIndexes: [(offered: UInt64, whole: UInt64)]
-    /// The earliest time for the next request, and whether a timer is set for it.
+    /// The earliest time for the next open request for new sessions. `isWaiting` says whether a timer is set for that
+    /// time.
     private var notBefore: UInt64 = 0
     private var isWaiting = false
     private var isReopening = false
@@ -82,7 +96,7 @@ final class IncomingStreams: NodePart {
         Int(partition.value) < receivers.count ? receivers[Int(partition.value)].leader : nil
     }
 
-    /// Each leader is listed once.
+    /// Returns the known leaders of the partitions, without duplicates.
     func leaders(of partitions: some Sequence<PartitionID>) -> [NodeID] {
         var found: [NodeID] = []
         for partition in partitions {
@@ -93,7 +107,8 @@ final class IncomingStreams: NodePart {
 
     func partitions(ledBy node: NodeID?) -> [PartitionID] { context.allPartitions.filter { leader(of: $0) == node } }
 
-    /// More ticks of silence than a lost status or an election explains.
+    /// The ticks of silence after which a partition counts as leaderless. That is longer than a lost status or an
+    /// election would explain.
     private var leaderlessTicks: Int {
         max(3 * configuration.timing.streamStatusMilliseconds, 5 * configuration.timing.electionMilliseconds) / 100 + 1
     }
@@ -102,8 +117,9 @@ final class IncomingStreams: NodePart {
         Int(partition.value) < silences.count && silences[Int(partition.value)] >= leaderlessTicks
     }
 
-    /// Every 100 ms. A partition may have added to a footprint just before it failed, so if it stays away, its users
-    /// subscribe everywhere.
+    /// Counts the silence of each partition, every 100 ms. If a partition stays silent for long, the sessions of the
+    /// users whose accounts it holds subscribe to all partitions. Just before it failed, it may have recorded that such
+    /// a user has joined a conversation in a further partition.
     func tick() {
         for index in silences.indices { silences[index] += 1 }
         let limit = 3 * leaderlessTicks
@@ -114,7 +130,7 @@ final class IncomingStreams: NodePart {
         }
     }
 
-    /// Raft names the leader. Returns true if that is news.
+    /// Records the leader that Raft has named for a partition. Returns true if this node did not know that yet.
     func leaderKnown(_ leader: NodeID, of partition: PartitionID, term: UInt64) -> Bool {
         let index = Int(partition.value)
         guard index < receivers.count, receivers[index].leaderKnown(leader, term: term) else { return false }
@@ -123,14 +139,15 @@ final class IncomingStreams: NodePart {
         return true
     }
 
-    /// The local replica knows of no leader, or has ended.
+    /// Handles the report that the local replica knows of no leader, or has been removed. The stream is closed unless
+    /// its leader is another node that can still be reached.
     func leaderUnknown(of partition: PartitionID) {
         let index = Int(partition.value)
         let former = leader(of: partition) ?? me
         if index < receivers.count, former == me || !links.isReachable(former) { receivers[index].close() }
     }
 
-    /// The supposed leader names another one.
+    /// Switches to the leader `hint`, if the node that named it is the partition's supposed leader.
     func follow(_ hint: NodeID, saidBy node: NodeID, in partition: PartitionID) {
         let index = Int(partition.value)
         if leader(of: partition) == node { _ = receivers[index].leaderKnown(hint, term: receivers[index].term) }
@@ -144,14 +161,15 @@ final class IncomingStreams: NodePart {
     func lostTouch(with node: NodeID) {
         for index in receivers.indices where receivers[index].leader == node { receivers[index].close() }
         for (id, open) in underWay {
-            let rest = open.unanswered.filter { leader(of: $0.partition) != node }
-            if rest.isEmpty { underWay[id] = nil } else { underWay[id]?.unanswered = rest }
+            let rest = open.outstanding.filter { leader(of: $0.partition) != node }
+            if rest.isEmpty { underWay[id] = nil } else { underWay[id]?.outstanding = rest }
         }
     }
 
     // MARK: Opening
 
-    /// It joins their streams when the turn ends. Returns the partitions that are new to it.
+    /// Subscribes a device to the partitions. The open requests are sent at the end of the event loop's turn. Returns
+    /// the partitions that the device had not subscribed to before.
     @discardableResult
     func join(_ device: Device, to partitions: PartitionSet) -> [PartitionID] {
         life.needTurn()
@@ -165,7 +183,8 @@ final class IncomingStreams: NodePart {
         }
     }
 
-    /// Opens new sessions, at once unless others were just opened.
+    /// Sends the open requests for new sessions. It does so at once, unless the last such requests were sent less than
+    /// `openingInterval` ago.
     func openJoining() {
         guard subscriptions.hasJoining else { return }
         let now = now
@@ -183,19 +202,21 @@ final class IncomingStreams: NodePart {
     private func openNewSessions() {
         let fresh = subscriptions.takeJoining()
         let partitions = fresh.keys.sorted()
-        // Also join a stream that is still opening: its request did not include these sessions.
-        let asked: [(key: NodeID, value: [PartitionID])] = byLeader(partitions) { $0 != .closed }
-        let addressees: [NodeID] = asked.map(\.key)
+        // A stream that is still opening gets a request too, because its first request did not include these sessions.
+        let asked = byLeader(partitions) { $0 != .closed }
+        let addressees = asked.map(\.key)
         for (leader, list) in asked {
             for group in OwnSubscriptions.groups(of: list, fresh) {
                 sendOpen(group, to: leader, reset: false, witnessedAmong: addressees)
             }
         }
-        // Partitions whose stream is not open take these sessions along when it is opened.
+        // A closed stream needs no request here, because reopening it subscribes all sessions, including the new
+        // sessions.
         if partitions.contains(where: { receivers[Int($0.value)].phase == .closed }) { reopen() }
     }
 
-    /// Those of the partitions that are in such a phase, and whose leader can be reached.
+    /// Groups partitions by their leader. It keeps only the partitions whose stream is in a wanted phase, and whose
+    /// leader can be reached.
     private func byLeader(
         _ partitions: [PartitionID], where isWanted: (StreamReceiver.Phase) -> Bool
     ) -> [(key: NodeID, value: [PartitionID])] {
@@ -207,17 +228,19 @@ final class IncomingStreams: NodePart {
         return found.sorted { $0.key < $1.key }
     }
 
-    /// Splits many sessions over several requests. Only the first one resets the stream.
-    /// - Parameter addressees: nodes that get a packet in this turn. Nil if the leader is to prove its leadership itself.
+    /// Sends the open requests for a group of sessions. Many sessions are split over several requests, of which only
+    /// the first resets the stream.
+    /// - Parameter addressees: the nodes that get a packet in this turn anyway. They are preferred as *witnesses*, the
+    ///   replicas that confirm that the leader still leads. If it is nil, the leader must prove that by itself.
     private func sendOpen(
         _ group: OwnSubscriptions.Group, to leader: NodeID, reset: Bool, witnessedAmong addressees: [NodeID]? = nil
     ) {
         let partitions = group.partitions
         let sessions = group.sessions.map { withUntoldTime($0, in: partitions, isReopened: reset) }
         let resumption = reset ? resumption(of: partitions) : nil
-        // Every session takes the leader a while.
-        let patience = 1_000_000_000 + UInt64(sessions.count) * 200_000
-        // A stream is opened without subscribers too, which ends those that the leader may still have.
+        // The timeout grows with the number of sessions, because the leader needs some time for each.
+        let timeout = 1_000_000_000 + UInt64(sessions.count) * 200_000
+        // A request is sent even if there are no sessions, because it ends any subscriptions that the leader still has.
         for (place, part) in (sessions.isEmpty ? [[]] : sessions.chunks(of: Self.sessionsAFrame)).enumerated() {
             let resets = reset && place == 0
             let id = nextID
@@ -229,8 +252,8 @@ final class IncomingStreams: NodePart {
                 return Request.Awaited(partition: partition, sessions: part.count, witness: witness)
             }
             underWay[id] = Request(
-                unanswered: awaited, reset: resets, isReopening: reset, leader: leader, patience: patience,
-                deadline: now + patience)
+                outstanding: awaited, reset: resets, isReopening: reset, leader: leader, timeout: timeout,
+                deadline: now + timeout)
             for partition in partitions {
                 if resets {
                     receivers[Int(partition.value)].opening(request: id)
@@ -240,8 +263,8 @@ final class IncomingStreams: NodePart {
             }
             var request = OpenRequest(id: id, partitions: partitions, sessions: part, reset: resets)
             request.resumption = resumption
-            let named: [NodeID?] = awaited.map { $0.witness?.node }
-            let isWitnessed: Bool = named.contains { $0 != nil }
+            let named = awaited.map { $0.witness?.node }
+            let isWitnessed = named.contains { $0 != nil }
             links.send(
                 stream: isWitnessed ? .witnessedOpen(WitnessedOpen(request, witnesses: named)) : .open(request),
                 to: leader)
@@ -259,7 +282,7 @@ final class IncomingStreams: NodePart {
             isNumbered && isReopened && partitions.allSatisfy { answered[$0] && toldIndexes[Int($0.value)].whole > 0 }
         guard device.wantsState else { return session }
         let wholeAt: UInt64 = isReopened ? partitions.map { self.wholeAt[Int($0.value)] }.min() ?? 0 : 0
-        let untold: UInt64 = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
+        let untold = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
         session.untoldMilliseconds = untold / 1_000_000
         session.isLean = device.isLean
         return session
@@ -272,7 +295,7 @@ final class IncomingStreams: NodePart {
             neededMilliseconds: (now - users.occupiedSince + Self.newsMargin) / 1_000_000)
     }
 
-    /// Opens again whatever is not open, at the leaders known. Without sessions there is nothing to stream.
+    /// Opens all closed streams whose leaders are known. It does nothing if this node has no sessions.
     func reopen() {
         expireOpens()
         guard users.deviceCount > 0, life.phase != .founding else { return }
@@ -285,19 +308,20 @@ final class IncomingStreams: NodePart {
         }
     }
 
-    /// Closes streams whose request timed out, so that they are reopened, unless a newer request has replaced it.
+    /// Closes the streams whose open request has timed out, so that they are reopened. A stream is left alone if a
+    /// newer request has replaced the expired request.
     private func expireOpens() {
-        // A leader answers requests in order, so progress extends the deadline of later ones. An earlier request that
-        // is still unanswered was lost, or its answer was.
+        // A leader replies to requests in order, so each reply extends the deadlines of later requests. If an earlier
+        // request still has no reply, either the request or its reply was lost.
         for (id, open) in underWay {
             guard let (request, time) = progress[open.leader], request <= id else { continue }
-            underWay[id]?.deadline = max(open.deadline, time + open.patience)
+            underWay[id]?.deadline = max(open.deadline, time + open.timeout)
         }
         progress.removeAll()
         let now = context.clock.now()
         for (id, open) in underWay where now > open.deadline {
             underWay[id] = nil
-            for awaited in open.unanswered {
+            for awaited in open.outstanding {
                 let index = Int(awaited.partition.value)
                 if open.reset, receivers[index].phase != .opening(request: id) { continue }
                 receivers[index].close()
@@ -315,13 +339,13 @@ final class IncomingStreams: NodePart {
 
     func opened(_ reply: OpenReply, by node: NodeID) {
         let index = Int(reply.partition.value)
-        guard index < receivers.count, let (reset, isLast, witness) = noteAnswer(reply) else { return }
+        guard index < receivers.count, let (reset, isLast, witness) = noteReply(reply) else { return }
         let isReset = reset && receivers[index].phase == .opening(request: reply.id)
         switch reply.outcome {
         case .notLeader:
             if reset ? isReset : receivers[index].leader == node { receivers[index].close() }
         case .opened(let term, let position, _, let unread):
-            let isStream: Bool =
+            let isStream =
                 isReset
                 ? receivers[index].opened(request: reply.id, by: node, term: term, position: position)
                 : receivers[index].joined(by: node, term: term, ends: isLast && !reset)
@@ -345,21 +369,22 @@ final class IncomingStreams: NodePart {
         if receivers[Int(reply.partition.value)].dropped(request: reply.id, by: node, term: term) { scheduleReopen() }
     }
 
-    /// Counts the reply towards its request. Nil if it is not awaited.
-    private func noteAnswer(_ reply: OpenReply) -> (reset: Bool, isLast: Bool, witness: Witnesses.Witness?)? {
-        // The request is taken out, so that its list is changed in place.
+    /// Counts the reply towards its open request. Returns nil if no request is waiting for this reply.
+    private func noteReply(_ reply: OpenReply) -> (reset: Bool, isLast: Bool, witness: Witnesses.Witness?)? {
+        // The request is removed from the dictionary for the moment, so that its array can be changed without a copy.
         guard var open = underWay.removeValue(forKey: reply.id) else { return nil }
-        defer { if !open.unanswered.isEmpty { underWay[reply.id] = open } }
-        guard let place = open.unanswered.firstIndex(where: { $0.partition == reply.partition }) else { return nil }
+        defer { if !open.outstanding.isEmpty { underWay[reply.id] = open } }
+        guard let place = open.outstanding.firstIndex(where: { $0.partition == reply.partition }) else { return nil }
         progress[open.leader] = (min(reply.id, progress[open.leader]?.request ?? .max), now)
-        open.unanswered[place].sessions -= reply.slots.count
-        let awaited: Request.Awaited = open.unanswered[place]
-        if awaited.sessions <= 0 { open.unanswered.remove(at: place) }
+        open.outstanding[place].sessions -= reply.slots.count
+        let awaited = open.outstanding[place]
+        if awaited.sessions <= 0 { open.outstanding.remove(at: place) }
         return (open.reset, awaited.sessions <= 0, awaited.witness)
     }
 
-    /// Tells sessions a partition's answer. It must be proven, because their backlog may be read from any replica that
-    /// has reached its heads, and a deposed leader's heads may lie before a deletion.
+    /// Tells sessions their unread conversations in a partition. The leader's leadership must be proven by now. A
+    /// session may read its backlog from any replica that has reached the heads (last seqs) named here, and a deposed
+    /// leader's heads may lie before a deletion.
     private func tell(_ slots: [UInt32], _ unread: [UnreadConversation], in partition: PartitionID) {
         for item in unread {
             users.device(item.slot)?.onCore {
@@ -371,7 +396,8 @@ final class IncomingStreams: NodePart {
 
     // MARK: Receiving
 
-    /// Whether this is the next step of the partition's stream. A gap closes the stream.
+    /// Returns whether a batch has the next position in the partition's stream. A gap closes the stream, which is then
+    /// opened again.
     private func accepts(_ partition: PartitionID, from node: NodeID, term: UInt64, position: UInt64) -> Bool {
         let index = Int(partition.value)
         guard index < receivers.count else { return false }
@@ -384,7 +410,8 @@ final class IncomingStreams: NodePart {
         return verdict == .accept
     }
 
-    /// Whatever is dropped here comes again when the stream is opened.
+    /// Subscribes users' sessions to the further partitions in which the users now have conversations. If the batch is
+    /// dropped here, the leader sends the same information again when the stream is reopened.
     func received(_ news: FootprintNews, from node: NodeID) {
         guard accepts(news.partition, from: node, term: news.term, position: news.position) else { return }
         for footprint in news.footprints { users.connected(footprint.user)?.onCore { $0.follow(footprint.partitions) } }
@@ -402,7 +429,7 @@ final class IncomingStreams: NodePart {
         for item in batch.items {
             tracer.trace(
                 "delivering", item.message.id, from: item.message.sender, ["sessions": "\(item.targets.count)"])
-            // Encoded once for all receivers here.
+            // The message is encoded once for all its receivers on this node.
             let tail = MessageFrame.encodeTail(item.message)
             for target in item.targets {
                 users.device(target.slot)?.onCore { $0.deliver(item.message, cursor: target.cursor, tail: tail) }
@@ -410,8 +437,9 @@ final class IncomingStreams: NodePart {
         }
     }
 
-    /// A leader reports its stream's position and subscriptions once a second. If they differ from those here, the stream is
-    /// opened again, so the loss of a last batch shows too. Returns true if the status names another leader.
+    /// Handles the status that a leader sends once a second, with its stream's position and subscriptions. If they
+    /// differ from this node's, the stream is opened again, so even the loss of the last batch is noticed. Returns true
+    /// if the status has changed the known leader.
     func received(_ status: StreamStatus, from node: NodeID) -> Bool {
         let index = Int(status.partition.value)
         guard index < receivers.count else { return false }
@@ -420,7 +448,7 @@ final class IncomingStreams: NodePart {
         let before = receivers[index].leader
         let again = receivers[index].status(
             from: node, term: status.term, position: status.position, matches: subscriptions.matches(status, now: now))
-        if !again, receivers[index].isOpen, receivers[index].leader == node, !hasUnansweredReopening(status.partition) {
+        if !again, receivers[index].isOpen, receivers[index].leader == node, !hasPendingReopening(status.partition) {
             toldIndexes[index].whole = toldIndexes[index].offered
             if receivers[index].joining == 0 { wholeAt[index] = now }
         }
@@ -431,9 +459,9 @@ final class IncomingStreams: NodePart {
         return receivers[index].leader != before
     }
 
-    /// Whether some sessions have yet to be told what they missed while the stream was closed.
-    private func hasUnansweredReopening(_ partition: PartitionID) -> Bool {
-        underWay.values.contains { $0.isReopening && $0.unanswered.contains { $0.partition == partition } }
+    /// Returns whether some sessions have yet to be told what they missed while the stream was closed.
+    private func hasPendingReopening(_ partition: PartitionID) -> Bool {
+        underWay.values.contains { $0.isReopening && $0.outstanding.contains { $0.partition == partition } }
     }
 
     func checkInvariants() -> [String] { subscriptions.checkInvariants(users.allDevices.map(\.subscription)) }

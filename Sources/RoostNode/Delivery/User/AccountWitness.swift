@@ -2,28 +2,32 @@ package import RoostChat
 package import RoostCore
 import RoostModel
 
-/// Tells what this node knows of an account whose partition has no leader, so that its user can still read. A replica
-/// that may have missed a revocation gives no record: see decision 0014.
+/// Reports what this node knows of an account whose partition has no leader, so that the account's user can still be
+/// authenticated for reads. A replica that may have missed a revocation of the user's tokens returns no account. See
+/// docs/internals/decisions/0014-token-generations.md.
 final class AccountWitness: NodeFeature {
-    /// In nanoseconds. After a pause this long, and for as long again, what arrives may be old.
+    /// The nanoseconds between two ticks that show that this node was paused. After such a pause, frames that arrive
+    /// may be old, so they are distrusted for the same length of time.
     private static let longPause: UInt64 = 3_000_000_000
-    /// Once a leader has outlived a revocation by so many nanoseconds, its replicas have it or know that they lag.
+    /// A revocation is forgotten once its partition's leader has been heard from this many nanoseconds after it. By
+    /// then, the partition's replicas either have the revocation or know that they lag.
     private static let remembered: UInt64 = 10_000_000_000
     private static let maxRemembered = 16_384
-    /// Bytes of a log's unapplied entries, which each answer looks through.
+    /// The most bytes of unapplied log entries that are searched for a revocation on each read.
     private static let maxUnapplied = 1 << 20
 
     let life: NodeLife
     private let links: Links
     private let replicas: Replicas
-    /// Those whose replica here followed the last leader that was heard of. Since then this node has been in touch with
-    /// a majority of the nodes, through which it would have heard of a later one.
+    /// The partitions whose local replica followed the last leader that this node has heard of. Since then, this node
+    /// has stayed in touch with a majority of the nodes, through which it would have heard of any later leader.
     private var followed = PartitionSet()
-    /// By partition. Like all times here, on the node's clock.
+    /// The time at which each partition's leader was last heard of. All times in this class are on the node's clock.
     private var leaderHeardAt: [PartitionID: UInt64] = [:]
     private var tickedAt: UInt64
     private var distrustsUntil: UInt64 = 0
-    /// Leaders tell all nodes of a revocation, and that may overtake its entry.
+    /// The revocations that leaders have recently announced to all nodes. An announcement may arrive before the
+    /// revocation's log entry does.
     private var revocations: [UserID: (generation: UInt64, at: UInt64)] = [:]
 
     init(_ parts: FeatureParts) {
@@ -49,7 +53,9 @@ final class AccountWitness: NodeFeature {
             now >= distrustsUntil && links.isUp(node) && replica.onCore { $0.raft.leader?.node == node }
     }
 
-    /// - Parameter generation: the account's after the revocation. Nil if it was disabled.
+    /// Records a revocation that a leader has announced.
+    /// - Parameter generation: the account's generation, a counter that rises with each revocation, after this
+    ///   revocation. It is nil if the account was disabled.
     func heard(ofRevoked user: UserID, generation: UInt64?) {
         guard revocations.count < Self.maxRemembered || revocations[user] != nil else { return }
         revocations[user] = (max(generation ?? .max, revocations[user]?.generation ?? 0), now)
@@ -88,7 +94,7 @@ final class AccountWitness: NodeFeature {
                 $0.raft.entries(after: $0.state.appliedIndex, maxBytes: Self.maxUnapplied)
             })
         else { return AccountTestimony(account: nil, generation: generation) }
-        // They may have been committed without this replica's knowledge.
+        // Unapplied entries count too, because they may have been committed without this replica's knowledge.
         let mayRevoke = unapplied.contains { $0.stamped?.command.mayRevoke(user) == true }
         return AccountTestimony(account: stored, generation: mayRevoke ? .max : generation)
     }
