@@ -3,15 +3,16 @@ internal import RoostNode
 internal import RoostServer
 
 extension NodeReport {
-    /// How clients get to one node, judged from its configuration and its recent requests.
+    /// How clients reach one node, judged from the node's configuration and its recent requests.
     struct Exposure: Decodable, Equatable {
         /// Whether people on other machines can reach the cluster.
         var reachable: Bool
         /// Whether there is a proxy that `security.trusted_proxies` does not list.
         var untrustedProxy: Bool
-        /// That proxy's address, if it is on the node's machine and has forwarded a request.
+        /// The IP address of the untrusted proxy, if that proxy is on the node's machine and has forwarded a request.
         var proxyAddress: String?
-        /// Whether WebSocket handshakes arrive without their upgrade.
+        /// Whether WebSocket handshakes arrive without asking for an upgrade, which means that a proxy drops those
+        /// headers.
         var droppedUpgrade: Bool
     }
 }
@@ -29,7 +30,7 @@ extension NodeReport.Exposure {
 }
 
 extension ClusterConfig {
-    /// Whether the file itself shows that the cluster has clients on other machines.
+    /// Whether `cluster.json` alone shows that the cluster has clients on other machines.
     var servesOtherMachines: Bool {
         let hosts = nodes.map(\.boundHost) + nodes.compactMap { $0.clientURL.flatMap { URL(string: $0)?.host } }
         return !hosts.allSatisfy(ConfigFile.isLoopback) || !security.trustedProxies.isEmpty

@@ -1,28 +1,31 @@
 package import RoostNode
 
-/// The one judgement of a cluster, which the dashboard and `roost doctor` both show. It is a pure function of what the
-/// nodes report.
+/// The health of a cluster, as both the dashboard and `roost doctor` show it. It is a pure function of what the nodes
+/// report.
 package struct Health: Codable, Sendable, Equatable {
     package enum Level: String, Codable, Sendable, CaseIterable {
-        /// Users feel it.
+        /// The problem affects users.
         case critical
         /// The cluster is not as it was set up, and stays so until an operator acts.
         case error
         case warning
-        /// It needs no action now.
+        /// The finding needs no action now.
         case note
     }
 
+    /// One problem or remark for the operator: `what` has happened, what that `means`, and what to do `first`.
     package struct Finding: Codable, Sendable, Equatable {
         package var level: Level
         package var what: String
         package var means: String
-        /// What to do first.
+        /// The first step that the operator should take.
         package var first: String
-        /// The member that it is about.
+        /// The id of the node that the finding is about.
         package var node: String?
+        /// A shell command that the operator can run to solve the problem.
         package var command: String?
-        /// The name by which `silence_warnings` can hide it. It is text, so that names of later versions can be read.
+        /// The name by which the setting `silence_warnings` can hide the finding. It is a string rather than an enum,
+        /// so that names from later versions can be decoded.
         package var name: String?
 
         init(_ level: Level, _ what: String, means: String = "", first: String, node: String? = nil, run: String? = nil)
@@ -41,9 +44,9 @@ package struct Health: Codable, Sendable, Equatable {
         }
     }
 
-    /// The gravest first. Empty if all is well.
+    /// The findings, the most severe first. The list is empty if all is well.
     package var findings: [Finding]
-    /// One sentence on how many complete copies are on nodes that are up.
+    /// A sentence that says how many complete copies of the partitions are on nodes that are up.
     package var copies: String
 
     package init(_ picture: ClusterPicture) {
@@ -63,7 +66,7 @@ package struct Health: Codable, Sendable, Equatable {
         findings.removeAll { $0.name.flatMap(StandingWarning.init).map(warnings.contains) == true }
     }
 
-    /// Leaves out what has been said already. Equally grave findings keep their order.
+    /// Adds findings, except those whose `what` is already listed. Findings of equal severity keep their order.
     package mutating func add(_ more: [Finding]) {
         var said = Set<String>()
         let all = (findings + more).filter { said.insert($0.what).inserted }
@@ -71,7 +74,7 @@ package struct Health: Codable, Sendable, Equatable {
     }
 }
 
-/// Numbers and lists as people read them.
+/// Formats numbers, lists and durations for people to read.
 package enum Words {
     package static func several(_ number: Int, _ one: String, _ many: String? = nil) -> String {
         "\(number) \(number == 1 ? one : many ?? one + "s")"
@@ -79,14 +82,14 @@ package enum Words {
 
     static func copies(_ number: Int) -> String { several(number, "copy", "copies") }
 
-    /// `a`, `a and b`, `a, b and c`. Of a long list, only the beginning.
+    /// Joins the items as `a`, `a and b` or `a, b and c`. A long list is cut off, and says how many more items it has.
     static func list(_ items: [String]) -> String {
         let shown = items.count > 8 ? items.prefix(7) + ["\(items.count - 7) more"] : items[...]
         guard shown.count > 1, let last = shown.last else { return shown.joined() }
         return shown.dropLast().joined(separator: ", ") + " and " + last
     }
 
-    /// A list with the verb that agrees with it.
+    /// Joins the items, and appends the verb in its singular (`one`) or plural (`many`) form.
     static func list(_ items: [String], _ one: String, _ many: String) -> String {
         "\(list(items)) \(items.count == 1 ? one : many)"
     }

@@ -1,10 +1,11 @@
 internal import RoostServer
 
-/// Which nodes are there, and how they and their machines are doing.
+/// Health findings on which nodes are up, and on the state of each node and its machine.
 extension ClusterPicture {
     var nodeFindings: [Health.Finding] {
-        // A member that is refused is running, and `setupFindings` says what to do about it.
-        let refused: Set<String> = Set(members.flatMap { $0.says?.refused ?? [] }.map(\.nodeId))
+        // A node whose links the cluster refuses is running, so it is not reported as absent. `setupFindings` reports
+        // such nodes.
+        let refused = Set(members.flatMap { $0.says?.refused ?? [] }.map(\.nodeId))
         return members.compactMap { member in
             member.isUp ? member.phaseFinding : refused.contains(member.id) ? nil : absence(of: member)
         }
@@ -16,7 +17,7 @@ extension ClusterPicture {
         let error = links.first { $0.nodeId == id && $0.lastError != nil }?.lastError
         var means: [String] = []
         if let error, member.status != "left" { means.append("The last error was: \(error).") }
-        let command: String? = startCommand(for: id)
+        let command = startCommand(for: id)
         var first = "Start it again on \(member.host)\(command == nil ? ", with the options that it had" : "")."
         if 2 * gone.count >= members.count {
             first += " If it is running, \(asked) is cut off: check the clock, certificate and network there."
@@ -110,7 +111,7 @@ extension ClusterPicture.Member {
             add(.critical, "\(id) needs an operator", "", says.problems.joined(separator: "; ") + ".")
         }
         for alert in says.alerts ?? [] {
-            // Nodes that say the same make one finding.
+            // Nodes with the same alert produce the same text, which `Health` then shows only once.
             let affected = picture.members.filter { $0.says?.alerts?.contains(alert) == true }.map(\.id)
             add(alert.certain ? .error : .warning, "\(alert.what) on \(Words.list(affected))", alert.means, alert.first)
         }

@@ -1,7 +1,7 @@
 internal import RoostCore
 
-/// What a node says of itself (`NodeStatus`), as far as `Health` needs it. Nodes of version 1.0 lack some fields, and a
-/// report that is too long lacks its largest parts.
+/// The parts of a node's status report (`NodeStatus`) that the health check needs. Some fields are optional, because
+/// nodes of version 1.0 do not send them, and because a node omits the largest parts of a report that is too long.
 struct NodeReport: Decodable {
     struct Cluster: Decodable {
         var cluster: String

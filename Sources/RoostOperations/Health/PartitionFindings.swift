@@ -1,4 +1,4 @@
-/// Whether messages can be sent, and how many copies they get.
+/// Health findings on whether messages can be sent, and on how many copies of them are stored.
 extension ClusterPicture {
     var startFindings: [Health.Finding] {
         let waits = "It is waiting: \(own.waitingFor ?? "for the other nodes")."
@@ -81,12 +81,13 @@ extension ClusterPicture {
         let says = members.compactMap(\.says)
         let unfilled = says.map(\.unfilledReplicasEverywhere).max() ?? 0
         if unfilled > 0 {
-            let lacking: [Member] = members.filter { $0.says?.unfilledReplicas ?? 0 > 0 }
+            let lacking = members.filter { $0.says?.unfilledReplicas ?? 0 > 0 }
             let place = lacking.isEmpty ? "" : " on \(Words.list(lacking.map(\.id)))"
-            // Waiting does not bring back a replica that is stopped or set aside.
-            let needsOperator: Bool = lacking.contains { $0.says?.problems.isEmpty == false }
-            let (state, step): (String, String) =
-                needsOperator ? ("out of use", "Do what the node asks for") : ("being filled", "Wait")
+            // A node that reports problems has a replica that it has stopped or taken out of use, and waiting does not
+            // bring that replica back.
+            let needsOperator = lacking.contains { $0.says?.problems.isEmpty == false }
+            let state = needsOperator ? "out of use" : "being filled"
+            let step = needsOperator ? "Do what the node asks for" : "Wait"
             let first: String =
                 leaderless.isEmpty || !gone.isEmpty || needsOperator
                 ? "\(step), and take no other node or disk away meanwhile."
@@ -119,7 +120,8 @@ extension ClusterPicture {
         return found
     }
 
-    /// Returns nil for a node that the file does not list, because only its operator knows the options that it needs.
+    /// Returns the shell command that starts a node. Returns nil for a node that `cluster.json` does not list, because
+    /// only its operator knows which options it needs.
     func startCommand(for node: String) -> String? {
         own.file?.nodes.contains(node) == false ? nil : "roost node --id \(node) --config cluster.json"
     }

@@ -1,8 +1,10 @@
 internal import RoostNode
 
-/// What a cluster that serves people on other machines needs: a proxy that is set up correctly, and backups.
+/// Health findings on what a cluster needs when it serves people on other machines: a correctly configured proxy, and
+/// backups.
 extension ClusterPicture {
-    /// A backup is old after this many seconds, as in the Prometheus alert. One missed night is tolerated.
+    /// The age in seconds at which a backup counts as old, the same as in the Prometheus alert. It tolerates one missed
+    /// nightly backup.
     private static let maxBackupAge: Double = 2 * 86_400
 
     var isReachable: Bool { members.contains { $0.says?.exposure?.reachable == true } }
@@ -32,11 +34,13 @@ extension ClusterPicture {
         return found
     }
 
-    /// Only the node through which a backup was made knows of it, so nothing is found while any member is silent.
+    /// Warnings about a missing or old backup. Only the node through which a backup was made knows of it, so there are
+    /// no warnings while the report of any node is missing.
     var backupFindings: [Health.Finding] {
         let times = members.compactMap { $0.report?.metrics?.roostLastBackupTimestampSeconds }
         guard isReachable, times.count == members.count else { return [] }
-        // A time far in the future was noted by a wrong clock, and would hide the age of all later backups.
+        // A time far in the future comes from a wrong clock. It is ignored, because it would hide the age of all later
+        // backups.
         guard let last = times.filter({ $0 > 0 && $0 < now + Self.maxBackupAge }).max() else {
             return [
                 .init(

@@ -3,7 +3,7 @@ internal import RoostCore
 internal import RoostModel
 package import RoostNode
 
-/// Whether the cluster that runs is the one that the operator has asked for.
+/// Health findings on whether the running cluster matches the configuration that the operator has asked for.
 extension ClusterPicture {
     var setupFindings: [Health.Finding] {
         let says = members.compactMap(\.says)
@@ -20,7 +20,7 @@ extension ClusterPicture {
         return says.compactMap(\.file).flatMap(differences) + refused + twinFindings + versionFindings
     }
 
-    /// Members that have a link, while another process under their id is refused.
+    /// Findings about connected nodes whose id is also used by a second process, which the cluster refuses.
     private var twinFindings: [Health.Finding] {
         let refused: [NodeReport.Refused] = members.flatMap { $0.says?.refused ?? [] }
         return members.filter(\.isUp).compactMap { member in
@@ -32,7 +32,7 @@ extension ClusterPicture {
         }
     }
 
-    /// Compares the file as it is now, which the nodes may not have read.
+    /// Compares the running cluster with the current `cluster.json`, which may have changed since the nodes read it.
     package func differences(to config: ClusterConfig) -> [Health.Finding] {
         guard isFounded else { return [] }
         let listed = config.nodes.map(\.id.name)
@@ -47,7 +47,8 @@ extension ClusterPicture {
                     means: "That cannot change, and the nodes that founded it do not start with this file.",
                     first: "Put \(running) back."))
         }
-        // A running node's file may be out of date in these two ways, and does no harm.
+        // The next two checks apply only to the current file. The copy that a node read at its start may still list a
+        // removed node, or lack a new one, and that does no harm.
         let removed = own.ring.members.filter { $0.state == "removed" && listed.contains($0.id) }.map(\.id)
         if !removed.isEmpty {
             let what = "\(Words.list(removed, "is", "are")) out of the cluster, but still in cluster.json"

@@ -9,14 +9,14 @@ package import RoostServer
 internal import RoostVoiceCalls
 
 extension ServerFeature {
-    /// The features that serve clients. `NodeProcess` adds the parts that only operators call.
+    /// All features that serve clients. `NodeProcess` adds the routes that only operators use.
     static let all: [ServerFeature] = [
         .keys, .profiles, .accounts, .devices, .presence, .conversations, .adminConversations, .messages,
         .adminMessages, .reactions, .search, .reports, .access, .qrCodes, .webhooks, .files, .push, .threads, .polls,
         .previews, .voiceCalls, .links, .incomingHooks, .agents, .emoji, .teams, .scheduled, .deviceLinks,
     ]
 
-    /// Makes the parts of all features, and the further ones given. None is started yet.
+    /// Creates the parts (routes and background work) of all features, and those in `further`. No part is started yet.
     static func parts(
         with services: Services, and further: [any FeaturePart.Type]
     ) throws(NodeRunError) -> [any FeaturePart] {
@@ -25,12 +25,12 @@ extension ServerFeature {
 }
 
 extension ConfigFile {
-    /// Reads the file with the settings of all features.
+    /// Loads `cluster.json`, including the settings of all features.
     package static func load(path: String, for reader: Reader = .node) throws(ConfigError) -> ClusterConfig {
         try load(path: path, features: ServerFeature.all, for: reader)
     }
 
-    /// Parses a file's contents with the settings of all features.
+    /// Parses the contents of `cluster.json`, including the settings of all features.
     package static func parse(
         _ bytes: [UInt8], name: String, directory: String, environment: [String: String] = [:],
         for reader: Reader = .node

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import Logging
 
-/// Says why a node does not start while its thread waits for the data directory.
+/// Logs why a node has not started yet, while its thread is blocked opening the database in the data directory.
 struct OpeningReminder {
     let directory: String
     let logger: Logger

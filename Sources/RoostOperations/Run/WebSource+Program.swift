@@ -3,8 +3,8 @@ package import RoostServer
 internal import WebFiles
 
 extension WebSource {
-    /// The files that are built into the program. They are in this module so that a changed page does not make the
-    /// optimised modules compile again.
+    /// The web pages and scripts that are built into the program. They are loaded in this module so that changing a
+    /// page does not recompile the optimised modules.
     package static let program: WebSource = {
         var sources: [String: Data] = [:]
         for number in 0... {

@@ -4,12 +4,13 @@ internal import RoostNode
 internal import RoostServer
 
 extension ClusterConfig {
-    /// Whether anybody who reaches a node can make themselves an account, unless a team says otherwise.
+    /// Whether anybody who can reach a node may create an account, unless a team's settings forbid that.
     var admitsAnybody: Bool { auth.isRegistrationOpen && auth.allowsPasswords && !auth.registrationNeedsTeam }
 }
 
 extension NodeService {
-    /// Finds nothing while it is unknown whether there is a team.
+    /// Returns a warning if strangers can sign up and there is no team to decide who gets in. Returns no warning while
+    /// it is unknown whether there is a team.
     func registrationFindings(in picture: ClusterPicture) async -> [Health.Finding] {
         guard configuration.admitsAnybody, picture.isReachable else { return [] }
         guard picture.isFounded, !picture.leaderless.contains(0) else { return [] }
