@@ -1,7 +1,7 @@
-/// Replaces the character references of HTML, such as `&amp;` and `&#8217;`. It knows the names that pages in UTF-8 still
-/// use, and leaves others as they are written.
+/// Decodes HTML's character references, such as `&amp;` and `&#8217;`. It knows the named references that UTF-8 pages
+/// still use, and leaves the others unchanged.
 enum HTMLEntities {
-    /// Each word is a name followed by its character.
+    /// The named references for visible characters. Each word is a name followed by the character that it stands for.
     private static let visible: String = """
         quot" amp& apos' lt< gt> excl! num# dollar$ percnt% lpar( rpar) ast* plus+ comma, period. sol/ colon: semi;
         equals= quest? commat@ lbrack[ rbrack] lsqb[ rsqb] lowbar_ vert| iexcl¡ cent¢ pound£ curren¤ yen¥ brvbar¦
@@ -24,14 +24,15 @@ enum HTMLEntities {
     ]
     private static let named: [String: Unicode.Scalar] = visible.split(whereSeparator: \.isWhitespace)
         .reduce(into: invisible) { $0[String($1.dropLast())] = $1.unicodeScalars.last }
-    /// Browsers read the numbers 128 to 159 as in Windows-1252. A space stands for a number that has no character.
+    /// The characters for the numeric references 128 to 159, which browsers read as Windows-1252. A space stands for a
+    /// number that has no character.
     private static let windows: [Unicode.Scalar] = Array("€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ".unicodeScalars)
     private static let maxName: Int = 10
 
-    /// Returns nil if the bytes are not UTF-8.
+    /// Returns the text with its character references decoded, or nil if the bytes are not valid UTF-8.
     static func decode(_ bytes: ArraySlice<UInt8>) -> String? {
         var decoded: [UInt8] = []
-        var rest: ArraySlice<UInt8> = bytes
+        var rest = bytes
         while let byte = rest.popFirst() {
             if byte == UInt8(ascii: "&"), let end = rest.prefix(maxName + 1).firstIndex(of: UInt8(ascii: ";")),
                 let scalar = character(named: String(decoding: rest[..<end], as: UTF8.self))

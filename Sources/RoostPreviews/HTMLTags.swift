@@ -1,10 +1,11 @@
-/// The opening tags of a page, read by the rules of HTML's tokenizer. It builds no tree and never steps back, so the time
-/// is proportional to the length for any input. Decision 52 explains why this is not a library.
+/// Iterates over the opening tags of a page, by the rules of HTML's tokenizer. It builds no tree and never backtracks,
+/// so it takes linear time for any input. docs/internals/decisions/0052-link-previews.md explains why Roost uses no
+/// library for parsing HTML.
 struct HTMLTags: IteratorProtocol, Sequence {
     struct Tag {
-        /// The name, in lower case.
+        /// The tag's name, in lower case.
         var name: String
-        /// The values of the attributes that were asked for, with their character references still in them.
+        /// The values of the requested attributes. Their character references are not decoded yet.
         var attributes: [String: ArraySlice<UInt8>] = [:]
         /// The content of an element that holds only text, such as `title`.
         var text: ArraySlice<UInt8>?
@@ -22,7 +23,7 @@ struct HTMLTags: IteratorProtocol, Sequence {
         wanted = attributes
     }
 
-    /// A tag that is cut off by the end of the page is left out.
+    /// Returns the next opening tag. A tag that is cut off by the end of the page is left out.
     mutating func next() -> Tag? {
         while true {
             take { $0 != UInt8(ascii: "<") }
@@ -42,7 +43,7 @@ struct HTMLTags: IteratorProtocol, Sequence {
             take { Self.isSpace($0) || $0 == UInt8(ascii: "/") }
             if rest.isEmpty { return nil }
             if skip(">") { break }
-            let name: String = Self.name(take { !Self.endsName($0) && $0 != UInt8(ascii: "=") })
+            let name = Self.name(take { !Self.endsName($0) && $0 != UInt8(ascii: "=") })
             take(while: Self.isSpace)
             let value: ArraySlice<UInt8> = skip("=") ? readValue() : []
             if wanted.contains(name), tag.attributes[name] == nil { tag.attributes[name] = value }
@@ -62,19 +63,19 @@ struct HTMLTags: IteratorProtocol, Sequence {
         return take { $0 != quote }
     }
 
-    /// Reads up to the element's closing tag.
+    /// Returns the element's text, up to its closing tag.
     private mutating func readText(of element: String) -> ArraySlice<UInt8> {
-        let text: ArraySlice<UInt8> = rest
+        let text = rest
         while true {
             take { $0 != UInt8(ascii: "<") }
-            let isEnd: Bool =
+            let isEnd =
                 rest.starts(with: "</".utf8)
                 && Self.name(rest.dropFirst(2).prefix(element.utf8.count + 1).prefix { !Self.endsName($0) }) == element
             if isEnd || !skip("<") { return text[..<rest.startIndex] }
         }
     }
 
-    /// The dashes that open a comment may also close it, as in `<!-->`.
+    /// Skips to the end of an HTML comment. The dashes that open a comment may also close it, as in `<!-->`.
     private mutating func skipComment() {
         while !rest.isEmpty, !rest.starts(with: "-->".utf8), !rest.starts(with: "--!>".utf8) {
             rest.removeFirst()
@@ -95,7 +96,8 @@ struct HTMLTags: IteratorProtocol, Sequence {
         return true
     }
 
-    /// No name that matters is longer than this keeps.
+    /// Returns a tag's or attribute's name in lower case. Only the first 15 bytes are kept, because no name of interest
+    /// is longer.
     private static func name(_ bytes: ArraySlice<UInt8>) -> String {
         String(decoding: bytes.prefix(15).map { isLetter($0) ? $0 | 0x20 : $0 }, as: UTF8.self)
     }

@@ -6,7 +6,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// Fetches pages and pictures from addresses that users and strangers choose. Every failure is nil, whatever its cause.
+/// Fetches pages and pictures from URLs that users and strangers choose. Every failure returns nil, whatever its cause.
 struct PageFetcher: Sendable {
     /// The most bytes that are read of a page. The rest of a longer page is ignored.
     static let maxPageBytes: Int = 1 << 20
@@ -15,45 +15,47 @@ struct PageFetcher: Sendable {
 
     let outbound: any OutboundHTTP
     let allowedHosts: AllowedHosts
-    /// What has arrived of a page by this time is used.
+    /// The time at which the download of a page stops. The part that has arrived by then is used.
     var pageDeadline: NIODeadline = .distantFuture
 
-    /// Returns what a page says about itself, and the address of its picture.
+    /// Returns what a page says about itself, and the URL of its picture.
     func page(at link: WebLink) async -> (summary: PageSummary, picture: WebLink?)? {
-        let types: [String] = ["text/html", "application/xhtml+xml"]
-        let accepted: [String] = types + ["image/*;q=0.5"]
+        let types = ["text/html", "application/xhtml+xml"]
+        let accepted = types + ["image/*;q=0.5"]
         guard let (found, response) = await get(link, accepting: accepted, maxBytes: Self.maxPageBytes, mayBeCut: true)
         else { return nil }
-        // It may have been cut off, so it is fetched again as a picture.
+        // The link leads to a picture. Its body may have been cut off at the limit for pages, so the caller fetches it
+        // again as a picture.
         if RasterImage(response.body) != nil { return (PageSummary(), found) }
         guard let type = response.headers.first(name: "content-type")?.lowercased(),
             types.contains(where: type.hasPrefix),
             let summary = PageSummary(Array(response.body.readableBytesView), contentType: type)
         else { return nil }
-        let base: WebLink = summary.base.flatMap(found.resolving) ?? found
+        let base = summary.base.flatMap(found.resolving) ?? found
         return (summary, summary.image.flatMap(base.resolving))
     }
 
     func picture(at link: WebLink) async -> (image: RasterImage, bytes: ByteBuffer)? {
-        let types: [String] = ["image/jpeg", "image/png", "image/gif", "image/webp"]
+        let types = ["image/jpeg", "image/png", "image/gif", "image/webp"]
         guard let (_, response) = await get(link, accepting: types, maxBytes: Self.maxPictureBytes, mayBeCut: false),
             let image = RasterImage(response.body)
         else { return nil }
         return (image, response.body)
     }
 
-    /// Follows redirects, each of which passes the same checks as the first address. The caller bounds the time.
+    /// Sends a GET request and follows redirects, each of which must pass the same checks as the first URL. The caller
+    /// limits the total time.
     private func get(
         _ first: WebLink, accepting types: [String], maxBytes: Int, mayBeCut: Bool
     ) async -> (WebLink, OutboundResponse)? {
         let headers: HTTPHeaders = [
             "accept": types.joined(separator: ", "),
-            // Many sites send their tags only to a client that calls itself a bot.
+            // Many sites send their preview tags only to a client that calls itself a bot.
             "user-agent": "Mozilla/5.0 (compatible; Roost link preview bot)",
-            // Kept connections to such sites would displace those that are used again and again.
+            // Idle connections to previewed sites would push frequently used connections out of the pool.
             "connection": "close",
         ]
-        var link: WebLink = first
+        var link = first
         for _ in 0...Self.maxRedirects {
             var request = OutboundRequest(
                 method: .GET, url: link.requestURL, headers: headers, maxResponseBytes: maxBytes,
@@ -76,9 +78,10 @@ struct PageFetcher: Sendable {
         return nil
     }
 
-    /// Some sites compress although the client has asked them not to. No more than `maxBytes` is unpacked.
+    /// Returns the decompressed body, of at most `maxBytes`. Some sites compress their response although the client has
+    /// asked them not to.
     private static func unpacked(_ response: OutboundResponse, maxBytes: Int, mayBeCut: Bool) -> ByteBuffer? {
-        let codings: [String] = response.headers["content-encoding"].map { $0.lowercased() }
+        let codings = response.headers["content-encoding"].map { $0.lowercased() }
         guard let coding = codings.first(where: { $0 != "identity" }) else { return response.body }
         guard ["gzip", "x-gzip", "deflate"].contains(coding) else { return nil }
         var body = ByteBuffer()
@@ -93,9 +96,9 @@ struct PageFetcher: Sendable {
 }
 
 extension WebLink {
-    /// Returns the link to which a reference on this page leads.
+    /// Resolves a possibly relative URL that was found on the page at this link.
     func resolving(_ reference: String) -> WebLink? {
-        let text: String = reference.replacingOccurrences(of: " ", with: "%20")
+        let text = reference.replacingOccurrences(of: " ", with: "%20")
         if text.hasPrefix("//") { return WebLink(requestURL.prefix { $0 != "/" } + text) }
         if text.prefixMatch(of: /[A-Za-z][A-Za-z0-9+.-]*:/) != nil { return WebLink(text) }
         let path: String = Self.escaped(ArraySlice(text.utf8.prefix { $0 != UInt8(ascii: "#") }))

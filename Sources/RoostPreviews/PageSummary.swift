@@ -1,13 +1,14 @@
-/// What a page says about itself in its Open Graph tags. Twitter's tags, the title and the description fill the gaps.
+/// What a page says about itself in its Open Graph tags. Where those are missing, Twitter's tags, the `<title>` and the
+/// meta description are used instead.
 struct PageSummary: Equatable {
     var title: String?
     var description: String?
-    /// The address of the picture, which may be relative.
+    /// The URL of the picture, which may be relative.
     var image: String?
-    /// The address that `image` is relative to, if it is not the page's own.
+    /// The URL that `image` is relative to, if it is not the page's own URL.
     var base: String?
 
-    /// A longer text is cut off before it is decoded.
+    /// The most bytes that are kept of a tag's text. A longer text is cut off before it is decoded.
     private static let maxTextBytes: Int = 8_192
     private static let titles: [String] = ["og:title", "twitter:title", "<title>"]
     private static let descriptions: [String] = ["og:description", "twitter:description", "description"]
@@ -16,11 +17,12 @@ struct PageSummary: Equatable {
     ]
     private static let keys: Set<String> = Set(titles + descriptions + images + ["<base>", "<charset>"])
 
-    /// Describes a link that leads to a picture.
+    /// Creates an empty summary, for a link that leads to a picture instead of a page.
     init() {}
 
     /// Returns nil for a page that says nothing about itself, or is in an unknown encoding.
-    /// - Parameter contentType: the header, whose `charset` overrides that of the page.
+    /// - Parameter contentType: the response's `Content-Type` header, whose `charset` overrides the one that the page
+    ///   declares.
     init?(_ page: [UInt8], contentType: String) {
         guard let texts = Self.texts(of: page, contentType: contentType) else { return nil }
         func first(of keys: [String]) -> String? {
@@ -44,16 +46,18 @@ struct PageSummary: Equatable {
         if page.starts(with: [0xff, 0xfe]) || page.starts(with: [0xfe, 0xff]) { return converted(from: "utf-16") }
         guard let found = fields(of: page) else { return nil }
         let labels: [String] = [charset(in: contentType), found["<charset>"].map(lowercased)].compactMap(\.self)
-        let texts: [String: String] = decoded(found)
-        let other: String? = labels.first { !$0.hasPrefix("utf") }
-        // Many pages name the wrong encoding. Text that is valid UTF-8 is hardly ever anything else, except in this one.
+        let texts = decoded(found)
+        let other = labels.first { !$0.hasPrefix("utf") }
+        // Many pages name the wrong encoding, so text that is valid UTF-8 is taken as UTF-8. The exception is
+        // ISO-2022-JP, which uses only ASCII bytes and so always passes as UTF-8.
         if texts.count == found.count, other != "iso-2022-jp" { return texts }
         // A page in UTF-8 may have cut its description in the middle of a character.
         if other == nil, texts.values.contains(where: { !$0.allSatisfy(\.isASCII) }) { return texts }
         return converted(from: other ?? "windows-1252")
     }
 
-    /// Finds the first value of each of `keys`. Some sites send their tags late, so the body is read too.
+    /// Finds the first value for each of `keys`. Some sites put their meta tags after `<head>`, so the whole page is
+    /// read.
     private static func fields(of page: [UInt8]) -> [String: ArraySlice<UInt8>]? {
         var found: [String: ArraySlice<UInt8>] = [:]
         var isPastPicture = false
@@ -63,7 +67,7 @@ struct PageSummary: Equatable {
         for tag in HTMLTags(page, attributes: ["property", "name", "content", "charset", "http-equiv", "href"]) {
             if Task.isCancelled { return nil }
             switch tag.name {
-            // An inline picture has titles of its own.
+            // An inline SVG picture has `<title>` elements of its own, which are not the page's title.
             case "svg": isPastPicture = true
             case "title" where !isPastPicture: note("<title>", tag.text)
             case "base": note("<base>", tag.attributes["href"])
@@ -91,7 +95,7 @@ struct PageSummary: Equatable {
         String(decoding: bytes.drop { $0 == 0x20 }.prefix(100), as: UTF8.self).lowercased()
     }
 
-    /// Ends between two characters of UTF-8, which have at most four bytes.
+    /// Cuts the text to about `maxTextBytes`. Up to three more bytes are kept, so that no UTF-8 character is split.
     private static func shortened(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         bytes.prefix(maxTextBytes + bytes.dropFirst(maxTextBytes).prefix(3).prefix { $0 & 0xc0 == 0x80 }.count)
     }

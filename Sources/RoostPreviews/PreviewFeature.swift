@@ -4,7 +4,7 @@ package import RoostServer
 extension ServerFeature {
     package static let previews: ServerFeature = ServerFeature(parts: [PreviewRoutes.self], readKeys: readPreviewKeys)
 
-    /// Reads the section `previews`.
+    /// Reads the section `previews` of `cluster.json`.
     private static func readPreviewKeys(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
         guard let section = try root.take("previews")?.section() else { return }
         config.features.previews.isEnabled = try section.take("enabled")?.bool() ?? false

@@ -7,12 +7,13 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `/api/previews`: makes the preview of a link for its sender, so that readers never call the site.
+/// The route `/api/previews`, which makes the preview of a link for the message's sender, so that readers never contact
+/// the linked site.
 struct PreviewRoutes: FeaturePart {
     static let callsPerMinute: Int = 60
     /// The most time that a preview may take, even if the HTTP timeout is long.
     private static let maxMilliseconds: Int = 8_000
-    /// A longer title or description is shortened.
+    /// The most characters in a title or a description. Longer ones are shortened.
     private static let maxCharacters: Int = 250
 
     let services: Services
@@ -23,16 +24,16 @@ struct PreviewRoutes: FeaturePart {
 
     init(services: Services) {
         self.services = services
-        let allowedHosts: AllowedHosts = services.node.configuration.features.previews.allowedHosts
+        let allowedHosts = services.node.configuration.features.previews.allowedHosts
         fetcher = PageFetcher(outbound: services.outbound, allowedHosts: allowedHosts)
     }
 
     func add(to table: RouteTable) {
         // The link is in the body because it may be a secret, and proxies log URLs.
-        table.post("/api/previews", .userOrGuest) { try await answer($0, $0.caller().user) }
+        table.post("/api/previews", .userOrGuest) { try await respond(to: $0, of: $0.caller().user) }
     }
 
-    private func answer(_ request: Request, _ user: UserID) async throws -> Response {
+    private func respond(to request: Request, of user: UserID) async throws -> Response {
         guard node.configuration.features.previews.isEnabled else {
             throw Problem(.notFound, "previews_off", "link previews are turned off on this server: send the plain link")
         }
@@ -43,27 +44,28 @@ struct PreviewRoutes: FeaturePart {
             throw Problem.rateLimited("a user may ask for \(Self.callsPerMinute) previews a minute", wait)
         }
         request.held.set(try memory.take(PageFetcher.maxPictureBytes, for: user))
-        // One error stands for all causes, so that nobody can explore a network through this call.
+        // All failures get the same error, so that nobody can use this route to explore a network.
         guard let preview = await preview(of: link, for: user) else {
             throw Problem(.unprocessableEntity, "no_preview", "this page gives no preview: send the plain link")
         }
         return .object { preview.writeFields(to: &$0) }
     }
 
-    /// The page may take three quarters of the time, and the picture whatever is left.
+    /// Builds the preview within a time limit. The page may take three quarters of that time, and the picture whatever
+    /// is left.
     private func preview(of link: WebLink, for user: UserID) async -> LinkPreview? {
-        let start: UInt64 = node.now()
-        // The call may have waited for its turn.
+        let start = node.now()
+        // The request may already have spent a part of its time waiting in a queue.
         let remaining = Int((max(start, CallDeadline.current ?? .max) - start) / 1_000_000)
-        let time: Int = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10, remaining)
-        var timed: PageFetcher = fetcher
+        let time = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10, remaining)
+        var timed = fetcher
         timed.pageDeadline = .now() + .milliseconds(Int64(time * 3 / 4))
         guard let page = await within(milliseconds: time, { [timed] in await timed.page(at: link) }) else { return nil }
         var preview = LinkPreview(
             url: link.text, site: link.host, title: Self.shown(page.summary.title),
             description: Self.shown(page.summary.description), file: nil)
         if let picture = page.picture, services.uploader.isEnabled {
-            let left: Int = time - Int((node.now() - start) / 1_000_000)
+            let left = time - Int((node.now() - start) / 1_000_000)
             preview.file = await within(milliseconds: left) { await upload(picture, for: user) }?.file
         }
         return preview.title == nil && preview.description == nil && preview.file == nil ? nil : preview
@@ -72,8 +74,10 @@ struct PreviewRoutes: FeaturePart {
     private func upload(_ link: WebLink, for user: UserID) async -> Attachment? {
         guard let (image, bytes) = await fetcher.picture(at: link) else { return nil }
         return try? await services.uploader.upload(bytes, for: user) { file in
-            (file.name, file.type) = ("preview.\(image.format.rawValue)", "image/\(image.format.rawValue)")
-            (file.width, file.height) = (image.width, image.height)
+            file.name = "preview.\(image.format.rawValue)"
+            file.type = "image/\(image.format.rawValue)"
+            file.width = image.width
+            file.height = image.height
         }
     }
 
@@ -92,7 +96,8 @@ struct PreviewRoutes: FeaturePart {
         }
     }
 
-    /// Makes a stranger's text fit one line, in which it cannot reverse the text beside it.
+    /// Turns a page's untrusted text into one short line, without control characters that could reverse the direction
+    /// of the text beside it.
     static func shown(_ text: String?) -> String? {
         guard let line = text.flatMap(DisplayName.cleaned(_:)) else { return nil }
         return line.count > maxCharacters ? line.prefix(maxCharacters - 3) + "…" : line

@@ -1,12 +1,13 @@
 internal import NIOCore
 
-/// The type and size of a picture, as its first bytes give them. Nothing is decoded.
+/// The format and size of a picture, read from its header. No pixels are decoded.
 struct RasterImage: Equatable {
     enum Format: String {
         case png, jpeg, gif, webp
     }
 
-    /// A small file can unpack into more than a phone's memory holds.
+    /// The most pixels that a picture may have. Without a limit, a small file could decompress to more than a phone's
+    /// memory holds.
     static let maxPixels: UInt64 = 25_000_000
 
     let format: Format
@@ -27,7 +28,7 @@ struct RasterImage: Equatable {
         func has(_ text: String, at index: Int) -> Bool {
             file.readableBytesView.dropFirst(index).starts(with: text.unicodeScalars.map { UInt8($0.value) })
         }
-        // A number that lies beyond the end of the file is 0, which no picture has as its size.
+        // A number beyond the end of the file is read as 0, which is not a valid width or height.
         func big(_ index: Int) -> UInt32 { file.getInteger(at: index) ?? 0 }
         func little(_ index: Int) -> UInt32 { big(index).byteSwapped }
         if has("\u{89}PNG\r\n\u{1a}\n", at: 0), has("IHDR", at: 12) { return (.png, big(16), big(20)) }
@@ -39,7 +40,7 @@ struct RasterImage: Equatable {
         return has("VP8X", at: 12) ? (.webp, little(23) >> 8 + 1, little(26) >> 8 + 1) : nil
     }
 
-    /// Walks through the segments up to the first that starts a frame.
+    /// Skips JPEG segments up to the first start-of-frame segment, which contains the size.
     private static func jpegHeader(of file: ByteBuffer) -> (Format, UInt32, UInt32)? {
         var index = 2
         while let segment: UInt32 = file.getInteger(at: index), segment >> 24 == 0xff {
