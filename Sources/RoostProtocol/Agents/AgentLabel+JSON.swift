@@ -1,5 +1,6 @@
 package import RoostModel
 
+/// The JSON form of the label on a message that a user's agent has sent. Clients cannot set the label.
 extension AgentLabel: JSONExtension {
     package static func read(sent json: JSONObject, into details: inout MessageDetails) {}
 

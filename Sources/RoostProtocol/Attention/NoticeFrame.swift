@@ -1,6 +1,7 @@
 package import RoostModel
 
-/// Tells a session with `features=notices` that a message which it has got should notify its user.
+/// Tells a client that a message which it has received should notify its user. Only sessions that were opened with
+/// `features=notices` get this frame.
 package struct NoticeFrame: TextFrame, Sendable, Equatable {
     package var conversation: ConversationID
     package var seq: UInt64

@@ -1,5 +1,6 @@
 package import RoostModel
 
+/// The JSON form of the buttons on a message.
 extension Buttons: EditableExtension {
     private static let maxID: Int = 64
     private static let maxLabel: Int = 200
@@ -18,7 +19,7 @@ extension Buttons: EditableExtension {
         guard let listed: [JSONBody] = given["items"], (1...maxItems).contains(listed.count) else {
             throw .invalid("buttons.items", "an array of 1 to \(maxItems) objects")
         }
-        let items: [Item] = try listed.map(item)
+        let items = try listed.map(item)
         guard Set(items.compactMap(\.id)).count == items.count(where: { $0.id != nil }) else {
             throw .invalid("buttons.items.id", "different for each button")
         }
@@ -46,7 +47,8 @@ extension Buttons: EditableExtension {
         return item
     }
 
-    /// It checks no limits, because a newer server may have others.
+    /// Reads the buttons of a message from the server. No limits are checked, because a newer server may have different
+    /// ones.
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given: JSONBody = try json.optional("buttons") else { return }
         let items: [Item] = try (given.required("items") as [JSONBody]).map {

@@ -8,7 +8,8 @@ package struct TeamFrame: TextFrame, Sendable {
 
 /// Tells a session that its account is disabled or deleted, so that the device removes what it has stored.
 package struct SignedOutFrame: TextFrame, Sendable {
-    /// Refused requests and sessions give the same `reason`.
+    /// The value of the frame's `reason`. The server gives the same reason when it refuses a request or a new session
+    /// of such an account.
     package static let reason: String = "disabled"
 
     package init() {}

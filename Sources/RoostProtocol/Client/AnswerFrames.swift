@@ -1,6 +1,7 @@
 public import RoostModel
 
-/// A reader gets more of a streamed message. Within a session the pieces of a message have no gaps.
+/// Delivers the next piece of a streamed answer, which is a bot's message that arrives in pieces. Within one session,
+/// the pieces of a message have no gaps.
 public struct PieceFrame: TextFrame, Sendable, Equatable {
     public var conversation: ConversationID
     public var piece: TextPiece
@@ -21,7 +22,7 @@ public struct PieceFrame: TextFrame, Sendable, Equatable {
     }
 }
 
-/// The sender of a streamed message is to append its text again, from `offset` on.
+/// Asks the sender of a streamed answer to send its text again, from `offset` on.
 public struct ResendFrame: TextFrame, Sendable, Equatable {
     public var conversation: ConversationID
     public var seq: UInt64
@@ -46,7 +47,7 @@ public struct ResendFrame: TextFrame, Sendable, Equatable {
     }
 }
 
-/// A reader asks the sender of a streamed message to end it.
+/// Tells the sender of a streamed answer that a reader wants it to stop.
 public struct StopFrame: TextFrame, Sendable, Equatable {
     public var conversation: ConversationID
     public var seq: UInt64
@@ -84,7 +85,7 @@ extension TextPiece {
 }
 
 extension StreamStage {
-    /// Of a message or an edit.
+    /// Reads the stage from the JSON of a message or an edit. Returns nil if that is not part of a streamed answer.
     init?(_ json: JSONObject) throws(FrameError) {
         if try json.optional("interrupted") == true {
             self = .interrupted

@@ -18,7 +18,7 @@ extension ConversationUpdate {
         }
     }
 
-    /// Skips changed fields that only a newer server knows.
+    /// Reads a change of a conversation's settings. Names in `changed` that only a newer server knows are skipped.
     init(_ json: JSONObject) throws(FrameError) {
         let changed: [String] = try json.required("changed")
         let rules = try ConversationRules(

@@ -1,18 +1,20 @@
 package import RoostModel
 
-/// An extension that an edit can set, or remove with null.
+/// A message extension (a value that a feature adds to a message, such as a link preview) that an edit can set, or
+/// remove with a JSON null.
 package protocol EditableExtension: JSONExtension {
     static var field: StaticString { get }
 }
 
-/// The extensions that an edit names.
+/// The message extensions that an edit sets or removes.
 package struct EditedExtensions: Sendable, Equatable {
     private static let kinds: [any EditableExtension.Type] = JSONExtensions.values.compactMap {
         $0 as? any EditableExtension.Type
     }
 
+    /// The tags that identify the extensions which the edit sets or removes.
     package private(set) var tags: [UInt8] = []
-    /// It has the values of those that are not removed.
+    /// The new values of the extensions that the edit sets. Removed extensions have no value here.
     package private(set) var details = MessageDetails()
 
     package init() {}

@@ -1,13 +1,15 @@
 package import RoostModel
 
-/// The JSON form of a value that a feature adds to messages.
+/// The JSON form of a message extension, which is a value that a feature adds to messages, such as a poll.
 package protocol JSONExtension: ExtensionValue {
-    /// Reads a client's send, and checks what can be checked without the conversation.
+    /// Reads the value from a message that a client sends, and checks what can be checked without knowing the
+    /// conversation.
     static func read(sent json: JSONObject, into details: inout MessageDetails) throws(FrameError)
-    /// A value that may name users by their usernames implements this too.
+    /// Reads the value from a message that a client sends, with `userID` to look up usernames. Only values that can
+    /// name users need to implement this method.
     static func read(sent json: JSONObject, userID: (String) -> UserID?, into details: inout MessageDetails)
         throws(FrameError)
-    /// Reads a message or a change as a node has written it.
+    /// Reads the value from a message, or from a change of a message, that a node has written.
     static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError)
     func writeFields(in place: JSONPlace, of details: MessageDetails, to json: inout JSONText)
 }
@@ -24,17 +26,18 @@ extension JSONExtension {
 package enum JSONPlace: Sendable {
     case send
     case message
-    /// The `changed` frame of an edit or a deletion of the message.
+    /// The `changed` frame that reports an edit or a deletion of the message.
     case change
 }
 
-/// The JSON forms of an `ExtensionChange`.
+/// The JSON forms of a change that a feature makes to a message, such as a vote in a poll. One form is the frame in
+/// which a client asks for the change, and the other is the `changed` frame that reports it.
 package protocol JSONChange: ExtensionValue {
-    /// The values of `op` with which clients ask for it.
+    /// The values of `op` in the frames with which clients ask for the change.
     static var ops: [String] { get }
-    /// The `kind` of its `changed` frames.
+    /// The `kind` in the `changed` frames that report the change.
     static var kind: String { get }
-    /// Only sessions that have named this feature get those frames.
+    /// The name that a session must list in its `features` to get the `changed` frames of this kind.
     static var feature: String { get }
     var op: String { get }
 
@@ -44,7 +47,8 @@ package protocol JSONChange: ExtensionValue {
     func writeFields(to json: inout JSONText)
 }
 
-/// Frames are read and written by these lists, in nodes and in the Swift SDK.
+/// Lists all message extensions and their changes. Nodes and the Swift SDK both use these lists to read and write
+/// frames.
 package enum JSONExtensions {
     static let values: [any JSONExtension.Type] = [
         ThreadReply.self, ThreadSummary.self, Poll.self, LinkPreview.self, CallSummary.self, UnchangedText.self,

@@ -2,20 +2,23 @@ package import RoostModel
 
 /// What a member has set for themselves in a conversation.
 package struct MemberSettings: Sendable, Hashable {
-    /// It causes no notification until then, microseconds since 1970; 0: it is not muted.
+    /// The time until which the conversation causes no notifications, in microseconds since 1970. It is 0 if the
+    /// conversation is not muted.
     package var mutedUntil: Int64
     package var isArchived: Bool
     package var isPinned: Bool
-    /// The member has cleared the messages up to this seq from their view.
+    /// The member has cleared the messages up to this seq (position in the conversation) from their own view.
     package var clearedTo: UInt64
-    /// They have the other of a direct conversation blocked: messages above this seq are not shown to them.
+    /// The last seq that the member is shown, if they have blocked the other person of a direct conversation. It is nil
+    /// if there is no block.
     package var hiddenAbove: UInt64?
-    /// Seqs of the messages that they have deleted for themselves; sorted.
+    /// The seqs of the messages that the member has deleted for themselves, sorted.
     package var hidden: [UInt64]
-    /// Their account is deleted. Nobody leaves a direct conversation, so this closes it instead. In a group, it says that the
-    /// group is deleted.
+    /// In a direct conversation, whether the member's account is deleted or was replaced by another account. Nobody can
+    /// leave a direct conversation, so this flag closes it instead. In a group, the flag says that the group is
+    /// deleted.
     package var isGone: Bool
-    /// Nil leaves it to their account.
+    /// Which messages notify the member. If it is nil, the level of their account applies.
     package var notify: NotifyLevel?
     package init(
         mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,

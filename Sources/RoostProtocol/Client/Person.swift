@@ -10,10 +10,10 @@ package struct Person: Sendable, Equatable {
     package var about: String?
     package var isBot: Bool = false
     package var status: UserStatus?
-    /// They cannot sign in. It is not set for a deleted account.
+    /// Whether the account is disabled, so that the user cannot sign in. It is false for a deleted account.
     package var isDisabled: Bool = false
     package var isGuest: Bool = false
-    /// It rises with each change of the other fields.
+    /// A number that rises with each change of the other fields.
     package var revision: UInt64 = 0
     package init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
         self.user = user
@@ -23,9 +23,9 @@ package struct Person: Sendable, Equatable {
         self.isDeleted = isDeleted
     }
 
-    /// Leaves out a status that has ended. That does not raise the revision.
+    /// Returns the person without their status if that has expired at `time`. The revision stays the same.
     package func current(at time: Int64) -> Person {
-        var person: Person = self
+        var person = self
         if status?.hasEnded(at: time) == true { person.status = nil }
         return person
     }

@@ -1,5 +1,6 @@
 package import RoostModel
 
+/// The JSON form of a poll. The poll's question is the content of its message.
 extension Poll: JSONExtension {
     package static func read(sent json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given = try json.optional("poll", "an object with options", \.object) else { return }
@@ -21,7 +22,8 @@ extension Poll: JSONExtension {
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given = try json.optional("poll", "an object", \.object) else { return }
         var poll = try Poll(options: given.required("options"), isMultiple: given.optional("multiple") ?? false)
-        (poll.isClosed, poll.counts) = try (given.optional("closed") ?? false, given.optional("counts") ?? [])
+        poll.isClosed = try given.optional("closed") ?? false
+        poll.counts = try given.optional("counts") ?? []
         poll.ownVotes = try json.optional("my_votes") ?? []
         details.poll = poll
     }
@@ -50,7 +52,7 @@ extension PollChange: JSONChange {
             self = .close
             return
         }
-        let limit: Int = Poll.optionCounts.upperBound
+        let limit = Poll.optionCounts.upperBound
         let options: [Int] = try json.required("options", "an array of different indexes from 0 to \(limit - 1)") {
             [Int](json: $0).flatMap { all in Set(all).count == all.count && all.allSatisfy { $0 < limit } ? all : nil }
         }

@@ -1,5 +1,6 @@
 package import RoostModel
 
+/// The JSON form of the link preview on a message.
 extension LinkPreview: EditableExtension, NestedRecord {
     package static var field: StaticString { "preview" }
 

@@ -1,18 +1,19 @@
 package import NIOCore
 package import RoostModel
 
-/// A conversation as it is now.
+/// Tells a session the current state of a conversation, or that its user has left the conversation.
 package struct ConversationFrame: TextFrame, Sendable {
     var conversation: ConversationID
-    /// The same JSON as over HTTP. It is nil if the user has left.
+    /// The conversation in the same JSON as the HTTP API returns. It is nil if the user has left.
     var description: ByteBuffer?
-    /// What a user who has left has set for it.
+    /// The user's own settings for the conversation. They are set only if the user has left.
     private var settings: MemberSettings?
-    /// The revision of those settings.
+    /// The revision of `settings`.
     private var revision: UInt64?
-    /// The last event that the description includes.
+    /// The seq (position in the conversation) of the last event that `description` reflects.
     package private(set) var lastSeq: UInt64 = .max
-    /// A partition could not be asked for its members' profiles, so these may be old or missing.
+    /// Whether the members' profiles in `description` may be old or missing, because a partition that stores them could
+    /// not be reached.
     package var hasOldProfiles: Bool = false
     package var hasLeft: Bool { description == nil }
 

@@ -1,10 +1,12 @@
 package import NIOCore
 package import RoostModel
 
-/// Tells a session with `features=state` that changes of a conversation's messages were withheld from it.
+/// Tells a client to load a conversation's messages again, because it was not sent some of their changes. Only sessions
+/// that were opened with `features=state` get this frame.
 package struct ReloadFrame: TextFrame, Sendable, Equatable {
     package var conversation: ConversationID
-    /// Its delivery number, if it stands for a backlog and must be acknowledged.
+    /// The frame's delivery number, which the client must acknowledge. It is set only if the frame is sent in place of
+    /// a backlog of deliveries.
     package var n: UInt64?
     package init(_ conversation: ConversationID, n: UInt64? = nil) {
         self.conversation = conversation
@@ -18,7 +20,7 @@ package struct ReloadFrame: TextFrame, Sendable, Equatable {
     }
 }
 
-/// A message as one user is shown it now. It is the content of an `updated` frame.
+/// The current state of a message as one user sees it. It is the content of an `updated` frame.
 package enum MessageUpdate: Sendable, Equatable {
     case shown(Message)
     /// The user has deleted the message for themselves.
@@ -31,7 +33,8 @@ package enum MessageUpdate: Sendable, Equatable {
         }
     }
 
-    /// What follows the frame's number, for any number of receivers.
+    /// The part of the frame's JSON that follows the delivery number. It is the same for all receivers, so they can
+    /// share it.
     package var tail: ByteBuffer {
         var tail = JSONText()
         tail.bytes.writeStaticString(#""message":"#)
@@ -59,13 +62,13 @@ package enum MessageUpdate: Sendable, Equatable {
     }
 }
 
-/// The frames that only sessions with `features=state` get, as a client reads them. `ServerFrame` calls them unknown,
-/// because a new case there would break apps that switch over it.
+/// The frames that only sessions with `features=state` get, as a client parses them. The public enum `ServerFrame`
+/// treats them as unknown frames, because adding a case to it would break apps that switch over it.
 package enum StateFrame: Sendable, Equatable {
     case updated(n: UInt64, MessageUpdate)
     case reload(ConversationID, n: UInt64?)
 
-    /// Its delivery number, if it must be acknowledged.
+    /// The frame's delivery number, if the client must acknowledge the frame.
     package var n: UInt64? {
         switch self {
         case .updated(let n, _): n
@@ -73,7 +76,7 @@ package enum StateFrame: Sendable, Equatable {
         }
     }
 
-    /// Nil for any other frame.
+    /// Parses an `updated` or a `reload` frame. Returns nil for any other frame.
     package init?(parsing text: ByteBuffer) throws(FrameError) {
         guard let frame = try JSONObject.read(text, Self.read) else { return nil }
         self = frame

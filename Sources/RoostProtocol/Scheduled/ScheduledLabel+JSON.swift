@@ -1,5 +1,6 @@
 package import RoostModel
 
+/// The JSON form of the label on a message that was scheduled. Clients cannot set the label.
 extension ScheduledLabel: JSONExtension {
     package static func read(sent json: JSONObject, into details: inout MessageDetails) {}
 

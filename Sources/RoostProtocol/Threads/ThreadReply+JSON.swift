@@ -7,7 +7,8 @@ extension ThreadReply: JSONExtension {
             if try json.optional("also_in_main") == true { throw .invalid("also_in_main", "sent together with thread") }
             return
         }
-        // A reply may quote its root even if its sender cannot read that.
+        // A reply may quote its thread's root (the first message) even if the sender cannot read the root. So that
+        // quote is dropped instead of being checked.
         if details.replyTo == root { details.replyTo = nil }
     }
 
@@ -19,7 +20,7 @@ extension ThreadReply: JSONExtension {
     package func writeFields(in place: JSONPlace, of details: MessageDetails, to json: inout JSONText) {
         json.field("thread", root)
         if isAlsoInMain { json.field("also_in_main", true) }
-        // A client that knows no threads shows the reply as a quote.
+        // A client that does not support threads shows the reply as a quote of the root.
         if place == .message, details.replyTo == nil { json.field("reply_to", root) }
     }
 }

@@ -1,7 +1,7 @@
 package import NIOCore
 package import RoostModel
 
-/// Tells a session the state of a call.
+/// Tells a session the state of a voice call. In this file, "call" always means a voice or video call.
 package struct CallStateFrame: TextFrame, Sendable {
     private let key: VoiceCall.Key
     private let call: VoiceCall?
@@ -10,7 +10,7 @@ package struct CallStateFrame: TextFrame, Sendable {
         key = call.key
         self.call = call
     }
-    /// A call that the server does not know has ended, as far as the client is concerned.
+    /// Creates the frame for a call that the server does not know. The client is told that the call has ended.
     package init(unknown key: VoiceCall.Key) {
         self.key = key
         call = nil
@@ -35,7 +35,7 @@ package struct CallStateFrame: TextFrame, Sendable {
     }
 }
 
-/// Passes on what the other device of a call has sent.
+/// Relays signalling data from one device of a call to the other.
 package struct CallSignalFrame: TextFrame, Sendable {
     private let key: VoiceCall.Key
     private let data: ByteBuffer

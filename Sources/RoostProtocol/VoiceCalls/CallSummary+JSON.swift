@@ -2,8 +2,10 @@ package import RoostModel
 
 extension CallSummary.Outcome: JSONReadable {}
 
+/// The JSON form of the summary of a voice call, which is attached to the message that records the call.
 extension CallSummary: JSONExtension, NestedRecord {
-    /// A `call` in a client's send is ignored like any unknown field, so nobody can forge the message of a call.
+    /// Ignores a `call` field that a client sends, like any unknown field, so that nobody can forge the record of a
+    /// voice call.
     package static func read(sent json: JSONObject, into details: inout MessageDetails) {}
 
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {

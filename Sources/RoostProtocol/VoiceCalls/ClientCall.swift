@@ -1,21 +1,23 @@
 package import NIOCore
 package import RoostModel
 
-/// What a client asks about a voice or video call.
+/// A frame in which a client starts, accepts, ends or otherwise controls a voice call. In this file, "call" always
+/// means a voice or video call.
 public struct ClientCall: ClientOperation, Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
-        /// `to` is a user's id or username.
+        /// Starts a call. `to` is the id or the username of the user who is called.
         case start(MessageID, to: String, isVideo: Bool)
+        /// Accepts a call.
         case answer(VoiceCall.Key, id: MessageID?)
         case decline(VoiceCall.Key, isBusy: Bool)
         case end(VoiceCall.Key, hasFailed: Bool = false)
-        /// The device is still there, and wants to know the call's state.
+        /// Says that the device is still in the call, and asks for the call's state.
         case alive(VoiceCall.Key, isConnecting: Bool = false)
-        /// Any JSON value for the call's other device.
+        /// Sends signalling data, which can be any JSON value, to the call's other device.
         case signal(VoiceCall.Key, ByteBuffer)
     }
 
-    /// A session names it to take part in calls.
+    /// The name that a session must list in its `features` to take part in calls.
     package static let feature: String = "calls"
     package static let maxSignalBytes: Int = 32_768
 
@@ -23,7 +25,7 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
 
     package init(_ kind: Kind) { self.kind = kind }
 
-    /// The call's id, which errors carry.
+    /// The call's id. Error frames include it, so that the client knows which call they are about.
     package var id: MessageID {
         switch kind {
         case .start(let id, _, _): id

@@ -1,12 +1,13 @@
 package import NIOCore
 
-/// A text frame on its way to a session's socket. A delivery shares its bytes with all other receivers of the message,
-/// and gets its number only when it is copied into the socket's buffer.
+/// A text frame that waits to be written to a session's socket. A frame that delivers a message shares its bytes with
+/// all other receivers of that message. The session's own delivery number is added only when the frame is copied into
+/// the socket's buffer.
 package struct OutgoingFrame: Sendable {
     private let bytes: ByteBuffer
-    /// Nil if `bytes` is the whole frame.
+    /// The delivery number and the operation that are written before `bytes`. It is nil if `bytes` is the whole frame.
     private let delivery: (n: UInt64, operation: MessageFrame.Operation)?
-    /// The length of the frame's text.
+    /// The length of the frame's text, in bytes.
     package let count: Int
 
     package init(_ text: ByteBuffer) {
@@ -15,7 +16,9 @@ package struct OutgoingFrame: Sendable {
         count = text.readableBytes
     }
 
-    /// - Parameter tail: from `MessageFrame.encodeTail`, or that of a `MessageUpdate`.
+    /// Creates a frame that delivers a message, with the delivery number `n`.
+    /// - Parameter tail: the JSON that follows the delivery number, from `MessageFrame.encodeTail` or
+    ///   `MessageUpdate.tail`.
     package init(_ operation: MessageFrame.Operation, n: UInt64, tail: ByteBuffer) {
         bytes = tail
         delivery = (n, operation)
@@ -28,11 +31,11 @@ package struct OutgoingFrame: Sendable {
         return text
     }
 
-    /// The frames as WebSocket frames, one after the other.
+    /// Encodes the frames as WebSocket frames, one after the other in a single buffer.
     package static func encode(_ frames: [OutgoingFrame]) -> ByteBuffer {
         var capacity = 0
         for place in frames.indices { capacity += frames[place].count + WebSocketFrames.maxHeader }
-        var buffer: ByteBuffer = ByteBufferAllocator().buffer(capacity: capacity)
+        var buffer = ByteBufferAllocator().buffer(capacity: capacity)
         for place in frames.indices {
             WebSocketFrames.writeHeader(.text, length: frames[place].count, into: &buffer)
             frames[place].writeText(into: &buffer)
