@@ -6,9 +6,10 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Why did Bob's phone stay quiet? The rules know whether a push is owed, and the nodes remember what came of it.
+/// Routes that tell an operator why a device did or did not get a push. They combine the rules that decide whether a
+/// push is due with the attempts that each node remembers.
 struct AdminPushRoutes: FeaturePart {
-    /// A node that takes longer is left out.
+    /// How long each node has to report its attempts. A node that takes longer is left out.
     private static let nodeMilliseconds = 1_000
 
     let services: Services
@@ -34,7 +35,8 @@ struct AdminPushRoutes: FeaturePart {
         }
     }
 
-    /// Lists the devices that have subscribed, or whose subscription a push has ended.
+    /// Explains the pushes for one message. Lists the readers' devices that have a push subscription, and those whose
+    /// subscription ended because the push service rejected a push.
     private func message(_ id: MessageID, _ request: Request) async throws -> Response {
         let among = try request.ids("user_id", UserID.self, atMost: 1_000)
         let location = try await node.locate(id, among: among).0
@@ -81,12 +83,12 @@ struct AdminPushRoutes: FeaturePart {
         try await node.byPartition(users, of: \.uuid) { try await node.ask(PushRecipientsRead(among: $0), of: $1) }
     }
 
-    /// Of all nodes, oldest first.
+    /// Collects the push attempts that all nodes remember, oldest first.
     private func attempts(_ read: PushAttemptsRead) async throws -> [PushAttempt] {
-        let answers = try await concurrently(await node.presentNodes()) { other in
+        let results = try await concurrently(await node.presentNodes()) { other in
             await node.within(milliseconds: Self.nodeMilliseconds) { await node.read(read.request, at: other) }
         }
-        return answers.flatMap { (try? read.result($0).get()) ?? [] }.sorted { $0.at < $1.at }
+        return results.flatMap { (try? read.result($0).get()) ?? [] }.sorted { $0.at < $1.at }
     }
 }
 

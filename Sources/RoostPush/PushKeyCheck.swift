@@ -4,10 +4,11 @@ internal import NIOHPACK
 package import RoostNode
 internal import RoostServer
 
-/// Whether the keys can be read, and what their services make of them. No device gets anything.
+/// Checks that the configured keys for Apple's (APNs) and Google's (FCM) push services can be read, and that those
+/// services accept them. No device receives a push.
 package struct PushKeyCheck: Sendable {
     package var finding: String
-    /// Nil if all is well.
+    /// What the operator should do about the finding. It is nil if all is well.
     package var remedy: String?
     package var isFailure = false
 
@@ -19,7 +20,7 @@ package struct PushKeyCheck: Sendable {
         return checks
     }
 
-    /// APNs has no dry run, so this pushes to a token that no device has.
+    /// Checks the key by pushing to a token that no device has, because APNs has no dry run.
     private static func check(_ config: PushConfig.APNs, now: Int) async -> PushKeyCheck {
         let client: APNsClient
         do { client = try APNsClient(config) } catch { return PushKeyCheck(unreadable: error) }
@@ -28,13 +29,13 @@ package struct PushKeyCheck: Sendable {
             headers: ["apns-push-type": "background", "apns-priority": "5", "apns-expiration": "0"],
             body: ByteBuffer(string: #"{"aps":{"content-available":1}}"#))
         do {
-            var answer = try await client.send(request, now: now)
-            if answer.isAboutEnvironment {
+            var response = try await client.send(request, now: now)
+            if response.isAboutEnvironment {
                 request.isSandbox = true
-                answer = try await client.send(request, now: now)
+                response = try await client.send(request, now: now)
             }
-            let report = answer.report(of: "APNs", registered: 0, now: now)
-            guard answer.isAboutToken || [.sent, .rejected].contains(report.outcome) else {
+            let report = response.report(of: "APNs", registered: 0, now: now)
+            guard response.isAboutToken || [.sent, .rejected].contains(report.outcome) else {
                 return PushKeyCheck(report)
             }
             let remedy = request.isSandbox ? "Apps from TestFlight and the App Store need a key for production." : nil

@@ -4,16 +4,17 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// A way to reach devices. Each has a folder here, and is listed in `PushSubscription.Provider.sender`.
+/// A service through which pushes reach devices. Each provider has a folder in this module, and is listed in
+/// `PushSubscription.Provider.sender`.
 protocol PushProvider: Sendable {
-    /// Reads the body of `PUT /api/devices/{id}/push`.
+    /// Creates a subscription from the body of `PUT /api/devices/{id}/push`.
     static func subscription(_ body: JSONBody, clears: Bool?, at node: any NodeService) throws -> PushSubscription
-    /// What the operator has to set up before it can send.
+    /// Describes what the operator must configure before the provider can send. Returns nil if nothing is missing.
     static func lack(in configuration: ClusterConfig) -> String?
 
-    /// - Throws: what keeps the node from starting.
+    /// - Throws: an error in the provider's setup, which keeps the node from starting.
     init(_ services: Services) throws
-    /// Calls `done` once for each push.
+    /// Sends the pushes, and calls `done` once for each of them.
     func send(_ pushes: [Push], _ payloads: PushPayloads, key: ByteBuffer, _ done: @escaping PushDispatcher.Done) async
 }
 
@@ -34,7 +35,7 @@ extension PushSubscription.Provider {
 }
 
 extension [Push] {
-    /// Each by itself, all at once.
+    /// Sends all pushes concurrently, each in its own task, and calls `done` with each report.
     func send(
         on executor: (any TaskExecutor)? = nil, _ done: @escaping PushDispatcher.Done,
         by send: @escaping @Sendable (Push) async -> Push.Report
@@ -46,10 +47,11 @@ extension [Push] {
 }
 
 extension Push.Report {
-    /// The pause after a 429 that names none, and the shortest that FCM allows.
+    /// The delay after a 429 response that has no `Retry-After`. It is also the shortest delay that Firebase Cloud
+    /// Messaging allows after a 429.
     static let throttledSeconds = 60
 
-    /// Google asks for 10 seconds at least before a failed request is repeated.
+    /// Raises the retry delay of a failed push to at least 10 seconds, as Google asks.
     func pacedForGoogle() -> Self {
         guard case .failed(let seconds) = outcome else { return self }
         var report = self
@@ -57,15 +59,16 @@ extension Push.Report {
         return report
     }
 
-    /// The service has not answered.
+    /// Returns the report for a push that got no response from its service.
     static func failure(of service: String, _ reason: String, advice: String) -> Self {
         Self(.failed(retryAfterSeconds: nil), reason, service: service).suspecting(advice)
     }
 
-    /// Raises an alert.
+    /// Returns the report with advice that raises an alert for the operator, because the setup is certainly wrong.
     func blaming(_ advice: String) -> Self { suspecting(advice, isCertain: true) }
 
-    /// Raises an alert unless the service takes other pushes.
+    /// Returns the report with advice for the operator. Unless `isCertain` is true, the advice raises an alert only if
+    /// the service has accepted no push yet, or keeps refusing the pushes of several users.
     func suspecting(_ advice: String, isCertain: Bool = false) -> Self {
         var report = self
         report.suspicion = (advice, isCertain)

@@ -6,14 +6,15 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// A reminder of a saved message. It only points to that message, so its push has to look up what to say.
+/// A reminder that a user has set for a saved message. The reminder is a note to themselves that only links to that
+/// message, so its push has to look up the text.
 struct SavedReminder: Sendable, Hashable {
-    /// The most Unicode scalars that are read of a note.
+    /// The most Unicode scalars that are read of the note's text.
     private static let maxNote: Int = 1_000
 
     let user: UserID
     let place: SavedMessage
-    /// What the user has written beside the link.
+    /// The text that the user has written in the note, without the line that links to the saved message.
     let comment: String
 
     init?(_ note: Message) {
@@ -28,7 +29,7 @@ struct SavedReminder: Sendable, Hashable {
 }
 
 extension NodeService {
-    /// Returns a text for each reminder whose saved message its user can still read.
+    /// Returns the notification text for each reminder whose user can still read the saved message.
     func reminderTexts(of pushes: [Push]) async -> [SavedReminder: String] {
         let reminders = Array(Set(pushes.compactMap { $0.message.flatMap(SavedReminder.init) }))
         guard !reminders.isEmpty, let texts = try? await concurrently(reminders, { try? await self.text(of: $0) })
@@ -40,7 +41,7 @@ extension NodeService {
         let id = reminder.place.conversation
         let seq = reminder.place.seq
         let read = HistoryRead(of: id, for: reminder.user, before: seq + 1, after: seq - 1, limit: 1)
-        // A notification could outlast a disappearing message.
+        // A disappearing message is not quoted, because the notification could outlast it.
         guard let saved = try await ask(read).first, saved.expiresAt == nil, saved.state?.isDeleted != true,
             let words = saved.shownText, let author = try await people([saved.sender])[saved.sender]
         else { return nil }

@@ -5,7 +5,7 @@ internal import RoostNode
 internal import RoostServer
 internal import Synchronization
 
-/// Posts notifications to Apple's two environments.
+/// Posts notifications to Apple's push service (APNs), in its production or its sandbox environment.
 final class APNsClient: Sendable {
     struct Request {
         var token: String
@@ -14,13 +14,16 @@ final class APNsClient: Sendable {
         var body: ByteBuffer
     }
 
-    /// Apple ends a connection that keeps sending to bad tokens, so each is tried once an hour.
-    private static let (badTokenSeconds, maxBadTokens) = (3_600, 4_096)
+    /// Apple closes a connection that keeps sending to invalid device tokens, so each such token is tried only once an
+    /// hour.
+    private static let badTokenSeconds = 3_600
+    /// The most invalid device tokens that are remembered. When the table is full, it is emptied.
+    private static let maxBadTokens = 4_096
 
     private let topic: String
     private let key: APNsKey
     private let production, sandbox: HTTP2Client
-    private let badTokens = Mutex<[String: (answer: APNsResponse, isSandbox: Bool, at: Int)]>([:])
+    private let badTokens = Mutex<[String: (response: APNsResponse, isSandbox: Bool, at: Int)]>([:])
 
     init(_ config: PushConfig.APNs) throws {
         topic = config.topic
@@ -30,27 +33,29 @@ final class APNsClient: Sendable {
         sandbox = HTTP2Client(url: config.url ?? "https://api.sandbox.push.apple.com", dialler: dialler)
     }
 
-    /// Tries once more if a new provider token or connection may help.
-    /// - Parameter now: seconds since 1970.
+    /// Sends a notification. Retries once if a new connection or a new provider token (the node's credential) may help.
+    /// - Parameter now: the current time, in seconds since 1970.
     func send(_ request: Request, now: Int) async throws -> APNsResponse {
         if let known = badTokens.withLock({ $0[request.token] }), known.isSandbox == request.isSandbox,
             abs(now - known.at) < Self.badTokenSeconds
         {
-            return known.answer
+            return known.response
         }
         let authorization = try key.authorization(now: now)
-        var answer = try await post(request, authorization)
-        if answer.isAboutConnection || answer.reason == "ExpiredProviderToken" && key.replace(authorization, now: now) {
-            answer = try await post(request, key.authorization(now: now))
+        var response = try await post(request, authorization)
+        if response.isAboutConnection
+            || response.reason == "ExpiredProviderToken" && key.replace(authorization, now: now)
+        {
+            response = try await post(request, key.authorization(now: now))
         }
-        if answer.reason == "TooManyProviderTokenUpdates" { key.keepToken(now: now) }
-        if answer.isAboutToken {
-            badTokens.withLock { [answer] in
+        if response.reason == "TooManyProviderTokenUpdates" { key.keepToken(now: now) }
+        if response.isAboutToken {
+            badTokens.withLock { [response] in
                 if $0.count >= Self.maxBadTokens { $0 = [:] }
-                $0[request.token] = (answer, request.isSandbox, now)
+                $0[request.token] = (response, request.isSandbox, now)
             }
         }
-        return answer
+        return response
     }
 
     private func post(_ request: Request, _ authorization: String) async throws -> APNsResponse {
@@ -59,8 +64,8 @@ final class APNsClient: Sendable {
         headers.add(name: "authorization", value: authorization, indexing: .nonIndexable)
         let client = request.isSandbox ? sandbox : production
         let response = try await client.post("/3/device/" + request.token, headers: headers, body: request.body) {
-            let answer = APNsResponse($0)
-            return !answer.isAboutConnection && answer.reason != "Shutdown"
+            let parsed = APNsResponse($0)
+            return !parsed.isAboutConnection && parsed.reason != "Shutdown"
         }
         return APNsResponse(response)
     }

@@ -5,10 +5,13 @@ internal import RoostProtocol
 internal import RoostServer
 internal import Synchronization
 
-/// The team's signing key, and the one token that a node makes of it. Times are in seconds since 1970.
+/// The operator's signing key for Apple's push service (APNs), and the provider token (a JWT) that the node signs with
+/// it and uses for all requests. Times are in seconds since 1970.
 final class APNsKey: Sendable {
-    /// Apple refuses tokens that are older than 60 minutes, or renewed within 20.
-    private static let (lifetime, pause) = (3_000, 1_200)
+    /// How long a token is used, in seconds. Apple refuses tokens that are older than 60 minutes.
+    private static let lifetime = 3_000
+    /// The least time between two early renewals, in seconds. Apple refuses tokens that are renewed within 20 minutes.
+    private static let pause = 1_200
 
     private struct State {
         var token: (authorization: String, issued: Int)?
@@ -52,7 +55,8 @@ final class APNsKey: Sendable {
         }
     }
 
-    /// Gives up a token that Apple calls expired, but not twice in 20 minutes. Returns whether there is another to try.
+    /// Discards a token that Apple reports as expired, but at most once in 20 minutes. Returns whether a retry would
+    /// use a different token.
     func replace(_ authorization: String, now: Int) -> Bool {
         state.withLock { state in
             guard state.token?.authorization == authorization else { return true }
@@ -62,5 +66,6 @@ final class APNsKey: Sendable {
         }
     }
 
+    /// Keeps `replace` from discarding a token for the next 20 minutes.
     func keepToken(now: Int) { state.withLock { $0.keptUntil = now + Self.pause } }
 }

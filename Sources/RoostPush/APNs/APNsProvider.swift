@@ -7,7 +7,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Pushes to Apple's devices.
+/// Sends pushes to Apple devices through Apple's push service (APNs).
 struct APNsProvider: PushProvider {
     private static let notSetUp = "APNs is not set up: add push.apns to cluster.json"
 
@@ -57,7 +57,8 @@ struct APNsProvider: PushProvider {
 
     private static func headers(_ push: Push, hasBadge: Bool, now: Int64) -> HPACKHeaders {
         guard push.message != nil else {
-            // Apple keeps one push for a phone that is off. This one must not take the place of a message.
+            // Apple stores only one push for a phone that is offline. A push without a message expires at once, so that
+            // it cannot replace a stored push that has a message.
             return ["apns-push-type": hasBadge ? "alert" : "background", "apns-priority": "5", "apns-expiration": "0"]
         }
         var headers: HPACKHeaders = ["apns-push-type": "alert", "apns-priority": "10"]
@@ -68,10 +69,10 @@ struct APNsProvider: PushProvider {
     }
 }
 
-/// What is stored with a device token.
+/// The details that are stored together with an APNs device token.
 struct APNsRegistration {
     var isSandbox: Bool
-    /// When the app last told the token, in milliseconds since 1970.
+    /// When the app last registered the token, in milliseconds since 1970.
     var at: Int64
 
     var stored: ByteBuffer {
@@ -89,13 +90,15 @@ extension APNsRegistration {
 }
 
 extension PushPayloads {
-    /// What the system shows, and beside it what Web Push has.
+    /// Builds the APNs payload: the `aps` object, which iOS displays, and beside it the same fields as in a Web Push
+    /// payload.
     func apns(_ push: Push) -> ByteBuffer {
         fitting(push, in: 4_096, lengths: [1_000, 300]) { length in
             JSONText.object { json in
                 json.object("aps") { aps in
                     aps.field("badge", ifPresent: badges[push.target.user])
-                    // The system sets a badge by itself, and wakes an app only a few times an hour.
+                    // iOS sets a badge without the app's help, and wakes an app only a few times an hour. So a push
+                    // that only changes the badge does not ask to wake the app.
                     if push.notice == .badge { return }
                     guard let message = push.message else { return aps.field("content-available", 1) }
                     aps.object("alert") { write(alert: message, of: push, cutTo: length, into: &$0) }
@@ -109,16 +112,17 @@ extension PushPayloads {
     }
 
     private func write(alert message: Message, of push: Push, cutTo length: Int?, into json: inout JSONText) {
-        let nameLength: Int? = length.map { $0 / 6 }
-        let sender: String? = senders[message.sender]?.markedName(cutTo: nameLength)
-        let group: String? = push.conversation.name?.cut(to: nameLength)
+        let nameLength = length.map { $0 / 6 }
+        let sender = senders[message.sender]?.markedName(cutTo: nameLength)
+        let group = push.conversation.name?.cut(to: nameLength)
         let names: [String] = content == .ids ? [] : [group, sender].compactMap { $0 }
         for (key, name) in zip(["title", "subtitle"], names) { json.field(key, name) }
-        // The system may not wake the app to take the notification back when its message expires.
+        // The text of a disappearing message is left out, because iOS may not wake the app to remove the notification
+        // when the message expires.
         let isShown = content == .text && message.expiresAt == nil
         let text = isShown ? reminderText(of: message) ?? message.shownText ?? "" : ""
         let start = text.cut(to: length)
-        // The system shows the key itself unless the app translates it.
+        // iOS shows the `loc-key` itself unless the app has a translation for it.
         if start.isEmpty { return json.field("loc-key", "New message") }
         json.field("body", start.utf8.count < text.utf8.count ? start + "…" : start)
     }

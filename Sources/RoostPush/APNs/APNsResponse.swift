@@ -5,7 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// What APNs has said of a push, and what follows from it.
+/// The response of Apple's push service (APNs) to one push, and what the node should do about it.
 struct APNsResponse {
     private static let checkKey = "Check key_file, key_id and team_id in push.apns, and that the key is not revoked."
     private static let checkTopic = "Set push.apns.topic to the app's bundle id, and check that the key may serve it."
@@ -13,7 +13,7 @@ struct APNsResponse {
 
     let response: OutboundResponse
     let reason: String
-    /// Since when the token is invalid, in milliseconds since 1970.
+    /// The time since which the device token has been invalid, in milliseconds since 1970.
     private let timestamp: Int64?
 
     init(_ response: OutboundResponse) {
@@ -24,14 +24,16 @@ struct APNsResponse {
     }
 
     var isAboutToken: Bool { reason == "BadDeviceToken" || reason == "DeviceTokenNotForTopic" }
-    /// The push may well succeed on a new connection.
+    /// Whether the push failed because of its connection, so that it may succeed on a new one.
     var isAboutConnection: Bool { reason == "UnrelatedKeyIdInToken" || reason == "IdleTimeout" }
-    /// The key is limited to the other environment. Apple documents the first spelling, and sends the second.
+    /// Whether the signing key is valid only for the other environment (sandbox or production). Apple documents the
+    /// first spelling of this reason, but sends the second.
     var isAboutEnvironment: Bool { reason == "BadEnvironmentKeyIdInToken" || reason == "BadEnvironmentKeyInToken" }
 
+    /// Translates the response into the push's outcome, with advice for the operator if the setup may be wrong.
     /// - Parameters:
-    ///   - registered: when the app last told its token, in milliseconds since 1970.
-    ///   - now: seconds since 1970.
+    ///   - registered: when the app last registered its device token, in milliseconds since 1970.
+    ///   - now: the current time, in seconds since 1970.
     func report(of service: String, registered: Int64, now: Int) -> Push.Report {
         if response.isSuccess { return Push.Report(.sent, service: service) }
         let text = "\(service) answered \(response.status)" + (reason.isEmpty ? "" : " " + reason)
@@ -56,7 +58,7 @@ struct APNsResponse {
         case (413, _): return dropped
         case (400, _) where !reason.isEmpty: return dropped
         case (429, _): return later(Push.Report.throttledSeconds)
-        // Without a reason, the answer is some proxy's.
+        // A response without a reason comes from a proxy, not from APNs.
         case (500..., ""): return later()
         // Apple asks to wait 15 minutes before the same payload is sent again.
         case (500..., _):

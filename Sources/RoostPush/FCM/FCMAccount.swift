@@ -5,16 +5,19 @@ internal import NIOHTTP1
 internal import RoostProtocol
 internal import RoostServer
 
-/// A Google service account, and the access token that a node gets for it. Times are in seconds since 1970.
+/// A Google service account for Firebase Cloud Messaging (FCM), and the access token that the node fetches for it.
+/// Times are in seconds since 1970.
 actor FCMAccount {
-    /// Google has refused the account.
+    /// The error that is thrown when Google refuses to issue a token for the account.
     struct Refusal: Error {
         let text: String
     }
 
     private static let tokenURL = "https://oauth2.googleapis.com/token"
-    /// So long a failure to get a token stands for all pushes, and a token that FCM refuses is not replaced again.
-    private static let (failureSeconds, renewalPause) = (5, 60)
+    /// How long a failure to fetch a token is cached. Meanwhile, all pushes fail with the same error.
+    private static let failureSeconds = 5
+    /// The least time between two replacements of a token that FCM has refused.
+    private static let renewalPause = 60
 
     let project: String
     let email: String
@@ -24,7 +27,7 @@ actor FCMAccount {
     private let outbound: any OutboundHTTP
     private var last: (authorization: Result<String, any Error>, valid: ClosedRange<Int>)?
     private var replacedAt = 0
-    /// Nil unless a token is being fetched.
+    /// The callers that wait for the running fetch of a token. It is nil if no fetch is running.
     private var waiting: [CheckedContinuation<Void, Never>]?
 
     init(file path: String, outbound: any OutboundHTTP) throws(ConfigError) {
@@ -43,7 +46,9 @@ actor FCMAccount {
             guard !text.isEmpty else { throw failure("has no \(name)") }
             return text
         }
-        let (project, email, pem) = try (text("project_id"), text("client_email"), text("private_key"))
+        let project = try text("project_id")
+        let email = try text("client_email")
+        let pem = try text("private_key")
         guard project.wholeMatch(of: /[A-Za-z0-9._:-]+/) != nil else { throw failure("has an invalid project_id") }
         guard let key = ServiceKey.der(inPEM: pem).flatMap({ try? _RSA.Signing.PrivateKey(derRepresentation: $0) })
         else { throw failure("has a private_key that is damaged, or not RSA of at least 2,048 bits") }
@@ -59,7 +64,8 @@ actor FCMAccount {
         self.outbound = outbound
     }
 
-    /// Concurrent callers share one fetch.
+    /// Returns the value for the `Authorization` header, and fetches a new token if necessary. Concurrent callers share
+    /// one fetch.
     func authorization(now: Int) async throws -> String {
         while waiting != nil { await withCheckedContinuation { waiting?.append($0) } }
         if let last, last.valid.contains(now) { return try last.authorization.get() }
@@ -75,15 +81,17 @@ actor FCMAccount {
         }
     }
 
-    /// Gives up a token that FCM has refused. Returns whether there is another to try.
+    /// Discards a token that FCM has refused, but at most once a minute. Returns whether a retry would use a different
+    /// token.
     func replace(_ authorization: String, now: Int) -> Bool {
         guard (try? last?.authorization.get()) == authorization else { return true }
         guard abs(now - replacedAt) >= Self.renewalPause else { return false }
-        (last, replacedAt) = (nil, now)
+        last = nil
+        replacedAt = now
         return true
     }
 
-    /// RFC 7523.
+    /// Exchanges a signed JWT for an access token (RFC 7523). Returns the token and its lifetime.
     private func fetch(now: Int) async throws -> (token: String, seconds: Int) {
         let header = JSONText.object {
             $0.field("typ", "JWT")
@@ -105,11 +113,11 @@ actor FCMAccount {
             OutboundRequest(
                 method: .POST, url: url, headers: ["content-type": "application/x-www-form-urlencoded"],
                 body: ByteBuffer(string: form), allowPrivate: true))
-        let answer = try? JSONBody(response.body)
-        if response.isSuccess, let token: String = answer?["access_token"] {
-            return (token, min(max(answer?["expires_in"] ?? 3_600, 0), 86_400))
+        let body = try? JSONBody(response.body)
+        if response.isSuccess, let token: String = body?["access_token"] {
+            return (token, min(max(body?["expires_in"] ?? 3_600, 0), 86_400))
         }
-        let words: [String?] = [answer?["error"], answer?["error_description"]]
+        let words: [String?] = [body?["error"], body?["error_description"]]
         let said = ByteBuffer(string: words.compactMap { $0 }.joined(separator: ": ")).printable()
         let text = "the account's token_uri answered \(response.status) " + (said.isEmpty ? "without a token" : said)
         if response.status >= 500 || response.status == 429 { throw OutboundError.failed(text) }

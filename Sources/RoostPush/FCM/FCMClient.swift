@@ -10,7 +10,7 @@ internal import RoostServer
 struct FCMClient {
     private static let checkAccount =
         "Check the clock, and that the key in push.fcm.service_account_file is not deleted and may send messages."
-    private static let checkAddress = "Check that the node reaches Google, and push.fcm.url if you have set it."
+    private static let checkURL = "Check that the node reaches Google, and push.fcm.url if you have set it."
 
     let account: FCMAccount
     private let url: String
@@ -22,8 +22,8 @@ struct FCMClient {
         self.outbound = outbound
     }
 
-    /// Tries once more if a new access token may help.
-    /// - Parameter now: seconds since 1970.
+    /// Sends a message. Retries once if a new access token may help.
+    /// - Parameter now: the current time, in seconds since 1970.
     func send(_ body: ByteBuffer, now: Int) async -> Push.Report {
         do {
             let authorization = try await account.authorization(now: now)
@@ -37,7 +37,7 @@ struct FCMClient {
         } catch let refusal as FCMAccount.Refusal {
             return .failure(of: "FCM", "FCM: \(refusal.text)", advice: "").blaming(Self.checkAccount).pacedForGoogle()
         } catch {
-            return .failure(of: "FCM", "FCM: \(error)", advice: Self.checkAddress).pacedForGoogle()
+            return .failure(of: "FCM", "FCM: \(error)", advice: Self.checkURL).pacedForGoogle()
         }
     }
 
@@ -47,7 +47,7 @@ struct FCMClient {
             OutboundRequest(method: .POST, url: url, headers: headers, body: body, allowPrivate: true))
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
     private static func error(in response: OutboundResponse)
         -> (code: String?, status: String?, message: String, isAboutToken: Bool)
@@ -76,12 +76,14 @@ struct FCMClient {
         let asked = response.headers.retryAfterSeconds(now: now)
         let later = Push.Outcome.failed(retryAfterSeconds: asked)
         switch (response.status, error.code) {
-        // A bare 404 says that the address or the project is wrong.
+        // Only this error code ends a subscription with a 404. A 404 without the code means that the URL or the project
+        // is wrong.
         case (_, "UNREGISTERED"): return report(.rejected)
         case (_, "SENDER_ID_MISMATCH"):
             return report(later).blaming("Use a service account of the Firebase project that the app is built with.")
         case (_, "THIRD_PARTY_AUTH_ERROR"), (_, "APNS_AUTH_ERROR"):
-            // A service of its own, or each push to Android would end the alert.
+            // The failure is reported under a separate service name. Otherwise, each successful push to Android would
+            // clear the operator's alert.
             return report(later, of: "FCM to iOS and browsers")
                 .blaming("Check the APNs key and the Web Push certificate in the Firebase console.")
         case (400, _) where error.status != nil || error.code != nil:
@@ -90,7 +92,7 @@ struct FCMClient {
         case (401, _), (403, _): return report(later).blaming(checkAccount)
         case (429, _): return report(.failed(retryAfterSeconds: max(Push.Report.throttledSeconds, asked ?? 0)))
         case (500..., _): return report(later)
-        default: return report(later).blaming(checkAddress)
+        default: return report(later).blaming(checkURL)
         }
     }
 }

@@ -5,7 +5,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Pushes to Android's devices, as data that the app shows. Messages have no `collapse_key`, which FCM throttles.
+/// Sends pushes to Android devices through Firebase Cloud Messaging (FCM), as data messages that the app displays
+/// itself. Pushes of chat messages have no `collapse_key`, because FCM throttles pushes that have one.
 struct FCMProvider: PushProvider {
     private static let notSetUp = "FCM is not set up: add push.fcm to cluster.json"
 
@@ -50,9 +51,10 @@ struct FCMProvider: PushProvider {
                 message.field(isInstallation ? "fid" : "token", token)
                 message.field("data", payloads.fcm(push))
                 message.object("android") {
-                    // Android demotes an app whose urgent messages show nothing.
+                    // Android lowers the priority of an app whose high-priority pushes show no notification.
                     $0.field("priority", push.wakesDevice ? "high" : "normal")
-                    // Only the last badge matters, and the others would count among the 100 pushes that FCM keeps.
+                    // Only the latest badge count matters. Without a collapse key, older counts would use up the 100
+                    // pushes that FCM stores for an offline device.
                     if push.notice == .badge { $0.field("collapse_key", "badge") }
                     $0.field("ttl", "\(push.secondsToLive(now: now))s")
                 }
@@ -62,7 +64,8 @@ struct FCMProvider: PushProvider {
 }
 
 extension PushPayloads {
-    /// The values of `data` are strings. The only one holds what Web Push has.
+    /// Builds the `data` object of an FCM message. Its values must be strings, so its only value is the JSON of the Web
+    /// Push payload, as a string.
     func fcm(_ push: Push) -> ByteBuffer {
         fitting(push, in: 4_096, lengths: [1_000, 300]) { length in
             let inner = JSONText.object { write(push, cutTo: length, into: &$0) }

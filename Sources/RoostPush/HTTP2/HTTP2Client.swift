@@ -3,8 +3,8 @@ internal import NIOHPACK
 internal import RoostHTTP
 internal import RoostServer
 
-/// Posts small bodies to one server, over one HTTP/2 connection that stays open. An `http://` URL is spoken to in
-/// HTTP/2 from the first byte. The caller limits how many calls are under way.
+/// Posts small bodies to one server, over one HTTP/2 connection that stays open. For an `http://` URL, the client
+/// speaks HTTP/2 from the first byte, without an upgrade. The caller must limit the number of concurrent requests.
 final class HTTP2Client: Sendable {
     private static let timeout = TimeAmount.seconds(10)
 
@@ -12,16 +12,17 @@ final class HTTP2Client: Sendable {
     private let dialler: HTTPClient
     private let connection: NIOLoopBoundBox<HTTP2Connection?>
 
-    /// - Parameter dialler: its TLS must offer `h2`.
+    /// - Parameter dialler: the client that opens connections. Its TLS settings must offer the protocol `h2`.
     init(url: String, dialler: HTTPClient) {
         self.url = url
         self.dialler = dialler
         connection = .makeEmptyBox(eventLoop: dialler.eventLoop)
     }
 
+    /// Sends a POST request and returns its response.
     /// - Parameters:
-    ///   - path: follows that of the URL.
-    ///   - keepsConnection: false if the answer shows that later calls need another one.
+    ///   - path: the text that is appended to the path of the client's URL.
+    ///   - keepsConnection: returns false if the response shows that later requests need a new connection.
     func post(
         _ path: String, headers: HPACKHeaders, body: ByteBuffer,
         keepsConnection: @escaping @Sendable (OutboundResponse) -> Bool
@@ -45,7 +46,7 @@ final class HTTP2Client: Sendable {
         }
     }
 
-    /// Each connection resolves the name anew.
+    /// Returns the current connection, or opens a new one. Each new connection resolves the host name again.
     private func open() -> HTTP2Connection? {
         if let current = connection.value, !current.isRetired { return current }
         guard let url = HTTPURL(url) else { return nil }

@@ -6,10 +6,12 @@ internal import NIOTLS
 internal import RoostHTTP
 internal import RoostServer
 
-/// Stands behind NIO's HTTP/2 codec. A call is two frames, so it needs no channel of its own.
+/// One client connection to an HTTP/2 server, as a channel handler that follows NIO's HTTP/2 codec in the pipeline. A
+/// request is only two frames (headers and data), so its stream needs no child channel.
 final class HTTP2Connection: ChannelInboundHandler {
     typealias InboundIn = HTTP2Frame
 
+    /// One request, and as much of its response as has arrived.
     struct Call {
         let path: String
         let headers: HPACKHeaders
@@ -20,12 +22,12 @@ final class HTTP2Connection: ChannelInboundHandler {
     }
 
     private static let maxResponseBytes = 16_384
-    /// Keeps a NAT from forgetting the connection, and shows when it has.
+    /// The time between pings. They keep a NAT from forgetting the connection, and reveal a connection that is dead.
     private static let pingInterval = TimeAmount.seconds(60)
 
-    /// It takes no more calls, and closes when it has none left.
+    /// Whether the connection takes no new requests. A retired connection closes when its last request has finished.
     private(set) var isRetired = false
-    /// The headers that all calls begin with.
+    /// The pseudo-headers that every request begins with.
     private let common: HPACKHeaders
     private let pathPrefix: String
     private let loop: any EventLoop
@@ -34,7 +36,8 @@ final class HTTP2Connection: ChannelInboundHandler {
     private var waiting: ArraySlice<Call> = []
     private var streams: [HTTP2StreamID: Call] = [:]
     private var nextStream: Int32 = 1
-    /// Nil until the server's settings are here. APNs allows one stream at first.
+    /// The most concurrent streams that the server allows. It is nil until the server's settings arrive, and nothing is
+    /// sent before then, because Apple's push service allows only one stream at first.
     private var maxStreams: Int?
     private var unacknowledgedBytes = 0
     private var isSendPlanned = false
@@ -65,8 +68,8 @@ final class HTTP2Connection: ChannelInboundHandler {
         }
     }
 
-    func add(_ call: Call) {
-        waiting.append(call)
+    func add(_ request: Call) {
+        waiting.append(request)
         planSend()
     }
 
@@ -81,10 +84,10 @@ final class HTTP2Connection: ChannelInboundHandler {
     private func close(because reason: String) {
         isRetired = true
         timer?.cancel()
-        let calls = Array(streams.values) + waiting
+        let requests = Array(streams.values) + waiting
         streams = [:]
         waiting = []
-        for call in calls { call.promise.fail(OutboundError.failed(farewell ?? reason)) }
+        for request in requests { request.promise.fail(OutboundError.failed(farewell ?? reason)) }
         channel.take()?.close(promise: nil)
     }
 
@@ -100,7 +103,7 @@ final class HTTP2Connection: ChannelInboundHandler {
 
     // MARK: Writing
 
-    /// Behind what is queued on the loop, so that many calls share a write.
+    /// Schedules `send` after the work that is already queued on the event loop, so that many requests share one write.
     private func planSend() {
         guard !isSendPlanned else { return }
         isSendPlanned = true
@@ -111,18 +114,18 @@ final class HTTP2Connection: ChannelInboundHandler {
     }
 
     private func send() {
-        while streams.count < maxStreams ?? 0, let call = waiting.popFirst() {
-            // Its caller has been told that it failed, and will repeat it.
-            if call.deadline <= loop.now { continue }
+        while streams.count < maxStreams ?? 0, let request = waiting.popFirst() {
+            // The request has timed out. Its caller has been told so and will retry, so the request must not be sent.
+            if request.deadline <= loop.now { continue }
             let stream = HTTP2StreamID(nextStream)
             nextStream += 2
             if nextStream > 1 << 30 { retire() }
-            streams[stream] = call
+            streams[stream] = request
             var headers = common
-            headers.add(name: ":path", value: pathPrefix + call.path, indexing: .nonIndexable)
-            headers.add(contentsOf: call.headers)
+            headers.add(name: ":path", value: pathPrefix + request.path, indexing: .nonIndexable)
+            headers.add(contentsOf: request.headers)
             write(.headers(.init(headers: headers)), on: stream)
-            write(.data(.init(data: .byteBuffer(call.body), endStream: true)), on: stream)
+            write(.data(.init(data: .byteBuffer(request.body), endStream: true)), on: stream)
         }
         if waiting.isEmpty { waiting = [] }
         channel?.flush()
@@ -154,7 +157,7 @@ final class HTTP2Connection: ChannelInboundHandler {
             let text = details.map { ", " + $0.printable() } ?? ""
             farewell = "the server has ended the connection (code \(code.networkCode)\(text))"
             retire()
-            for call in exchange(&waiting, with: []) { call.promise.fail(OutboundError.failed(farewell ?? "")) }
+            for request in exchange(&waiting, with: []) { request.promise.fail(OutboundError.failed(farewell ?? "")) }
         default: break
         }
     }
@@ -174,14 +177,14 @@ final class HTTP2Connection: ChannelInboundHandler {
     }
 
     private func finish(_ stream: HTTP2StreamID) {
-        if let call = streams.removeValue(forKey: stream) { call.promise.succeed(call.response) }
+        if let request = streams.removeValue(forKey: stream) { request.promise.succeed(request.response) }
         planSend()
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if let closed = event as? StreamClosedEvent {
-            let call = streams.removeValue(forKey: closed.streamID)
-            call?.promise.fail(OutboundError.failed(farewell ?? "the server has reset the stream"))
+            let request = streams.removeValue(forKey: closed.streamID)
+            request?.promise.fail(OutboundError.failed(farewell ?? "the server has reset the stream"))
             planSend()
         } else if case .handshakeCompleted(let name)? = event as? TLSUserEvent, name != "h2" {
             close(because: "the server does not speak HTTP/2")
@@ -199,7 +202,7 @@ final class HTTP2Connection: ChannelInboundHandler {
 }
 
 extension ByteBuffer {
-    /// The start of what another server has said, fit for a log line.
+    /// Returns the first 200 bytes as printable ASCII, so that another server's text is safe to put into a log line.
     func printable() -> String {
         let words = readableBytesView.prefix(200).split { !(0x21...0x7e).contains($0) }
         return words.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ")

@@ -5,6 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
+/// Sends pushes to browsers through Web Push.
 struct WebPushProvider: PushProvider {
     private let node: any NodeService
     private let client: WebPushClient
@@ -20,9 +21,10 @@ struct WebPushProvider: PushProvider {
     }
 
     static func subscription(_ body: JSONBody, clears: Bool?, at node: any NodeService) throws -> PushSubscription {
-        // What `PushSubscription.toJSON()` gives in a browser.
+        // The token is the object that `PushSubscription.toJSON()` returns in a browser.
         let browser: JSONBody = try body.required("token")
-        let (url, given): (String, JSONBody) = try (browser.required("endpoint"), browser.required("keys"))
+        let url: String = try browser.required("endpoint")
+        let given: JSONBody = try browser.required("keys")
         guard url.utf8.count <= Self.maxTokenBytes,
             let endpoint = WebPushEndpoint(url, allowPrivate: node.configuration.features.push.allowsPrivate(url))
         else {

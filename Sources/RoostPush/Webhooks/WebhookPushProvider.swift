@@ -4,7 +4,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Hands pushes to the application's server, which passes them on.
+/// Sends pushes as webhooks to the application's own server, which forwards them to the devices.
 struct WebhookPushProvider: PushProvider {
     private static let noHook = "no hook takes push.message: add \"push.*\" to the events of one in cluster.json"
 
@@ -13,7 +13,7 @@ struct WebhookPushProvider: PushProvider {
 
     init(_ services: Services) {
         node = services.node
-        // An answer may list every token of its call.
+        // The limit for responses is large, because a response may list every device token of its request.
         webhooks = SignedWebhookSender(outbound: services.outbound, core: services.core, maxContent: 1 << 20)
     }
 
@@ -32,23 +32,23 @@ struct WebhookPushProvider: PushProvider {
     func send(_ pushes: [Push], _ payloads: PushPayloads, key: ByteBuffer, _ done: @escaping PushDispatcher.Done) async
     {
         await withDiscardingTaskGroup { group in
-            for call in PushWebhook.calls(for: pushes) {
-                group.addTask { for (push, report) in await post(call, payloads) { done(push, report) } }
+            for webhook in PushWebhook.calls(for: pushes) {
+                group.addTask { for (push, report) in await post(webhook, payloads) { done(push, report) } }
             }
         }
     }
 
-    private func post(_ call: PushWebhook, _ payloads: PushPayloads) async -> [(Push, Push.Report)] {
-        guard let hook = node.configuration.features.hooks.first(where: { $0.wants(call.subject.type) }) else {
-            return call.users.joined().map { ($0, Push.Report(.dropped, $0.message == nil ? "" : Self.noHook)) }
+    private func post(_ webhook: PushWebhook, _ payloads: PushPayloads) async -> [(Push, Push.Report)] {
+        guard let hook = node.configuration.features.hooks.first(where: { $0.wants(webhook.subject.type) }) else {
+            return webhook.users.joined().map { ($0, Push.Report(.dropped, $0.message == nil ? "" : Self.noHook)) }
         }
         let now = node.wall()
-        switch await webhooks.send(call.request(to: hook, payloads, now: now), at: Int(now / 1_000_000)) {
+        switch await webhooks.send(webhook.request(to: hook, payloads, now: now), at: Int(now / 1_000_000)) {
         case .success(let response):
             let reason = "hook \(hook.name) " + (response.isSuccess ? "rejected it" : "answered \(response.status)")
-            return call.outcomes(response).map { ($0, Push.Report($1, $1 == .sent ? "" : reason)) }
+            return webhook.outcomes(response).map { ($0, Push.Report($1, $1 == .sent ? "" : reason)) }
         case .failure(let failure):
-            return call.outcomes(nil).map { ($0, Push.Report($1, "hook \(hook.name): \(failure.reason)")) }
+            return webhook.outcomes(nil).map { ($0, Push.Report($1, "hook \(hook.name): \(failure.reason)")) }
         }
     }
 }
