@@ -6,7 +6,8 @@ internal import RoostNode
 package import RoostProtocol
 internal import RoostServer
 
-/// The directory of open conversations, joining one, and who is kept out or quiet.
+/// Routes that search the directory of open conversations, join such a conversation, and list a conversation's banned
+/// and silenced users.
 struct AccessRoutes: FeaturePart {
     private static let maxQueryBytes = 256
     private static let maxRestrictionsPage: UInt32 = 1_000

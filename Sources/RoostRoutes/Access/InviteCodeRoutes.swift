@@ -5,7 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Whoever has an invite's code sees where it leads, and follows it.
+/// Routes with which anybody who has an invite's code can see where the invite leads, and join its conversations.
 struct InviteCodeRoutes: FeaturePart {
     let services: Services
 

@@ -6,7 +6,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Follows a valid link for somebody who has an account. A refusal says why, and uses nothing up.
+/// Joins a user who already has an account to the conversations of a valid invite link. If the user is refused, the
+/// error says why, and none of the invite's limited uses is spent.
 struct InviteFollower {
     private enum Link {
         case group(ConversationID, InviteID)
@@ -17,7 +18,7 @@ struct InviteFollower {
     private let user: UserID
     private let node: any NodeService
 
-    /// - Throws: 404 if the code is wrong or has ended.
+    /// - Throws: 404 if the code is wrong, or its invite is no longer valid.
     init(_ code: InviteCode, for user: UserID, at node: any NodeService) async throws {
         self.user = user
         self.node = node
@@ -29,8 +30,10 @@ struct InviteFollower {
         link = .group(conversation, code.id)
     }
 
-    /// Follows the link that came with a registration or a sign-on, which has succeeded whatever becomes of the link.
-    /// - Returns: why it was not followed. That is nil for a wrong or ended code.
+    /// Follows the invite link that came with a registration or a single sign-on. The user is signed in even if
+    /// following the link fails.
+    /// - Returns: the reason why the link was not followed. It is nil after a success, and also for a code that is
+    ///   wrong or no longer valid.
     static func refusal(ofFollowing code: InviteCode, as account: AccountRecord, at node: any NodeService) async
         -> Problem?
     {
@@ -39,7 +42,7 @@ struct InviteFollower {
             _ = try await node.ask(InviteRead(code.id, to: code.conversation, for: account.user))
             let follower = try await InviteFollower(code, for: account.user, at: node)
             isValid = true
-            // A guest may open the link again with which they came.
+            // Guests cannot follow invite links, but opening the link with which they signed up again is no error.
             if account.isGuest { return try await follower.isInAllGroups() ? nil : .closedToGuests }
             _ = try await follower.follow()
             return nil
@@ -49,7 +52,7 @@ struct InviteFollower {
         }
     }
 
-    /// Returns the first of the link's conversations that the user is in afterwards.
+    /// Joins the link's conversations. Returns the first of them that the user is a member of afterwards.
     func follow() async throws -> ConversationID {
         switch link {
         case .group(let conversation, let invite):
@@ -90,7 +93,8 @@ struct InviteFollower {
         }
     }
 
-    /// A use is counted in another partition than the group's, so the group is asked first.
+    /// Returns why the group would refuse the user, or nil if it would admit them. The caller checks this before it
+    /// spends a use of the invite, because uses are counted in another partition than the group's.
     private func refusal(by group: Listing) async throws -> Problem? {
         let restrictions = try await node.ask(ArchivedAccessRead(of: group.id)).restrictions
         if restrictions.contains(where: { $0.user == user && $0.isBanned }) { return .bannedFromJoining }

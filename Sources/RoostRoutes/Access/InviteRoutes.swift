@@ -9,12 +9,14 @@ extension ServerFeature {
     package static let access = ServerFeature(parts: [InviteRoutes.self, InviteCodeRoutes.self, AccessRoutes.self])
 }
 
-/// Invite links: to a conversation, by its owner and admins, and to sign up, by operators and a team's people.
+/// Routes that create, list and revoke invite links. A conversation's owner and admins manage the invites to it.
+/// Operators and the people of a team manage the invites to sign up.
 struct InviteRoutes: FeaturePart {
-    /// Up to a year.
+    /// The allowed lifetimes of an invite, in seconds. The longest is a year.
     private static let lifetimes: ClosedRange<UInt32> = 1...31_622_400
     private static let uses: ClosedRange<UInt32> = 1...1_000_000
-    /// The most invites to sign up that a member has, so that nobody takes the room of the admins'.
+    /// The most invites to sign up that a member who is not an admin may have. The cluster's total is limited too, and
+    /// members must leave room for the admins' invites.
     private static let maxOfMember: Int = 20
 
     let services: Services
@@ -56,7 +58,7 @@ struct InviteRoutes: FeaturePart {
     {
         let body = try request.json(mayBeEmpty: true)
         let isOfTeam = conversation == nil && user != ChangeMembersCommand.theOperator
-        // A typo would silently make a link that never ends.
+        // Unknown fields are refused, because a misspelt field would silently create a link that never expires.
         try body.refuseFields(
             except: ["expires_in", "max_uses"] + (conversation == nil ? ["conversation_ids"] : [])
                 + (isOfTeam ? ["guest"] : []))
@@ -69,7 +71,7 @@ struct InviteRoutes: FeaturePart {
             maxUses: try body.optional("max_uses", in: Self.uses))
         invite.grant = grant
         invite.groups = try await groups(body.optional("conversation_ids") ?? [], by: invite.sponsor)
-        let listed: String = invite.groups.map(\.description).joined(separator: ",")
+        let listed = invite.groups.map(\.description).joined(separator: ",")
         request.audit.set(
             "invite=\(invite.id)" + (listed.isEmpty ? "" : " conversations=\(listed)")
                 + (grant == nil ? "" : " guest=true"))
@@ -86,7 +88,9 @@ struct InviteRoutes: FeaturePart {
         }
     }
 
-    /// - Throws: 400 or 404 naming a conversation that nobody can join, 503.
+    /// Parses and checks the groups that an invite to sign up leads into.
+    /// - Parameter sponsor: the user who creates the invite, or nil for an operator.
+    /// - Throws: 400 or 404 with the id of a conversation that nobody could join by the invite, or 503.
     private func groups(_ written: [String], by sponsor: UserID?) async throws -> [ConversationID] {
         let groups: [ConversationID] = try ids(written, "conversation_ids", atMost: Invite.maxGroups)
         if let direct = groups.first(where: \.isDerived) {
@@ -100,13 +104,14 @@ struct InviteRoutes: FeaturePart {
             try await node.ask(ConversationRead($0, for: nil))
         }
         for (id, group) in zip(groups, found) where group?.memberCount ?? 0 == 0 {
-            let why: String = group == nil ? "there is no conversation \(id)" : "everybody has left \(id)"
+            let why = group == nil ? "there is no conversation \(id)" : "everybody has left \(id)"
             throw Problem(.notFound, "unknown_conversation", "conversation_ids: \(why)")
         }
         return groups
     }
 
-    /// A setup link is left out. Those of disabled users are not, because they work again unless they are revoked.
+    /// Returns the invites, except for a team's setup link, which creates an admin. Invites by disabled users are
+    /// included, because they can work again when the user is enabled, unless they are revoked.
     private func invites(to conversation: ConversationID?, for user: UserID) async throws -> [Invite] {
         try await node.ask(InvitesRead(of: conversation, for: user)).filter { $0.grant != .admin }
     }
@@ -120,7 +125,7 @@ struct InviteRoutes: FeaturePart {
             [node] in
             try await node.ask(ConversationRead($0, for: nil))
         }
-        // A guest invite has ended with the last of its groups.
+        // An invite for guests is no longer valid once all of its groups are empty.
         let deserted = Set(groups.compactMap { $0?.memberCount == 0 ? $0?.id : nil })
         return own.filter { $0.grant != .guest || $0.groups.isEmpty || !deserted.isSuperset(of: $0.groups) }
     }

@@ -19,7 +19,7 @@ extension NodeService {
         return Array(found.joined().sorted { $0.user < $1.user }.prefix(Int(limit)))
     }
 
-    /// - Throws: 409 unless another person is an admin.
+    /// - Throws: 409 unless somebody other than `user` is an active admin and not a bot.
     func requireAdmin(besides user: UserID) async throws {
         guard try await admins().contains(where: { $0.user != user && !$0.profile.isBot }) else {
             throw Problem.lastAdmin

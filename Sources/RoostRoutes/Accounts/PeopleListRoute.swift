@@ -6,7 +6,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `/people`: everybody whom the caller could find by name, if the operator allows such a list.
+/// The route `/api/people`, which lists everybody whom the caller could find by name. It works only if there is a team,
+/// or the operator allows such a list.
 struct PeopleListRoute: FeaturePart {
     private static let defaultPage: UInt32 = 50
     private static let maxPage: UInt32 = 100
@@ -21,16 +22,16 @@ struct PeopleListRoute: FeaturePart {
         if !node.configuration.auth.listsPeople, try await node.team() == nil {
             throw Problem(.notFound, "people_off", "this server lists no people: its operator can set auth.list_people")
         }
-        let caller: Caller = try request.caller(calls: node.callsOfAll)
+        let caller = try request.caller(calls: node.callsOfAll)
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? Self.defaultPage
-        // One more than fits tells whether another page follows.
+        // Reading one more person than the page holds shows whether another page follows.
         let read = ListPeopleRead(for: caller.user, after: try cursor(of: request), limit: limit + 1)
         let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
         if found.value.isEmpty, let failure = found.failure {
             throw Problem(failure)
         }
-        let isIncomplete: Bool = try request.isIncomplete(found.failure)
-        let people: [ListedPerson] = found.value.flatMap(\.answer).sorted { $0.place < $1.place }
+        let isIncomplete = try request.isIncomplete(found.failure)
+        let people = found.value.flatMap(\.answer).sorted { $0.place < $1.place }
         let page: ArraySlice<ListedPerson> = people.prefix(Int(limit))
         return .object {
             $0.field("users", page.map { $0.person.current(at: node.wall()) })

@@ -7,8 +7,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// An admin or an operator makes a link with which somebody sets a new password. Its code is made like an invite's, with the
-/// user's id in place of a conversation's.
+/// Routes with which an admin or an operator creates a password reset link, and with which its user sets a new
+/// password. The link's code reuses the format of `InviteCode`, with the user's id in place of a conversation's id.
 struct ResetLinkRoutes: FeaturePart {
     private static let ended = Problem(
         .notFound, "unknown_link", "code: this link is wrong, used or ended: ask for a new one")
@@ -45,8 +45,9 @@ struct ResetLinkRoutes: FeaturePart {
         }
     }
 
-    /// `GET /api/me` tells of the link in any case. This note is for the apps that do not show that. It has the
-    /// admin's id but not their name, which erasing their account could not take out of a text.
+    /// Tells the user of the link with a note in their conversation with themselves. `GET /api/me` reports the link
+    /// anyway, so the note is for apps that do not show that field. The note contains the admin's id but not their
+    /// name, because deleting the admin's account could not remove a name from its text.
     private func tell(_ user: UserID, ofLinkBy admin: AccountRecord?) async {
         let text = "\(admin == nil ? "An operator" : "An admin") has made a link to reset your password."
         let meta = JSONText.object { $0.object("reset_link") { $0.field("creator_id", admin?.user) } }
@@ -62,7 +63,8 @@ struct ResetLinkRoutes: FeaturePart {
     private func reset(_ request: Request) async throws -> Response {
         let body = try request.json()
         try body.refuseFields(except: ["code", "password"])
-        let (text, password): (String, String) = try (body.required("code"), body.required("password"))
+        let text: String = try body.required("code")
+        let password: String = try body.required("password")
         try services.accounts.requirePasswords()
         try services.limits.admitLogin(from: request.address)
         guard let code = InviteCode(text), let user = code.conversation.map({ UserID($0.uuid) }),

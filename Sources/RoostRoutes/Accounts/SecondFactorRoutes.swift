@@ -6,7 +6,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `/me/totp`: a user adds, replaces and removes their second factor. See docs/internals/decisions/0068-a-second-factor.md.
+/// The routes at `/api/me/totp`, with which a user adds, replaces and removes their second factor (codes from an
+/// authenticator app). The design is in docs/internals/decisions/0068-a-second-factor.md.
 struct SecondFactorRoutes: FeaturePart {
     private static let noFactor = Problem.conflict("the account has no second factor")
     private static let notBegun = Problem.conflict("no factor is waiting for its first code: POST /api/me/totp first")
@@ -19,14 +20,16 @@ struct SecondFactorRoutes: FeaturePart {
         table.delete("/api/me/totp", .userOrGuest) { try await remove(from: provenAccount($0), $0) }
         table.delete("/admin/users/:id/totp", .admin) { request in
             let account = try await node.livingAccount(request.user("id"))
-            // The phone that was lost may still be signed in.
+            // An operator removes a factor when its phone is lost. That phone may still be signed in, so all of the
+            // account's tokens are revoked.
             if account.security.factor != nil { try await node.apply(RevokeTokensCommand(user: account.user, .all)) }
             services.gate.forget(account.user)
             return try await remove(from: account, request)
         }
     }
 
-    /// Checks the password, and a code if the account has a factor.
+    /// Returns the caller's account after checking the password in the request, and also the code if the account has a
+    /// second factor.
     private func provenAccount(_ request: Request) async throws -> AccountRecord {
         let body = try request.json()
         try body.refuseFields(except: ["password", "code"])
@@ -36,7 +39,7 @@ struct SecondFactorRoutes: FeaturePart {
         return account
     }
 
-    /// A factor that the account has stays in force until the new one is confirmed.
+    /// Starts enrolling a new factor. An existing factor stays in force until the new one is confirmed.
     private func begin(_ request: Request) async throws -> Response {
         let account = try await provenAccount(request)
         let secret = OneTimeCode.makeSecret()
@@ -46,9 +49,11 @@ struct SecondFactorRoutes: FeaturePart {
     }
 
     private func confirm(_ request: Request) async throws -> Response {
-        let (body, caller) = try (request.json(), request.caller(calls: 10))
+        let body = try request.json()
+        let caller = try request.caller(calls: 10)
         try body.refuseFields(except: ["code"])
-        let (code, account) = try await (OneTimeCode(body.required("code")), services.gate.confirm(caller))
+        let code = try OneTimeCode(body.required("code"))
+        let account = try await services.gate.confirm(caller)
         guard let secret = account.security.pendingSecret else { throw Self.notBegun }
         guard let step = code.step(with: secret, at: node.wall()) else { throw Problem.wrongCode }
         let codes = OneTimeCode.makeRecoveryCodes()
@@ -59,7 +64,8 @@ struct SecondFactorRoutes: FeaturePart {
             explaining: [.conflict: Self.notBegun])
         services.gate.forget(caller.user)
         services.audit.record(.factorEnabled, of: account, from: request.address)
-        // The codes are shown only now, so a failure here must not lose them. The user can then sign in again.
+        // The recovery codes are shown only in this response, so a failure to issue a token must not fail the request.
+        // Without the token, the user can sign in again.
         var issued: TokenAuthority.Issued?
         if caller.mustEnrol, let changed = try? await node.livingAccount(caller.user),
             changed.passwordHash == account.passwordHash, !changed.disabled
@@ -83,8 +89,9 @@ struct SecondFactorRoutes: FeaturePart {
 extension Services {
     private static let enrollingSeconds: Int = 900
 
-    /// Uses up the request's `code`, if the account has a second factor.
-    /// - Parameter afterPassword: whether the request has the right password. Only then can a wrong code delay a login.
+    /// Checks the request's `code` and marks it as used, if the account has a second factor.
+    /// - Parameter afterPassword: whether the request has the right password. Only then does a wrong code count towards
+    ///   the delay of the account's logins.
     func requireCode(of account: AccountRecord, in request: Request, afterPassword: Bool) async throws {
         guard let factor = account.security.factor else { return }
         guard let typed: String = try request.json(mayBeEmpty: true).optional("code"), !typed.isEmpty else {
@@ -106,7 +113,8 @@ extension Services {
         }
     }
 
-    /// The token is good only for enrolling if the team requires a factor that the account lacks.
+    /// Issues a token after a correct password. If the team requires a second factor that the account lacks, the token
+    /// is short-lived and only allows enrolling one.
     func tokenAfterPassword(of account: AccountRecord, role: AccountRole, device: DeviceID?) async throws
         -> TokenAuthority.Issued
     {

@@ -5,7 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The operator's list of all groups and channels, by name.
+/// The route with which an operator lists all groups and channels, sorted by name.
 struct AdminGroupsRoute: FeaturePart {
     private static let defaultPage: UInt32 = 50
 
@@ -16,13 +16,13 @@ struct AdminGroupsRoute: FeaturePart {
     }
 
     private func list(_ request: Request) async throws -> Response {
-        let text: String = request.query("q") ?? ""
+        let text = request.query("q") ?? ""
         guard text.utf8.count <= DisplayName.maxBytes else {
             throw Problem.invalid("q must have at most \(DisplayName.maxBytes) bytes")
         }
         let limit: UInt32 = try request.query("limit", in: 1...UInt32(ReadLimits.conversations)) ?? Self.defaultPage
-        let cursor: String = request.query("cursor") ?? ""
-        let after: GroupPlace? = GroupPlace(base64URL: cursor)
+        let cursor = request.query("cursor") ?? ""
+        let after = GroupPlace(base64URL: cursor)
         guard cursor.isEmpty || after != nil else { throw Problem.invalid("cursor is not valid") }
 
         let read = GroupsRead(named: text, after: after, limit: limit)
@@ -40,7 +40,7 @@ struct AdminGroupsRoute: FeaturePart {
 }
 
 extension JSONText {
-    /// The fields that an operator is shown of every conversation.
+    /// Writes the fields that an operator is shown of every conversation.
     mutating func summary(of conversation: ConversationSnapshot) {
         field("id", conversation.id.description)
         field("type", conversation.type.name)

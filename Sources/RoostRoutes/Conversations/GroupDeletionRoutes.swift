@@ -5,7 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// A group's owner, or an operator, deletes it for everybody.
+/// Routes with which a group's owner or an operator deletes the group for everybody.
 struct GroupDeletionRoutes: FeaturePart {
     let services: Services
 
@@ -14,9 +14,8 @@ struct GroupDeletionRoutes: FeaturePart {
             try await delete($0.id("id"), by: ChangeMembersCommand.theOperator)
         }
         table.delete("/api/conversations/:id", .user) { request in
-            let (id, account): (ConversationID, AccountRecord) = try await (
-                request.id("id"), services.gate.confirm(request.caller())
-            )
+            let id: ConversationID = try request.id("id")
+            let account = try await services.gate.confirm(request.caller())
             let response = try await delete(id, by: account.user)
             services.audit.record(.groupDeleted, of: account, from: request.address, what: id.description)
             return response

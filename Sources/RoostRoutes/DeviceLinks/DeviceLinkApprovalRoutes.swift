@@ -10,7 +10,9 @@ extension ServerFeature {
     package static let deviceLinks = ServerFeature(parts: [DeviceLinkApprovalRoutes.self, DeviceLinkClaimRoutes.self])
 }
 
-/// `/me/link-codes`: the signed-in device makes a code, watches it, and approves or refuses the device that claims it.
+/// The routes at `/api/me/link-codes`, with which a signed-in device lets a new device sign in to the same account. The
+/// signed-in device creates a code, polls until the new device has entered (claimed) it, and then approves or refuses
+/// that device.
 struct DeviceLinkApprovalRoutes: FeaturePart {
     private static let unclaimed = Problem.conflict("no device has entered this code yet: enter it there first")
     private static let tooMany = Problem.rateLimited("too many devices are being linked: try again in two minutes")
@@ -58,7 +60,8 @@ struct DeviceLinkApprovalRoutes: FeaturePart {
         guard account.revocations.permits(caller.token, on: device) else {
             throw Problem.forbidden("device_id: this device has been removed: sign in again")
         }
-        // These checks come first, so that a request which cannot approve uses up no code of the second factor.
+        // The second factor is checked last, so that a request which cannot approve the link does not use up a one-time
+        // code.
         guard let claim = link.claim else { throw Self.unclaimed }
         if link.approval == nil {
             try await services.requireCode(of: account, in: request, afterPassword: false)
@@ -84,7 +87,8 @@ struct DeviceLinkApprovalRoutes: FeaturePart {
         return .object { $0.field("status", "deleted") }
     }
 
-    /// Returns the link in the path. Another user's link is as unknown as one that has ended.
+    /// Returns the link whose id is in the request's path. Another user's link gets the same 404 as a link that has
+    /// ended.
     private func ownLink(in request: Request) async throws -> (link: DeviceLink, account: AccountRecord) {
         let account = try await linkingAccount(of: request.caller())
         guard let id = request.parameters["id"].flatMap({ InviteID(String($0)) }),
@@ -94,13 +98,15 @@ struct DeviceLinkApprovalRoutes: FeaturePart {
         return (link, account)
     }
 
+    /// Returns the caller's account.
     /// - Throws: 403 unless the caller's token may link devices.
     private func linkingAccount(of caller: Caller) async throws -> AccountRecord {
         guard caller.credential == .own else {
             throw Problem.forbidden("only a token that this server has issued at a sign-in can link a device")
         }
         let account = try await services.gate.confirm(caller)
-        // The token of a single sign-on is never renewed, but what it links expires with it.
+        // A renewable token may link a device only if it could be renewed now. The token of a single sign-on is never
+        // renewed and needs no such check, because the new device's token expires with it.
         if caller.isRenewable { try await node.requireRenewal(of: account, for: caller) }
         return account
     }

@@ -6,12 +6,14 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `/link`: the new device exchanges a code for a ticket, and the ticket for a token once it is approved. A ticket is made
-/// like an invite's code, with the link's id in place of a conversation's.
+/// The routes at `/api/link`, with which a new device signs in by the code that a signed-in device shows. The new
+/// device exchanges the code for a ticket, and once the signed-in device has approved, the ticket for a token. A ticket
+/// reuses the format of `InviteCode`, with the link's id in place of a conversation's id.
 struct DeviceLinkClaimRoutes: FeaturePart {
     /// The most characters of a device's name that are kept.
     private static let maxNameLength: Int = 64
-    /// Other devices may take the room that was made for this one, so it is made this often at most.
+    /// The most devices that are evicted to make room for the new one. A single eviction may not be enough, because
+    /// another device can take the free place first.
     private static let maxEvictions: Int = 3
     private static let tooManyDevices = Problem.limitExceeded(
         "the account has too many devices (limits.max_devices_per_user): remove one")
@@ -47,7 +49,7 @@ struct DeviceLinkClaimRoutes: FeaturePart {
         return name
     }
 
-    /// Looks a code up under the limits of a login.
+    /// Finds the unclaimed link for a typed code. The rate limits of logins apply, so that codes cannot be guessed.
     private func unclaimedLink(typed: String, from address: ClientAddress) async throws -> (DeviceLink, AccountRecord) {
         try services.limits.admitLogin(from: address)
         return try await services.guessing("link codes", by: nil, from: address, wrongIf: .unknownDeviceLink) {
@@ -83,7 +85,8 @@ struct DeviceLinkClaimRoutes: FeaturePart {
         return .secret { $0.fields(of: issued, for: account.user) }
     }
 
-    /// Returns nil for a link that is unknown, has expired, or has ended with its user's tokens.
+    /// Returns the link and its user's account. Returns nil if the link is unknown or has expired, or if the account no
+    /// longer accepts the tokens that created and approved the link.
     private func backedLink(_ id: InviteID) async throws -> (DeviceLink, AccountRecord)? {
         guard let link = try await node.liveDeviceLink(id), let account = try await node.ask(AccountRead(link.user)),
             link.isBacked(by: account, at: node.wall())
@@ -91,7 +94,8 @@ struct DeviceLinkClaimRoutes: FeaturePart {
         return (link, account)
     }
 
-    /// At the limit of devices, this makes room as a new session does, but spares the approving device.
+    /// Registers the new device. If the account has reached its limit of devices, another device is evicted, as when a
+    /// new session opens, but never the device that has approved the link.
     private func registerDevice(of link: DeviceLink, token: TokenStamp) async throws {
         let registration = Command(RegisterLinkedDeviceCommand(of: link, token: token, at: node.wall()))
         var result = await node.propose(registration)

@@ -3,13 +3,14 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostServer
 
-/// The code that a signed-in device shows: 50 random bits in ten symbols of Crockford's base 32.
+/// The code that a signed-in device shows so that a new device can sign in. It has 50 random bits, written as ten
+/// symbols of Crockford's base 32.
 struct DeviceLinkCode: Equatable {
     private static let alphabet: [Character] = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
-    /// The alphabet lacks these letters, because people mistake them for digits.
+    /// Maps letters that people mistake for digits to those digits. The alphabet omits these letters.
     private static let lookalikes: [Character: Character] = ["O": "0", "I": "1", "L": "1"]
     private static let length: Int = 10
-    /// No typed code has nearly as many bytes.
+    /// The longest input that is parsed. It is far longer than any real code.
     private static let maxTypedBytes: Int = 128
 
     private let symbols: String
@@ -20,7 +21,8 @@ struct DeviceLinkCode: Equatable {
 
     private init(symbols: String) { self.symbols = symbols }
 
-    /// Takes the digits of any script, and ignores case, spaces and hyphens. Returns nil if the text is not a code.
+    /// Parses a code as somebody has typed it. Accepts the digits of any script, and ignores case, spaces and hyphens.
+    /// Returns nil if the text is not a code.
     init?(typed: String) {
         guard typed.utf8.count <= Self.maxTypedBytes else { return nil }
         let plain = OneTimeCode(typed).text.uppercased().map { Self.lookalikes[$0] ?? $0 }
@@ -30,6 +32,6 @@ struct DeviceLinkCode: Equatable {
 
     /// The code as it is shown, in two groups.
     var text: String { "\(symbols.prefix(Self.length / 2))-\(symbols.suffix(Self.length / 2))" }
-    /// Nodes store only this hash.
+    /// The hash of the code. Nodes store only the hash, never the code.
     var id: InviteID { OneTimeCode(symbols).hash }
 }

@@ -6,13 +6,15 @@ internal import RoostNode
 internal import RoostServer
 
 extension NodeService {
-    /// Returns nil for a link that is unknown or has expired.
+    /// Returns a device link, which is a new device's pending sign-in by a code. Returns nil if the link is unknown or
+    /// has expired.
     func liveDeviceLink(_ id: InviteID) async throws -> DeviceLink? {
         guard let link = try await ask(DeviceLinkRead(id)), link.isLive(at: wall()) else { return nil }
         return link
     }
 
-    /// - Throws: 404 if the link has ended, or another request has taken this step.
+    /// Moves the link to its next state, such as claimed or approved.
+    /// - Throws: 404 if the link has ended, or another request has already taken this step.
     func advance(_ link: DeviceLink, by step: DeviceLinkCommand.Step) async throws {
         try await apply(DeviceLinkCommand(link.id, step, at: wall()), explaining: [.unknownInvite: .unknownDeviceLink])
     }

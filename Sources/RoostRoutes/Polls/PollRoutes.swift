@@ -22,7 +22,7 @@ struct PollRoutes: FeaturePart {
             after: request.query("cursor", as: UserID.self))
         let votes: [UserVotes] = try await node.ask(
             read, explaining: [.invalid: .invalid("seq: this message is not a poll")])
-        let people: [UserID: Person] = try await node.people(votes.lazy.map(\.user))
+        let people = try await node.people(votes.lazy.map(\.user))
         return .object {
             $0.objects("votes", votes) { json, vote in
                 people.known(vote.user).writeFields(to: &json)

@@ -9,8 +9,8 @@ extension ServerFeature {
 struct QRCodeRoutes: FeaturePart {
     /// The longest text, in bytes of UTF-8. Encoding it takes about 10 milliseconds.
     private static let maxTextBytes = 512
-    /// Encoding takes longer for a longer text, so this many bytes count as one more call against the rate limit.
-    private static let bytesPerCall = 16
+    /// Encoding takes longer for a longer text, so this many bytes count as one more request against the rate limit.
+    private static let bytesPerRequest = 16
 
     let services: Services
 
@@ -25,7 +25,7 @@ struct QRCodeRoutes: FeaturePart {
         guard length <= Self.maxTextBytes, let code = QRCode(text) else {
             throw Problem.invalid("text may have at most \(Self.maxTextBytes) bytes of UTF-8")
         }
-        _ = try request.caller(calls: 1 + length / Self.bytesPerCall)
+        _ = try request.caller(calls: 1 + length / Self.bytesPerRequest)
         return .object { $0.field("rows", code.rows) }
     }
 }

@@ -7,7 +7,7 @@ extension ServerFeature {
     package static let reactions = ServerFeature(parts: [ReactionRoutes.self])
 }
 
-/// Who has reacted to a message. Reactions themselves are sent over the WebSocket.
+/// Lists who has reacted to a message. The reactions themselves are sent over the WebSocket.
 struct ReactionRoutes: FeaturePart {
     let services: Services
 

@@ -11,9 +11,10 @@ extension ServerFeature {
         parts: [ScheduledRoutes.self], imports: { $0.as(ScheduleCommand.self) != nil })
 }
 
-/// Users schedule their messages, and change or delete them until they are sent.
+/// Routes with which users schedule messages, and list, change or delete them until they are sent.
 struct ScheduledRoutes: FeaturePart {
-    /// How many seconds from now `at` may be. A time that has just passed means "now".
+    /// The allowed distance in seconds from now to a request's sending time `at`. A time that has just passed means
+    /// "now".
     private static let delays: ClosedRange<Double> = -60...366 * 86_400
 
     let services: Services
@@ -32,10 +33,11 @@ struct ScheduledRoutes: FeaturePart {
     private func schedule(_ request: Request, _ key: ScheduledMessage.Key) async throws -> Response {
         let body = try request.json()
         let at: Double = try body.required("at")
-        let now: Int64 = node.wall() / 1_000_000
+        let now = node.wall() / 1_000_000
         let send = try await send(in: body, key)
         guard Self.delays.contains(at - Double(now)), let time = Timestamps.microseconds(at) else {
-            // A late retry must not be told that its message was refused.
+            // A late retry has a time in the past. If its message has been sent meanwhile, the client must learn that,
+            // and not that the message was refused.
             if (try? await node.refusal(ofID: key)) == .idReused { throw problem(.idReused) }
             throw Problem.invalid("at must be UNIX seconds within the next 366 days; the server's time is \(now)")
         }

@@ -5,13 +5,14 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Gives a linked account the place of the one that it replaces, in each of its groups. The replaced account leaves a group
-/// last, so a move that has failed half-way is finished by the next.
+/// Moves the group memberships of a replaced account to the account that its person now signs in to, after an operator
+/// has linked their single sign-on identity to that account. In each group, the replaced account leaves as the last
+/// step, so running the move again finishes one that failed half-way.
 struct GroupMove: Sendable {
     struct Outcome: Sendable {
         var id: ConversationID
         var name: String?
-        /// Says why the group has not moved. It is nil if it has.
+        /// The reason why the membership was not moved. It is nil after a success.
         var failure: String?
     }
 
@@ -45,7 +46,8 @@ struct GroupMove: Sendable {
         try await node.apply(joining)
         try await moveSilence(in: id, role: role)
         if role != .member { try await node.apply(change(.promote, linked.user)) }
-        // An admin inherits before any member, so the linked account does if all other admins are passed over.
+        // When an owner leaves, an admin inherits the group before any member. Passing over all other admins therefore
+        // makes the linked account the new owner.
         let passedOver: UnfitHeirs =
             if role == .owner {
                 UnfitHeirs(lastResort: try await otherAdmins(in: id))
@@ -55,7 +57,8 @@ struct GroupMove: Sendable {
         try await node.apply(leaving.passingOver(passedOver))
     }
 
-    /// The longer silence of the two accounts counts. An owner's ends, because silenced members inherit last.
+    /// If either account is silenced (barred from writing), silences the linked account until the later of their end
+    /// times. For an owner the silence is lifted instead, because silenced members are the last to inherit a group.
     private func moveSilence(in id: ConversationID, role: MemberRole) async throws {
         let restrictions = try await node.ask(ArchivedAccessRead(of: id)).restrictions
         let ends = restrictions.filter { [replaced, linked.user].contains($0.user) }.compactMap(\.silencedUntil)

@@ -4,9 +4,11 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// Finds a provider's users by what tells namesakes apart: the login name in their `about`, or their link.
+/// Finds single sign-on users by their handle, which tells people of the same name apart. A handle is the login name in
+/// the profile's `about`, or the `issuer:subject` that an operator has linked to the account.
 struct HandleSearch: Sendable {
-    /// Handles have no index, so a search reads the accounts themselves, but only about this many.
+    /// The approximate number of accounts that one search reads at most. Handles have no index, so a search scans the
+    /// accounts.
     private static let maxAccounts: Int = 50_000
     private static let pageSize: UInt32 = 1_000
 

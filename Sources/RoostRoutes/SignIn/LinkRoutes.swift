@@ -10,9 +10,11 @@ extension ServerFeature {
     package static let links = ServerFeature(parts: [LinkRoutes.self], imports: { $0.as(IdentityLink.self) != nil })
 }
 
-/// An operator decides which account a provider's user signs in to. Each call can be repeated after a failure.
+/// Routes with which an operator decides which account the user of an identity provider signs in to, by linking their
+/// identity (`issuer:subject`) to that account. Each request can be repeated after a failure.
 struct LinkRoutes: FeaturePart {
-    /// The numbers that tell a person's later accounts from their deleted ones.
+    /// The numbers that are appended to the username of a readmitted person, as in `issuer:subject (2)`, because their
+    /// deleted account keeps its name.
     private static let numbers: ClosedRange<Int> = 2...20
 
     let services: Services
@@ -32,7 +34,7 @@ struct LinkRoutes: FeaturePart {
 
     private func identity(_ field: StaticString, in request: Request) throws -> Identity {
         let name: String = try request.json().required(field)
-        let issuers: [String] = node.configuration.auth.issuers.map(\.name)
+        let issuers = node.configuration.auth.issuers.map(\.name)
         guard let id = UsernameRules.userID(of: name), issuers.contains(where: { name.hasPrefix($0 + ":") }) else {
             throw Problem.invalid(
                 "\(field) must be ISSUER:SUBJECT, and auth.issuers has "
@@ -43,7 +45,7 @@ struct LinkRoutes: FeaturePart {
     }
 
     private func link(_ user: UserID, to identity: Identity) async throws -> Response {
-        let account: AccountRecord = try await node.livingAccount(user)
+        let account = try await node.livingAccount(user)
         guard !account.isRemoved else {
             throw Problem.conflict("\(account.username) was removed from the team: enable the account first")
         }
@@ -81,7 +83,8 @@ struct LinkRoutes: FeaturePart {
         }
     }
 
-    /// An account that was disabled before the link keeps its groups, because it may have been somebody else's.
+    /// Moves the groups of the identity's own account, which the link has replaced, to the linked account. An account
+    /// that was disabled before the link keeps its groups, because it may have belonged to somebody else.
     private func moveGroups(of identity: UserID, to account: AccountRecord) async throws -> [GroupMove.Outcome] {
         guard identity != account.user, let own = try await node.ask(AccountRead(identity)), own.signOn.isReplaced,
             !own.isDeleted
@@ -89,12 +92,12 @@ struct LinkRoutes: FeaturePart {
         return try await GroupMove(node: node, replaced: identity, linked: account).run()
     }
 
-    /// Signs the account out everywhere, and enables the account that the link had replaced.
+    /// Removes the link, signs the account out everywhere, and enables the account that the link had replaced.
     private func unlink(_ account: AccountRecord) async throws {
         guard let identity = account.signOn.linkedTo.flatMap(UsernameRules.userID(of:)) else {
             throw Problem(.conflict, "conflict", "\(account.username) is not linked")
         }
-        // Somebody whom an operator has disabled meanwhile stays out.
+        // If an operator has disabled the linked account meanwhile, the replaced account stays disabled too.
         if !account.disabled, let own = try await node.ask(AccountRead(identity)), own.signOn.isReplaced, !own.isRemoved
         {
             try await node.changeAccount(of: identity, .disabled(false))
@@ -104,8 +107,10 @@ struct LinkRoutes: FeaturePart {
         for changed in [account.user, identity] { services.gate.forget(changed) }
     }
 
-    /// A deleted account never comes back, so the person gets a new one.
-    /// - Parameter isGuest: nil makes them what they were.
+    /// Creates and links a new account for a person whose account was deleted, because a deleted account cannot be
+    /// restored.
+    /// - Parameter isGuest: whether the new account is a guest's. If it is nil, the person is a guest only if they were
+    ///   one before.
     private func readmit(_ identity: Identity, isGuest: Bool?) async throws -> Response {
         guard let former = try await node.account(behind: identity.id) else { throw Problem(.unknownUser) }
         guard former.isDeleted else {

@@ -2,15 +2,18 @@ internal import RoostHTTP
 internal import RoostNode
 internal import RoostServer
 
-/// The pages that offer a login. The provider sends the browser back to the page's own address.
+/// The web pages that offer a login at an identity provider. Afterwards, the provider redirects the browser back to the
+/// page's own URL.
 enum LoginPage: Sendable {
     case chat
     case dashboard
 
-    /// A ticket of one page opens nothing at the other.
+    /// The purpose for which a login's ticket (its state, which the browser holds) is encrypted. Each page has its own
+    /// purpose, so a ticket of one page is useless at the other.
     var ticketPurpose: SealedText.Purpose { self == .chat ? .chatLogin : .dashboardLogin }
 
-    /// Whoever gets a code can finish the login. The provider checks the address too, but may allow wildcards.
+    /// Checks that the redirect URL belongs to this page, because whoever receives the authorization code there can
+    /// finish the login. The provider checks the URL too, but may allow wildcards.
     func check(returnAddress: String, in config: ClusterConfig) throws(LoginFailure) {
         guard returnAddress.utf8.count <= 1_024,
             returnAddress.wholeMatch(of: /https?:\/\/[\w.:\[\]-]+\/[^?#\\\s]*/) != nil,
@@ -21,7 +24,7 @@ enum LoginPage: Sendable {
         switch self {
         case .chat:
             let known: [String] = Self.chatAddresses(in: config) + config.clientURLs.map { $0 + "/" }
-            let isKnown: Bool = known.compactMap { HTTPURL($0) }.contains {
+            let isKnown = known.compactMap { HTTPURL($0) }.contains {
                 $0.origin == url.origin && $0.target == url.target
             }
             guard isKnown else { throw .wrongReturnAddress("\(returnAddress) is not the client_url of a node") }
@@ -33,7 +36,7 @@ enum LoginPage: Sendable {
         }
     }
 
-    /// Where users open the chat, each once.
+    /// Returns the URLs at which users open the chat, without duplicates.
     static func chatAddresses(in config: ClusterConfig) -> [String] {
         Set(config.nodes.map { ($0.clientURL ?? $0.directURL(config.security)) + "/" }).sorted()
     }

@@ -6,7 +6,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// "Sign in with…" of the chat and of the dashboard.
+/// The routes behind the "Sign in with…" buttons (single sign-on) of the chat and of the dashboard.
 struct LoginRoutes: FeaturePart {
     let services: Services
 
@@ -22,12 +22,13 @@ struct LoginRoutes: FeaturePart {
     }
 
     private func signInUser(_ request: Request) async throws -> Response {
-        let device: DeviceID? = try request.json().device()
-        let outcome: ProviderLogin.Outcome = try await chat.finish(request)
-        var identity: ProviderToken.Identity = outcome.identity
-        let user: UserID = identity.caller.user
-        var account: AccountRecord? = try await node.account(behind: user)
-        // Providers keep an e-mail address as somebody has typed it.
+        let device = try request.json().device()
+        let outcome = try await chat.finish(request)
+        var identity = outcome.identity
+        let user = identity.caller.user
+        var account = try await node.account(behind: user)
+        // Providers keep an e-mail address in the case in which somebody typed it, so the account is also looked up in
+        // lower case.
         if account == nil, identity.subject != nil, let lower = UsernameRules.userID(of: identity.username.lowercased())
         {
             account = try await node.account(behind: lower)
@@ -61,19 +62,19 @@ struct LoginRoutes: FeaturePart {
     }
 
     private func signInOperator(_ request: Request) async throws -> Response {
-        let outcome: ProviderLogin.Outcome = try await dashboard.finish(request)
-        let name: String = outcome.identity.username
+        let outcome = try await dashboard.finish(request)
+        let name = outcome.identity.username
         let token = OperatorToken(name, holding: outcome.token, of: outcome.issuer, now: node.wall() / 1_000_000)
         guard let token else {
             AuditLog.record(request, by: name, .forbidden, level: .warning)
-            let sub: String = outcome.token.texts(of: "sub").first ?? ""
+            let sub = outcome.token.texts(of: "sub").first ?? ""
             let hint = ". You have too many groups for the provider to list them: name operators by roles"
             throw Problem(
                 .forbidden, "not_operator",
                 "you are not an operator: login.operators of the issuer \(outcome.issuer.name) lists none of your "
                     + "claims, such as the sub \"\(sub)\"" + (outcome.token.hasTooManyGroups ? hint : ""))
         }
-        let sealed: String = try await node.seal(token, for: .operatorToken)
+        let sealed = try await node.seal(token, for: .operatorToken)
         AuditLog.record(request, by: name, .ok, level: .notice)
         return .object {
             $0.field("access_token", sealed)
@@ -85,7 +86,7 @@ struct LoginRoutes: FeaturePart {
 }
 
 extension JSONText {
-    /// What anybody may know of the issuers.
+    /// Writes the public details of the configured identity providers.
     mutating func issuers(of auth: AuthConfig) {
         objects("issuers", auth.issuers) { json, issuer in
             json.field("name", issuer.name)

@@ -4,9 +4,10 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Begins and finishes logins at identity providers, for one page. `LoginTicket` has the rules.
+/// Begins and finishes OpenID Connect logins at identity providers, for either the chat or the dashboard. `LoginTicket`
+/// holds the state between the two steps, and checks what the provider returns.
 struct ProviderLogin: Sendable {
-    /// Whom a provider has vouched for.
+    /// The result of a successful login: the user whom the provider has authenticated, and the ID token that proves it.
     struct Outcome {
         let issuer: AuthConfig.Issuer
         let token: ProviderToken
@@ -19,7 +20,7 @@ struct ProviderLogin: Sendable {
     private var node: any NodeService { services.node }
 
     func begin(_ request: Request) async throws -> Response {
-        let body: JSONBody = try request.json()
+        let body = try request.json()
         let (provider, login) = try provider(named: body.required("issuer"))
         var generator = SystemRandomNumberGenerator()
         let ticket = LoginTicket(
@@ -36,7 +37,7 @@ struct ProviderLogin: Sendable {
         } catch {
             throw error.problem
         }
-        let sealed: String = try await node.seal(ticket, for: page.ticketPurpose)
+        let sealed = try await node.seal(ticket, for: page.ticketPurpose)
         return .object {
             $0.field("url", url)
             $0.field("ticket", sealed)
@@ -45,22 +46,23 @@ struct ProviderLogin: Sendable {
 
     func finish(_ request: Request) async throws -> Outcome {
         try services.limits.admitLogin(from: request.address)
-        let body: JSONBody = try request.json()
-        let (sealed, url): (String, String) = try (body.required("ticket"), body.required("url"))
+        let body = try request.json()
+        let sealed: String = try body.required("ticket")
+        let url: String = try body.required("url")
         guard let ticket: LoginTicket = await node.unseal(sealed, for: page.ticketPurpose),
             node.wall() / 1_000_000 < ticket.expires
         else { throw LoginFailure.expired.problem }
         let (provider, login) = try provider(named: ticket.issuer)
         let metadata: ProviderMetadata
-        // The discovery logs its own failures.
+        // This failure is not logged here, because `ProviderDiscovery` has logged it already.
         do { metadata = try await provider.discovery.recent() } catch { throw error.problem }
         do throws(LoginFailure) {
-            let code: String = try ticket.code(in: url, from: provider.issuer.issuer, metadata)
+            let code = try ticket.code(in: url, from: provider.issuer.issuer, metadata)
             let exchange = TokenExchange(
                 login: login, provider: metadata, outbound: services.outbound,
                 timeoutMilliseconds: node.configuration.providerTimeoutMilliseconds)
             let tokens: TokenExchange.Tokens = try await provider.redeem(code, of: ticket, by: exchange)
-            let token: ProviderToken = try await completed(tokens, of: provider.issuer, by: exchange)
+            let token = try await completed(tokens, of: provider.issuer, by: exchange)
             let identity = try ticket.identity(in: token, by: provider.issuer, login, now: Double(node.wall()) / 1e6)
             try await verifySignature(of: token, by: provider)
             return Outcome(issuer: provider.issuer, token: token, identity: identity)
@@ -70,11 +72,12 @@ struct ProviderLogin: Sendable {
         }
     }
 
-    /// Some providers put only `sub` into the ID token.
+    /// Returns the ID token, and adds the claims from the provider's UserInfo endpoint if the token lacks any that are
+    /// needed. Some providers put only `sub` into the ID token.
     private func completed(
         _ tokens: TokenExchange.Tokens, of issuer: AuthConfig.Issuer, by exchange: TokenExchange
     ) async throws(LoginFailure) -> ProviderToken {
-        var token: ProviderToken = tokens.identity
+        var token = tokens.identity
         let wanted: [String] = page == .chat ? [issuer.nameClaim] : Array(exchange.login.operators.keys)
         guard (wanted + [issuer.userClaim]).contains(where: { token.values(of: $0).isEmpty }) else { return token }
         do {

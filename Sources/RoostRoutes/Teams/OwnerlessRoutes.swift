@@ -6,7 +6,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// A team's admins see the groups and channels that have no owner, and name one of their members.
+/// Routes with which a team's admins list the groups and channels that have no owner, and make one of a group's members
+/// its owner.
 struct OwnerlessRoutes: FeaturePart {
     private static let maxGroups: Int = 1_000
     private static let maxCandidates: Int = 100

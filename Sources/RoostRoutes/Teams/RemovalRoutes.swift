@@ -6,10 +6,13 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// An admin or an operator sees what a person would lose, and removes them from the team.
+/// Routes with which an admin or an operator sees what a person would lose by being removed from the team, and removes
+/// them.
 struct RemovalRoutes: FeaturePart {
-    /// How long the response waits for the removal's first pass, and how often it looks.
+    /// How long the response waits for the removal to take away the person's groups, hooks, invites and scheduled
+    /// messages.
     private static let patienceMilliseconds: Int = 3_000
+    /// The time between two checks of the removal's progress.
     private static let pollMilliseconds: Int = 100
 
     let services: Services
@@ -22,7 +25,8 @@ struct RemovalRoutes: FeaturePart {
         table.post("/admin/users/:id/removal", .admin) { try await remove($0.user("id"), by: nil, $0) }
     }
 
-    /// It has no names, because an admin may not know which private groups there are.
+    /// Counts what the person would lose. The response names no groups, because an admin must not learn which private
+    /// groups exist.
     private func preview(_ user: UserID) async throws -> Response {
         let pages = try await holdings(of: removable(user).user)
         let groups = pages.flatMap(\.groups)
@@ -35,7 +39,8 @@ struct RemovalRoutes: FeaturePart {
         }
     }
 
-    /// One log entry begins the removal. The account's leader does the rest, whatever happens to this node.
+    /// Starts the removal with one log entry. The leader of the account's partition does the rest, even if this node
+    /// fails.
     private func remove(_ user: UserID, by admin: UserID?, _ request: Request) async throws -> Response {
         let body = try request.json(mayBeEmpty: true)
         try body.refuseFields(except: ["keep_hooks"])
@@ -44,7 +49,8 @@ struct RemovalRoutes: FeaturePart {
         let account = try await removable(user)
         defer { services.gate.forget(user) }
         if account.isActiveAdmin, try await node.team() != nil {
-            // This read is refused during an upgrade, before the admin has lost anything.
+            // While the cluster is being upgraded to a version that has removals, this read is refused. The request
+            // then fails before the admin has been demoted or disabled.
             _ = try await node.ask(HoldingsRead(of: user, after: nil), of: 0)
             try await services.depose(user, demoting: true, disabling: true)
         }

@@ -4,13 +4,16 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// These change somebody's standing in the team. Each can be repeated after a failure.
+/// Methods that change whether somebody is a guest, a member or an admin of the team. Each can be repeated after a
+/// failure.
 extension Services {
-    /// - Parameter admin: who asks for it. It is nil for a back end.
+    /// Makes the account a guest's, and takes away its owner and admin roles in groups.
+    /// - Parameter admin: the admin who asks for the change. It is nil if an application's back end asks.
     func makeGuest(_ account: AccountRecord, by admin: UserID?, leavingDefaultGroups: Bool = false) async throws {
         let user = account.user
         if !account.isGuest { try await setGuest(true, of: user) }
-        // A group that has lapsed as a default is among them, because the person may have joined it before.
+        // All configured default groups count, even those that newcomers can no longer join, because the person may
+        // have joined them earlier.
         let defaults = leavingDefaultGroups ? try await node.team()?.defaultGroups.map(\.id) ?? [] : []
         let groups = try await node.groups(of: user).filter { $0.role != .member || defaults.contains($0.id) }
         _ = try await concurrently(groups) { [node] group in
@@ -22,7 +25,8 @@ extension Services {
         }
     }
 
-    /// The groups come first, because a repetition does nothing for somebody who is a member.
+    /// Turns a guest into a member. The default groups are joined first, because a retry does nothing once the account
+    /// is a member's.
     func makeMember(_ account: AccountRecord) async throws {
         guard account.isGuest else { return }
         var member = account
@@ -34,12 +38,13 @@ extension Services {
     private func setGuest(_ isGuest: Bool, of user: UserID) async throws {
         try await node.apply(ChangeSecurityCommand(user, .guest(isGuest)), explaining: [.conflict: .guestAsAdmin])
         await node.touchConversations(of: user, cause: .profile)
-        // Until then, another node could still let a new guest create a group.
+        // Waits until every node's cached copy of the account has expired. Until then, another node could still let a
+        // new guest create a group.
         try await gate.outwait()
     }
 
-    /// Demotes an active admin or disables them, or both. Two admins may step down at once, in different partitions. So
-    /// this looks again afterwards, and undoes the change if nobody is left.
+    /// Demotes or disables an active admin, or both. Two admins may step down at once in different partitions, so the
+    /// method checks again afterwards, and undoes the change if no admin is left.
     func depose(_ admin: UserID, demoting: Bool, disabling: Bool) async throws {
         try await node.requireAdmin(besides: admin)
         // Disabling comes first, because demoting ends the admin's sessions without telling their devices why.

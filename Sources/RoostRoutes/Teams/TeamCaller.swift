@@ -6,15 +6,17 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// Somebody who may use the team's routes, as their account is now.
+/// A user who may use the team's routes, with the current state of their account and of the team.
 struct TeamCaller: Sendable {
     let account: AccountRecord
     let team: Team
 }
 
 extension Services {
-    /// Guards one of the team's routes, and audits it.
-    /// - Parameter isInviting: whether `members_invite` opens the route to members.
+    /// Wraps the handler of a team route, so that only the team's admins can use it and its changes are recorded in the
+    /// audit log.
+    /// - Parameter isInviting: whether the route manages invites. Members may then use it too, if the team's setting
+    ///   `members_invite` is on.
     func forTeam(
         isInviting: Bool = false, _ handler: @escaping @Sendable (Request, TeamCaller) async throws -> Response
     ) -> Handler {
@@ -41,7 +43,8 @@ extension Services {
 }
 
 extension NodeService {
-    /// - Throws: 404 for a group that is neither open nor one to which its sponsor may add people.
+    /// Checks that each group's sponsor, the user on whose authority newcomers join it, may let people in.
+    /// - Throws: 404 for a group that is not open, and to which its sponsor may not add people.
     func require(_ groups: [SponsoredGroup], as field: String) async throws {
         let allowed = try await listings(of: groups).map(\.id)
         guard let refused = groups.first(where: { !allowed.contains($0.id) }) else { return }

@@ -6,7 +6,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// A team's admins see all its people, and decide who is an admin, a guest or disabled.
+/// Routes with which a team's admins list all its people, and decide who is an admin, a guest or disabled.
 struct TeamPeopleRoutes: FeaturePart {
     private static let maxPage: UInt32 = 1_000
     private static let shownGuests: Int = 20
@@ -30,7 +30,7 @@ struct TeamPeopleRoutes: FeaturePart {
         }
     }
 
-    /// It can be repeated after a failure.
+    /// Changes a person's role, or whether they are a guest or disabled. The request can be repeated after a failure.
     private func change(_ request: Request, by admin: UserID) async throws -> Response {
         let body = try request.json()
         try body.refuseFields(except: ["role", "guest", "disabled", "leave_default_groups"])
@@ -66,7 +66,8 @@ struct TeamPeopleRoutes: FeaturePart {
         return .object { $0.teamFields(of: changed, at: node.wall()) }
     }
 
-    /// Lets a client that knows only some members of a large group say that it has guests.
+    /// Lists the first guests of a conversation. A client that has loaded only some members of a large group can thus
+    /// show that the group has guests.
     private func guests(in id: ConversationID, _ request: Request) async throws -> Response {
         var guests: [Person] = []
         var page: [UserID] = []
@@ -85,7 +86,7 @@ struct TeamPeopleRoutes: FeaturePart {
 extension JSONText {
     fileprivate mutating func teamFields(of account: AccountRecord, at time: Int64) {
         Person(account).current(at: time).writeFields(to: &self)
-        // A person has these two fields only while they are true.
+        // `Person` writes `guest` and `disabled` only when they are true, but this response always has both.
         if !account.isGuest { field("guest", false) }
         if !account.disabled { field("disabled", false) }
         if account.isRemoved { field("removed", true) }

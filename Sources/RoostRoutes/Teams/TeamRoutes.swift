@@ -12,7 +12,7 @@ extension ServerFeature {
     ])
 }
 
-/// An operator sets the team up, and its admins change its settings.
+/// Routes with which an operator sets the team up, and its admins change its settings.
 struct TeamRoutes: FeaturePart {
     private static let setupLinkMicroseconds: Int64 = 86_400_000_000
 
@@ -37,7 +37,8 @@ struct TeamRoutes: FeaturePart {
         let former = try await node.team()
         guard let name = try name(in: body) ?? former?.name else { throw Problem.missing("name") }
         let admin = try await firstAdmin(in: body)
-        // This comes first, so that no failure loses the code.
+        // The admins are read before the setup link is stored. If the read failed afterwards, the link's code would
+        // never be shown.
         let admins = Set(try await node.admins().map(\.username) + (admin.map { [$0.username] } ?? []))
         let code = admin == nil ? InviteCode(granting: .admin) : nil
         let now = node.wall()
@@ -98,17 +99,19 @@ struct TeamRoutes: FeaturePart {
 
     private func change(_ request: Request, by caller: TeamCaller) async throws -> Response {
         let body = try request.json()
-        // A client may send back the settings as it got them.
+        // The read-only fields are allowed too, because a client may send back the settings as it got them.
         try body.refuseFields(except: [
             "name", "logo", "registration", "registration_locked", "members_invite", "default_groups",
             "lapsed_default_groups", "require_totp", "sign_on_needs_invite",
         ])
         var change = ChangeTeamCommand.nothing
-        (change.name, change.logo, change.isRegistrationOpen) = try (name(in: body), logo(in: body), isOpen(in: body))
-        (change.membersInvite, change.requiresFactor) = try (
-            body.optional("members_invite"), body.optional("require_totp")
-        )
-        // The value that it has already is left out, because a change must wait until all nodes are upgraded.
+        change.name = try name(in: body)
+        change.logo = try logo(in: body)
+        change.isRegistrationOpen = try isOpen(in: body)
+        change.membersInvite = try body.optional("members_invite")
+        change.requiresFactor = try body.optional("require_totp")
+        // An unchanged value is left out of the command, because a command that sets this field works only once all
+        // nodes are upgraded.
         if let needsInvite: Bool = try body.optional("sign_on_needs_invite"),
             needsInvite != caller.team.signOnNeedsInvite
         {
@@ -151,7 +154,7 @@ struct TeamRoutes: FeaturePart {
 }
 
 extension Team {
-    /// Anybody may know these.
+    /// The team's name and logo, which are public.
     var nameAndLogo: JSONText {
         .object {
             $0.field("name", name)
@@ -161,7 +164,7 @@ extension Team {
 }
 
 extension ChangeTeamCommand {
-    /// Describes it for the audit log.
+    /// A description of the change for the audit log.
     fileprivate var summary: String {
         let parts: [String?] = [
             isRegistrationOpen.map { $0 ? "registration=open" : "registration=closed" },

@@ -7,8 +7,8 @@ extension ServerFeature {
     package static let emoji = ServerFeature(parts: [EmojiRoute.self])
 }
 
-/// Gives the chat the names of emoji that imports and incoming hooks know. It is no page, because making the table
-/// would hold up the event loop.
+/// Serves the web chat the table of emoji names that imports and incoming hooks use. The table is an API route rather
+/// than one of the chat's files, so that building it does not block the event loop.
 struct EmojiRoute: FeaturePart {
     private static let file: WebFile = Array(SlackEmoji.json.utf8).withUnsafeBytes {
         WebFile(path: "emoji.json", bytes: $0)
