@@ -4,14 +4,16 @@ package import NIOCore
 package import RoostChat
 package import RoostNode
 
-/// What a feature brings to the server. Each declares itself in its own folder.
+/// Describes what one feature adds to the server. Each feature declares its `ServerFeature` in its own folder.
 package struct ServerFeature: Sendable {
     package var parts: [any FeaturePart.Type]
-    /// Takes its keys from the root of `cluster.json`.
+    /// Reads the feature's settings from the top level of `cluster.json`.
     var readKeys: @Sendable (ConfigSection, inout ClusterConfig) throws(ConfigError) -> Void
-    /// Whether `roost import` makes this command for the feature, so that `/admin/data` must accept it.
+    /// Returns whether `roost import` creates the given command for this feature, so that the route `/admin/data` must
+    /// accept it.
     package var imports: @Sendable (Command) -> Bool
-    /// Whether no user controls where a host name leads, so that a proxy may resolve it for an HTTPS call.
+    /// Returns whether the feature trusts a host name, because no user controls which IP address it resolves to. For
+    /// HTTPS requests to such a host, an outbound proxy may resolve the name instead of the node.
     var vouchesForHost: @Sendable (String) -> Bool
 
     package init(
@@ -27,16 +29,17 @@ package struct ServerFeature: Sendable {
     }
 }
 
-/// Routes of a feature, for any of the three APIs, or something that runs as long as the process.
+/// A part of a feature: a set of routes for users, back ends or operators, or background work that runs as long as the
+/// process.
 package protocol FeaturePart: Sendable {
     var services: Services { get }
     init(services: Services) throws(NodeRunError)
     func add(to table: RouteTable)
-    /// Before the client port opens and the node starts.
+    /// Runs before the client port opens and the node starts.
     func start(at node: Node) async
-    /// Before the node drains.
+    /// Runs at shutdown, before the node drains (hands its sessions and leaderships to other nodes).
     func finish(at node: Node) async
-    /// After the client port has closed, while the node still runs.
+    /// Runs at shutdown after the client port has closed, while the node is still running.
     func stop()
 }
 
@@ -48,7 +51,7 @@ extension FeaturePart {
     package func stop() {}
 }
 
-/// What all features of a node share.
+/// The services that all features of a node share.
 package final class Services: Sendable {
     package let node: any NodeService
     package let dataDirectory: String
@@ -90,8 +93,8 @@ package final class Services: Sendable {
         authenticator = Authenticator(node: node, tokens: tokens, accounts: gate, outbound: outbound, logger: logger)
     }
 
-    /// Returns the node's one value of a type, which lets a feature's module add a service of its own.
-    /// - Parameter make: creates the value at the first call. It must not call this method.
+    /// Returns the node's single instance of a type. A feature's module uses this method to add a service of its own.
+    /// - Parameter make: creates the instance when it is first needed. It must not call this method.
     package func shared<Value: Sendable>(_ make: () -> Value) -> Value {
         sharedValues.withLockedValue { values in
             let key = ObjectIdentifier(Value.self)

@@ -5,15 +5,17 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// The secret in an invite link: the conversation's id, which says whom to ask, and 128 random bits. A code to sign up
-/// has only the random bits, and one more byte if it grants something.
+/// The secret code in an invite link. A code for a conversation consists of 128 random bits and the conversation's id,
+/// which says which partition stores the invite. A code to sign up has only the random bits, and one more byte if it
+/// makes its user a guest or an admin.
 package struct InviteCode: Sendable, Equatable {
     private static let secretBytes = 16
 
     package let text: String
     package let conversation: ConversationID?
     package let id: InviteID
-    /// Whether it was made for a guest or an admin. That is known even after the invite is forgotten.
+    /// Whether the code makes its user a guest or an admin. The code itself shows this, even after the stored invite
+    /// has been deleted.
     let hasGrant: Bool
 
     package init(granting grant: Invite.Grant?) {
@@ -44,9 +46,11 @@ package struct InviteCode: Sendable, Equatable {
 }
 
 extension Services {
-    /// Runs `use` on a code under the limits on guessing passwords. A code that was once right is no guess.
-    /// - Parameter user: who is signed in, so that others at their address cannot lock them out.
-    /// - Throws: 404, 429, and what `use` throws.
+    /// Parses an invite's code and passes it to `use`, under the rate limits for guessing passwords. A code that was
+    /// once valid does not count as a wrong guess.
+    /// - Parameter user: the signed-in user, if any. Their guesses are counted separately, so that others at the same
+    ///   IP address cannot lock them out.
+    /// - Throws: 404 for a malformed code, 429 after too many wrong codes, and whatever `use` throws.
     package func trying<Answer>(
         code text: some StringProtocol, by user: UserID?, from address: ClientAddress,
         _ use: (InviteCode) async throws -> Answer
@@ -57,8 +61,9 @@ extension Services {
         }
     }
 
-    /// Runs `guess` under the limits on guessing passwords. It counts as a wrong guess if it throws `wrong`.
-    /// - Parameter secrets: what a refusal calls the things that are guessed.
+    /// Runs `guess` under the rate limits for guessing passwords. The attempt counts as a wrong guess if it throws
+    /// `wrong`.
+    /// - Parameter secrets: the words for the guessed things in the rate limit's error message, such as "invite codes".
     package func guessing<Answer>(
         _ secrets: String, by user: UserID?, from address: ClientAddress, wrongIf wrong: Problem,
         _ guess: () async throws -> Answer
@@ -78,13 +83,13 @@ extension Services {
 extension Request {
     package var code: Substring { parameters["code"] ?? "" }
 
-    /// The code in the body of a registration or a sign-on.
+    /// The invite code in the body of a registration or a single sign-on, if there is one.
     package var offeredInvite: InviteCode? {
         let text: String? = try? json().optional("invite")
         return text.flatMap { InviteCode($0) }
     }
 
-    /// The path for a log, which must not hold an invite's code.
+    /// The request's path with any invite code replaced by `:code`, because logs must not contain that secret.
     var loggedPath: String {
         guard !code.isEmpty else { return String(path) }
         return path.split(separator: "/").map { "/" + ($0 == code ? ":code" : $0) }.joined()

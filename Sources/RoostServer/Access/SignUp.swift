@@ -4,15 +4,16 @@ package import RoostCore
 package import RoostModel
 package import RoostNode
 
-/// These make accounts, and give them what comes with a new one.
+/// Methods that create accounts, and add new users to their first groups.
 extension NodeService {
-    /// How long the response to a sign-up waits for its groups.
+    /// How long the response to a sign-up waits for the new user to join their groups.
     private static var joiningMilliseconds: Int { 3_000 }
 
-    /// Every account that a node makes is made here. It joins its invite's groups, and the team's default groups unless it
-    /// is a guest's or a bot's.
-    /// - Parameter invite: is used up, and makes an admin if it is a setup link.
-    /// - Returns: nil if the name is taken.
+    /// Creates an account. Every account that a node creates goes through this method. The user joins the invite's
+    /// groups, and also the team's default groups unless they are a guest or a bot.
+    /// - Parameter invite: the invite to sign up, of which one use is spent. A team's setup link makes the user an
+    ///   admin.
+    /// - Returns: the stored account, or nil if the username is taken.
     @discardableResult
     package func createAccount(_ proposed: AccountRecord, isGuest: Bool, invite: SignUpInvite? = nil)
         async throws(Problem) -> AccountRecord?
@@ -32,7 +33,7 @@ extension NodeService {
         return stored
     }
 
-    /// Creates an account without a password. Returns false if another request was faster.
+    /// Creates an account without a password. Returns false if another request has created it first.
     @discardableResult
     package func ensureAccount(
         _ user: UserID, username: String, profile: UserProfile, isGuest: Bool, invite: SignUpInvite? = nil
@@ -42,7 +43,8 @@ extension NodeService {
         return try await createAccount(account, isGuest: isGuest, invite: invite) != nil
     }
 
-    /// Creates the account of a provider's user who comes for the first time, unless the team wants a link for that.
+    /// Creates the account of an identity provider's user who signs in for the first time.
+    /// - Throws: 403 if the team requires an invite for that, and there is none.
     package func createAccount(_ user: UserID, for identity: ProviderToken.Identity, invite: SignUpInvite?)
         async throws(Problem)
     {
@@ -56,16 +58,18 @@ extension NodeService {
             isGuest: invite?.grant == .guest, invite: invite)
     }
 
-    /// Puts somebody into the default groups who becomes a member, or comes back after a removal. It can be repeated.
+    /// Adds a user to the team's default groups when they become a member or return after a removal. The method can be
+    /// repeated after a failure.
     package func joinDefaultGroups(_ account: AccountRecord) async throws(Problem) {
         for group in try await defaultGroups(for: account) { try await readmit(account.user, to: group) }
     }
 
-    /// Lets a user join a group by the team's right, unless it is gone or full, or has banned them.
+    /// Adds a user to a group on the team's authority, even if they have left it before. Does nothing if the group is
+    /// gone or full, or has banned them.
     package func readmit(_ user: UserID, to group: ConversationID) async throws(Problem) {
         let command = Command(ReadmitCommand(user, to: group))
         var result = await propose(command)
-        // During an upgrade, only those can join who have never been members.
+        // Until all nodes are upgraded, an older command is used, which admits only users who have never been members.
         if result == .rejected(.unavailable), await isAwaitingUpgrade(to: command.oldestVersion) {
             result = await propose(Command(AdmitNewcomerCommand(user, to: group)))
         }
@@ -81,13 +85,15 @@ extension NodeService {
         var account = proposed
         switch await propose(Command(account)) {
         case .created(let time): account.createdAt = time
-        // If the leader changed during the call, a conflict is reported as an unknown outcome.
+        // If the leader changed during the call, a conflict is reported as `unavailable`, so both cases read the
+        // account.
         case .rejected(let rejection) where rejection == .conflict || rejection == .unavailable:
             guard let found = try await ask(AccountRead(account.user)) else {
                 if rejection == .conflict { return nil }
                 throw Problem(rejection)
             }
-            // A proposal that was sent twice conflicts with itself. The password's salt tells whose account it is.
+            // A proposal that was sent twice conflicts with itself. The password hash has a random salt, so an equal
+            // hash shows that this request has created the account.
             return !account.passwordHash.isEmpty && found.passwordHash == account.passwordHash ? found : nil
         case .rejected(let rejection): throw Problem(rejection)
         default: break
@@ -95,7 +101,8 @@ extension NodeService {
         return account
     }
 
-    /// Sees to it that the user's first list has the groups. It cannot fail, because `NewcomerDuty` does what is left.
+    /// Adds the new user to their groups at once, so that their first list of conversations has them. Failures are
+    /// ignored, because a background job of the partition's leader (`NewcomerDuty`) finishes what is left.
     private func admit(_ newcomer: Newcomer) async {
         await within(milliseconds: Self.joiningMilliseconds) {
             let results = try? await concurrently(newcomer.admissions) { await self.propose(Command($0)) }

@@ -9,14 +9,16 @@ internal import RoostProtocol
 package struct SignUpInvite: Sendable {
     package let id: InviteID
     package let grant: Invite.Grant?
-    /// It is nil for an operator's invite, which does not show its groups.
+    /// The descriptions of the invite's groups that its holder is shown. It is nil for an operator's invite, which does
+    /// not show its groups.
     package let listings: [Listing]?
     let groups: [ConversationID]
-    /// Whether the sign-up fails without it.
+    /// Whether the sign-up fails if the invite turns out to be used up.
     private var isRequired: Bool = true
 
-    /// Uses nothing up. What a user has made counts only as far as they could still make it.
-    /// - Throws: 404 if the invite does not admit the user, 503.
+    /// Looks up and checks an invite without spending one of its uses. An invite by a user leads only into those groups
+    /// to which that user may still add people.
+    /// - Throws: 404 if the invite does not admit the user, or 503 if a partition is unavailable.
     package init(_ id: InviteID, for user: UserID?, at node: any NodeService) async throws {
         _ = try await node.ask(InviteRead(id, to: nil, for: user))
         guard let invite = try await node.backedInvite(id, to: nil) else { throw Problem(.inviteEnded) }
@@ -28,16 +30,16 @@ package struct SignUpInvite: Sendable {
             return
         }
         let open = try await node.listings(of: invite.groups.map { SponsoredGroup($0, by: sponsor) })
-        // A guest would find nothing at all.
+        // An invite for guests ends when none of its groups is left, because a guest without a group could see nothing.
         if grant == .guest, open.isEmpty, !invite.groups.isEmpty { throw Problem(.inviteEnded) }
         groups = open.map(\.id)
         listings = open
     }
 
-    /// Returns the invite of a request that may also come without one. A wrong or ended code is ignored, unless it was made
-    /// for a guest or an admin.
-    /// - Parameter isRequired: whether the sign-up depends on it. Otherwise it counts only if it leads into groups or grants
-    ///   something.
+    /// Returns the invite to sign up that came with a request, if any. A code that is wrong or no longer valid is
+    /// ignored, unless it was made for a guest or an admin.
+    /// - Parameter isRequired: whether signing up needs an invite. If not, the invite is returned only if it leads into
+    ///   groups, or makes its user a guest or an admin.
     package static func offered(in request: Request, for user: UserID?, isRequired: Bool, at node: any NodeService)
         async throws -> SignUpInvite?
     {
@@ -52,8 +54,8 @@ package struct SignUpInvite: Sendable {
         }
     }
 
-    /// Call this before the account is stored.
-    /// - Returns: nil if somebody else has just used it up, and the sign-up goes on without it.
+    /// Spends one use of the invite on the account. Call this method before the account is stored.
+    /// - Returns: the invite, or nil if somebody else has just used it up and the sign-up can go on without it.
     func use(for account: AccountRecord, at node: any NodeService) async throws(Problem) -> SignUpInvite? {
         do {
             try await node.apply(UseSignUpInviteCommand(id, for: account.user))
@@ -66,8 +68,9 @@ package struct SignUpInvite: Sendable {
 }
 
 extension NodeService {
-    /// The result is nil for an invite that is unknown or has expired.
-    /// - Throws: 404 if its maker could not make it any more.
+    /// Returns the invite after checking that its creator may still invite people. Returns nil for an invite that is
+    /// unknown or has expired.
+    /// - Throws: 404 if the invite's creator may no longer invite people.
     @discardableResult
     package func backedInvite(_ id: InviteID, to conversation: ConversationID?) async throws -> Invite? {
         let unknown = Problem(.unknownInvite)
@@ -75,7 +78,7 @@ extension NodeService {
             InvitesRead(of: conversation, for: ChangeMembersCommand.theOperator),
             explaining: [.unknownConversation: unknown, .notMember: unknown, .notAllowed: unknown])
         guard let invite = all.first(where: { $0.id == id }) else { return nil }
-        // An import may have left the maker out.
+        // An imported invite may name a creator whose account was not imported. Such an invite stays valid.
         guard let sponsor = invite.sponsor, let maker = try await ask(AccountRead(sponsor)) else { return invite }
         guard maker.backs(invite), conversation == nil ? try await team()?.letsInvite(maker) == true : true else {
             throw Problem(

@@ -1,11 +1,11 @@
 internal import RoostChat
 
-/// The few words that users write about themselves.
+/// Checks the `about` text of a profile, in which users write a few words about themselves.
 package enum About {
     static let maxLength: Int = 256
 
-    /// The text without control characters and the white space around it, or nil if nothing visible is left.
-    /// - Throws: 400 if it is too long.
+    /// Returns the text without control characters and surrounding white space, or nil if nothing visible is left.
+    /// - Throws: 400 if the text is too long.
     package static func checked(_ text: String) throws -> String? {
         guard let rest = DisplayName.cleaned(lines: text) else { return nil }
         guard rest.utf8.count <= StateLimits.aboutBytes, rest.count <= maxLength else {

@@ -6,8 +6,9 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 
-/// Logs what happens to accounts, and what a team's admins do. An event has the account's id and never a name: an unknown
-/// name may be a password that was typed into the wrong field, and a known one must go when its account is deleted.
+/// Writes audit log lines for what happens to accounts, and for what a team's admins do. An account event names the
+/// account by its id, never by its username: an unknown username may be a password that was typed into the wrong field,
+/// and a known one must disappear when its account is deleted.
 package struct AccountAudit: Sendable {
     package enum Event: String, Sendable {
         case login, registered
@@ -27,7 +28,8 @@ package struct AccountAudit: Sendable {
         case groupDeleted = "group_deleted"
     }
 
-    /// Each has its own rate, so that a flood of wrong passwords hides nothing else.
+    /// The kinds of log line. Each kind has its own rate limit, so that a flood of wrong passwords cannot suppress
+    /// other lines.
     private enum Lane { case failures, accounts, admins }
 
     private static let rate = RateLimit(perSecond: 20, atOnce: 200)
@@ -44,11 +46,11 @@ package struct AccountAudit: Sendable {
         write(details, in: isFailure ? .failures : .accounts)
     }
 
-    /// Runs a request to the team's routes, and records it unless it only reads.
+    /// Runs the handler of a team route, and logs the request unless it only reads.
     package func run(_ request: Request, by account: AccountRecord, _ work: () async throws -> Response) async throws
         -> Response
     {
-        // An API key's requests have their line already.
+        // Requests with an API key are already audited elsewhere.
         guard !request.isRead, request.key == nil else { return try await work() }
         return try await observing(work) { status in
             let lane: Lane = status.code >= 400 ? .failures : account.role == .admin ? .admins : .accounts

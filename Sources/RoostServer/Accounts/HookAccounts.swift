@@ -9,14 +9,15 @@ extension AccountRecord {
 }
 
 extension NodeService {
-    /// Disables the bot that was made for a hook. An imported hook can post as another account, which stays as it is.
-    /// Errors are ignored, because the hook ends anyway and this changes only how its account is shown.
+    /// Disables the bot account that was created for an incoming hook, once the hook is revoked. An imported hook can
+    /// post as another account, which stays enabled. Errors are ignored, because the hook ends anyway and disabling
+    /// only changes how its account is shown.
     package func disableAccount(ofRevoked hook: InviteID) async {
         try? await changeAccount(of: IncomingHook.bot(of: hook), .disabled(true))
     }
 
-    /// Returns the accounts whose hook no longer exists, or none while a partition has no leader. They need not be
-    /// disabled: that is a second step of revoking, which may have failed or never been taken.
+    /// Returns the bots among `accounts` whose incoming hook no longer exists, or none while a partition has no leader.
+    /// Such a bot may still be enabled, because disabling it is a separate step that may have failed or never run.
     package func revokedHooks(among accounts: [AccountRecord]) async -> Set<UserID> {
         let bots = Set(accounts.filter(\.isHook).map(\.user))
         let read = IncomingHooksRead(of: nil, for: ChangeMembersCommand.theOperator)

@@ -3,8 +3,9 @@ package import RoostModel
 internal import RoostNode
 
 extension NodeService {
-    /// Runs `change`, which sets this avatar. An uploaded picture is kept from before, and the former one goes after it.
-    /// - Parameter avatar: nil if it stays as it is.
+    /// Runs `change`, which sets the avatar of a user or a conversation. An uploaded picture is marked as in use before
+    /// the change, so that it is not deleted. The former picture is released after the change.
+    /// - Parameter avatar: the new avatar. `nil` keeps the current one, and `.some(nil)` removes it.
     package func changing(
         avatar: String??, of owner: AvatarOwner, by user: UserID, _ change: () async throws -> Void
     ) async throws {
@@ -19,14 +20,15 @@ extension NodeService {
         }
         if let file {
             let isImage = try await ask(FileRead(file, for: user)).type.lowercased().hasPrefix("image/")
-            // Somebody else's picture would become public, and outlive its message.
+            // Only the user's own upload is allowed. Somebody else's picture would become public, and would outlive the
+            // message that it was attached to.
             guard isImage, try await ask(FilesRead(among: [file])).first?.owner == user else {
                 throw Problem.invalid("avatar must name an image that you have uploaded")
             }
             try await apply(FileCommand(file, .use(owner.use)))
         }
         try await change()
-        // If this is lost, a sweep makes up for it.
+        // If the release is lost, the periodic sweep for unused files finds the picture later.
         if let former, !ended.isEmpty { _ = await propose(Command(FileCommand(former, .release(ended)))) }
     }
 

@@ -7,24 +7,26 @@ internal import RoostModel
 /// A code as somebody has typed it: six digits from an authenticator (RFC 6238 with its defaults), or a recovery code.
 package struct OneTimeCode: Sendable {
     private static let stepMicroseconds: Int64 = 30_000_000
-    /// No code is nearly as long, so the rest of a longer text need not be read.
+    /// The most characters that are read of a typed code. Real codes are far shorter.
     private static let maxLength: Int = 64
 
     package let text: String
 
-    /// It takes the digits of any script, and ignores case, spaces and hyphens.
+    /// Normalises a typed code. Accepts the digits of any script, and ignores case, spaces and hyphens.
     package init(_ typed: String) {
         let symbols = typed.prefix(Self.maxLength).filter { $0.isLetter || $0.isNumber }
         text = symbols.map { $0.wholeNumberValue.map(String.init) ?? $0.lowercased() }.joined()
     }
 
-    /// Returns the time step of this code if that is at most one away from `time`, in microseconds since 1970.
+    /// Returns the 30-second time step for which this code is right, or nil if it is wrong. The step that contains
+    /// `time` (microseconds since 1970) and its two neighbours are tried.
     package func step(with secret: ByteBuffer, at time: Int64) -> UInt64? {
         let now = UInt64(max(1, time / Self.stepMicroseconds))
         return (now - 1...now + 1).filter { ConstantTime.equal(Self.digits(of: secret, at: $0).utf8, text.utf8) }.last
     }
 
-    /// A recovery code has 80 random bits, so a fast hash keeps it secret.
+    /// The hash under which a recovery code is stored. Such a code has 80 random bits, so a fast hash is enough to keep
+    /// it secret.
     package var hash: InviteID { InviteID(.version5(namespace: .zero, name: ConstantTime.digest(text))) }
 
     static func digits(of secret: ByteBuffer, at step: UInt64) -> String {
@@ -41,10 +43,12 @@ package struct OneTimeCode: Sendable {
         (1...10).map { _ in (1...4).map { _ in base32(randomBytes(5)).prefix(4).lowercased() }.joined(separator: "-") }
     }
 
-    /// Returns what an authenticator reads from a QR code. Long names are cut, or the code would be too fine to scan.
+    /// Returns the URI that an authenticator app reads from a QR code. Long names are cut, or the QR code would be too
+    /// dense to scan.
     package static func uri(of secret: ByteBuffer, issuer: String, username: String) -> String {
         func escaped(_ name: String) -> String {
-            // A colon separates the two names, even if it is escaped.
+            // Colons are replaced, because authenticators take even an escaped colon as the separator between issuer
+            // and username.
             var short = name.replacing(":", with: " ").prefix(48)
             while short.utf8.count > 48 { short.removeLast() }
             return short.addingPercentEncoding(withAllowedCharacters: .alphanumerics.union(["-", ".", "_"])) ?? ""
@@ -53,7 +57,7 @@ package struct OneTimeCode: Sendable {
         return "otpauth://totp/\(escaped(issuer)):\(escaped(username))?secret=\(key)&issuer=\(escaped(issuer))"
     }
 
-    /// Encodes whole groups of five bytes (RFC 4648).
+    /// Encodes the bytes in base 32 (RFC 4648). Their number must be a multiple of five.
     private static func base32(_ bytes: [UInt8]) -> String {
         let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")
         let groups = stride(from: 0, to: bytes.count, by: 5).map {

@@ -3,20 +3,21 @@ internal import Foundation
 /// Replaces `${NAME}` and `${file:PATH}` in the strings of `cluster.json`, so that the file need hold no secret.
 struct ConfigReferences {
     let environment: [String: String]
-    /// What relative paths are relative to.
+    /// The directory against which relative paths are resolved.
     let directory: String
     let reader: ConfigFile.Reader
 
     private let reference = /(\$?)\$\{(\s*[\w.-]+\s*(?:[:?=](?:\$\{\w+\}|[^}])*)?)\}/
-    /// What other tools would fill in.
+    /// Matches the placeholders of other tools, such as `$NAME` or `{{name}}`, which Roost does not fill in.
     private let placeholder = /\$[A-Z_][A-Z0-9_]*|\$\(.+\)|\$?\{\{.+\}\}|\$\w+\{.+\}|\{[\w.$\/-]+\}|%\w+%|<[\w -]+>/
-    /// Where other tools would fetch a secret.
+    /// Matches a path or URL from which other tools would fetch a secret, such as `vault:…` or `/run/secrets/…`.
     private let secretsPlace = /\$?(env|file|vault):.+|[a-z+]{2,}:\/\/.+|\/(run|etc|var|mnt|opt|srv|home|secrets?)\/.+/
 
     private static let maxFileBytes = 65_536
     private static let forms = "write ${NAME} for an environment variable, or ${file:PATH} for a file"
 
-    /// Those of an `EnvironmentFile` of systemd: one `NAME=value` a line, in quotes or not.
+    /// Parses the variables in an `EnvironmentFile` of systemd, which has one `NAME=value` on each line, with or
+    /// without quotes.
     static func variables(in text: [UInt8]) -> [String: String] {
         var variables: [String: String] = [:]
         for line in String(decoding: text, as: UTF8.self).split(separator: "\n") {
@@ -33,9 +34,10 @@ struct ConfigReferences {
         return variables
     }
 
-    /// - Parameter path: of the value, for messages.
+    /// Returns the text with its references replaced.
+    /// - Parameter path: the place of the value in `cluster.json`, for error messages.
     func resolve(_ text: String, isSecret: Bool, at path: String) throws(ConfigError) -> String {
-        // Taken as it stands, it would be a secret that anybody can guess.
+        // An unfilled placeholder is refused, because taken literally it would be a secret that anybody can guess.
         guard text.wholeMatch(of: placeholder) == nil, !isSecret || text.wholeMatch(of: secretsPlace) == nil else {
             throw Self.failure("is a placeholder that nothing has filled in: \(Self.forms)", at: path)
         }
@@ -68,7 +70,8 @@ struct ConfigReferences {
         let source: String
         let content: String
         if reference.hasPrefix("file:") {
-            // systemd gives the place of its credentials in a variable.
+            // The path may contain references itself, because systemd passes the directory of its credentials in a
+            // variable.
             source = absolute(try expand(reference.dropFirst(5), at: path))
             do {
                 content = String(decoding: try ConfigFile.read(source, atMost: Self.maxFileBytes), as: UTF8.self)

@@ -1,6 +1,7 @@
 internal import RoostProtocol
 
-/// A value of `cluster.json` with the path that leads to it. It points into the file's text, and must not outlive that.
+/// A value in `cluster.json`, with the path of keys that leads to it. The value points into the file's text, and must
+/// not outlive that text.
 package struct ConfigValue {
     let path: String
     let json: JSONNode
@@ -43,13 +44,15 @@ package struct ConfigValue {
 
     // MARK: Strings
 
-    /// With its references replaced. Nil if it is no string.
-    /// - Parameter isSecret: a path or URL is then refused, as the place of a secret that nothing has fetched.
+    /// Returns the string with its `${NAME}` and `${file:PATH}` references replaced, or nil if the value is not a
+    /// string.
+    /// - Parameter isSecret: whether the value is a secret. A path or URL is then refused, because it probably says
+    ///   where the secret is kept and is not the secret itself.
     func text(isSecret: Bool = false) throws(ConfigError) -> String? {
         try json.string.map { text throws(ConfigError) in try references.resolve(text, isSecret: isSecret, at: path) }
     }
 
-    /// One string, or an array of strings. Nil for anything else.
+    /// Returns the strings of a value that is one string or an array of strings. Returns nil for any other value.
     package func texts(isSecret: Bool = false) throws(ConfigError) -> [String]? {
         let texts = try (elements ?? [self]).map { value throws(ConfigError) in try value.text(isSecret: isSecret) }
         return texts.contains(nil) ? nil : texts.compactMap { $0 }
@@ -75,7 +78,7 @@ package struct ConfigValue {
         }
     }
 
-    /// Whether it is the first of two words.
+    /// Returns true if the value is the string `one`, and false if it is `other`. Throws for any other value.
     package func equals(_ one: String, or other: String) throws(ConfigError) -> Bool {
         try string("must be \"\(one)\" or \"\(other)\"") { $0 == one || $0 == other } == one
     }
@@ -87,7 +90,8 @@ package struct ConfigValue {
         return host
     }
 
-    /// Where it leads is checked with each call, since that can change.
+    /// Returns the value as a URL, of which only the form is checked. The IP address behind its host name can change,
+    /// so that is checked with each request.
     package func url() throws(ConfigError) -> String {
         let url = try string()
         do { try OutboundClient.check(url, allowPrivate: true) } catch { throw failure(error.description) }

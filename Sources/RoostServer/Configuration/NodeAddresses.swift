@@ -2,12 +2,12 @@ internal import Foundation
 internal import RoostModel
 package import RoostNode
 
-/// The addresses of a node, as the node itself and every command work them out from `cluster.json`.
+/// The hosts and URLs of a node, which the node itself and every command derive from `cluster.json` in the same way.
 extension ClusterConfig.Node {
-    /// Where the client and peer ports are opened.
+    /// The host on which the client port and the peer port listen.
     package var boundHost: String { listenHost ?? host }
 
-    /// Of the client port itself, without a proxy in front of it.
+    /// Returns the URL of the client port itself, bypassing any proxy in front of it.
     package func directURL(_ security: ClusterConfig.Security) -> String {
         Self.url(host, clientPort, isSecure: security.clientCertificate != nil)
     }
@@ -17,10 +17,11 @@ extension ClusterConfig.Node {
         let own = HostName(host)
         let isOwn =
             if Self.isWildcard(admin.text) {
-                // A socket for all IPv4 addresses takes no others.
+                // A socket that listens on all IPv4 addresses cannot be reached at a node's IPv6 address.
                 !own.text.contains(":") || admin.text.contains(":")
             } else {
-                // A certificate may be for this name alone.
+                // The name `localhost` is kept, because a certificate may be valid for that name but not for the
+                // loopback address.
                 own.text == "localhost" && ["127.0.0.1", "::1"].contains(admin.text)
             }
         return Self.url(isOwn ? host : security.adminHost, adminPort, isSecure: security.adminCertificate != nil)
@@ -31,16 +32,17 @@ extension ClusterConfig.Node {
         return "\(isSecure ? "https" : "http")://\(authority(host: host, port: port))"
     }
 
-    /// The path of `client_url`, such as `/chat`; empty if it has none.
+    /// The path of `client_url`, such as `/chat`. It is empty if the URL has no path.
     var clientPath: Substring { clientURL.flatMap(Self.split)?.path ?? "" }
 
-    /// The node's own routes would be taken for these.
+    /// The paths that `client_url` must not have, because they would be confused with the node's own routes.
     private static let reservedPaths = ["/api", "/files", "/client"]
     static let clientURLRule =
         "must be an address such as https://chat.example or https://example.org/chat, without a query, and with a path "
         + "other than \(reservedPaths.joined(separator: ", "))"
 
-    /// A `client_url` as browsers would write it, without a slash at its end. Nil if it breaks the rule.
+    /// Normalises a `client_url` to the form that browsers use, without a trailing slash. Returns nil if the text
+    /// breaks `clientURLRule`.
     static func clientURL(from text: String) -> String? {
         guard let (origin, given) = split(text), !given.contains(where: { $0 == "?" || $0 == "#" }) else { return nil }
         let names = given.split(separator: "/").map { $0.removingPercentEncoding ?? String($0) }
@@ -58,11 +60,12 @@ extension ClusterConfig.Node {
 }
 
 extension ClusterConfig {
-    /// Of all nodes.
+    /// The URLs of all nodes' client ports, without any proxy.
     package var clientURLs: [String] { nodes.map { $0.directURL(security) } }
 
     package var adminURLs: [String] {
-        // Where `admin_host` is one node's own address, each machine has a file with its own.
+        // If `admin_host` is one node's own address, each machine has its own `cluster.json`, in which `admin_host` is
+        // that machine's address.
         let isPerMachine = nodes.contains { $0.host == security.adminHost && !ConfigFile.isLoopback($0.host) }
         var seen: Set<String> = []
         return nodes.map { node in

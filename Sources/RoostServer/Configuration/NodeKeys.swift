@@ -2,7 +2,7 @@ internal import Foundation
 internal import RoostCore
 internal import RoostNode
 
-/// Reads `nodes`.
+/// Reads and checks the array `nodes` of `cluster.json`.
 enum NodeKeys {
     static func read(_ value: ConfigValue) throws(ConfigError) -> [ClusterConfig.Node] {
         let values = try value.array()
@@ -20,7 +20,8 @@ enum NodeKeys {
         return nodes
     }
 
-    /// Addresses that work on one machine, or behind a forwarder, and are a mistake elsewhere.
+    /// Returns warnings about hosts that work on a single machine or behind a port forwarder, but are a mistake
+    /// anywhere else.
     static func warnings(about nodes: [ClusterConfig.Node]) -> [String] {
         nodes.enumerated().compactMap { index, node -> String? in
             if nodes.count > 1, ClusterConfig.Node.isWildcard(node.host) {
@@ -35,13 +36,17 @@ enum NodeKeys {
 
     private static func node(_ section: ConfigSection) throws(ConfigError) -> ClusterConfig.Node {
         func port(_ key: String) throws(ConfigError) -> Int { try section.require(key).integer(in: 1...65_535) }
-        let (id, host) = try (section.require("id").name(), section.require("host").host())
-        let (client, peer, admin) = try (port("client_port"), port("peer_port"), port("admin_port"))
+        let id = try section.require("id").name()
+        let host = try section.require("host").host()
+        let client = try port("client_port")
+        let peer = try port("peer_port")
+        let admin = try port("admin_port")
         let data = try section.require("data_dir")
         var node = ClusterConfig.Node(
             id: NodeID(id), host: host, clientPort: client, peerPort: peer, adminPort: admin,
             dataDirectory: try data.absolutePath())
-        // A directory that is in use stays in use, however odd its name.
+        // Only a new path is checked for likely mistakes. An existing directory may be in use, so it is accepted
+        // whatever its name.
         if !FileManager.default.fileExists(atPath: node.dataDirectory) {
             let written = try data.string()
             do { try LocalPath.check(written, for: "is") } catch { throw data.failure(error.message) }
@@ -55,7 +60,8 @@ enum NodeKeys {
         return node
     }
 
-    /// Ids are unique in the cluster; ports and directories on each host.
+    /// Checks that the node's id is unique in the cluster, and that its ports and its data directory are unique on its
+    /// host.
     private static func checkDistinct(
         _ node: ClusterConfig.Node, from others: [ClusterConfig.Node], _ section: ConfigSection
     ) throws(ConfigError) {

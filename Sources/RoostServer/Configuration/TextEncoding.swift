@@ -1,7 +1,7 @@
-/// Text files as editors and shells save them.
+/// Reads text files in the encodings in which editors and shells save them.
 package enum TextEncoding {
-    /// The same text in UTF-8, without a byte order mark, and with \n at the ends of lines. Windows PowerShell
-    /// writes UTF-16.
+    /// Converts the text to UTF-8, without a byte order mark and with `\n` as its line ending. The input may be UTF-16,
+    /// which Windows PowerShell writes.
     package static func utf8(from bytes: [UInt8]) -> [UInt8] {
         var text = utf16Units(of: bytes).map { Array(String(decoding: Array($0), as: UTF16.self).utf8) } ?? bytes
         let mark = Array("\u{feff}".utf8)
@@ -9,8 +9,8 @@ package enum TextEncoding {
         return text.replacing([0x0d, 0x0a], with: [0x0a]).map { $0 == 0x0d ? 0x0a : $0 }
     }
 
-    /// Nil unless the text is in UTF-16. Without a byte order mark, that is known by the zero in its first character,
-    /// which is ASCII.
+    /// Returns the text's UTF-16 code units, or nil if it is not UTF-16. Without a byte order mark, UTF-16 is
+    /// recognised by the zero byte in the first character, which is expected to be ASCII.
     package static func utf16Units<Bytes: Collection<UInt8>>(of bytes: Bytes) -> LazyMapSequence<StrideTo<Int>, UInt16>?
     where Bytes.Index == Int {
         guard bytes.count >= 2 else { return nil }
@@ -21,7 +21,7 @@ package enum TextEncoding {
         }
     }
 
-    /// What to do about a JSON syntax error that editors and people are known to make.
+    /// Returns advice for the JSON syntax error at `offset`, if it is a mistake that editors or people often make.
     static func advice(for bytes: [UInt8], at offset: Int) -> String? {
         guard String(validating: bytes, as: UTF8.self) != nil else { return "save the file as UTF-8" }
         let previous = bytes.prefix(offset).last { $0 > 0x20 }

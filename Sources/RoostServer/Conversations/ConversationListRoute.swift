@@ -6,13 +6,15 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostStorageAPI
 
-/// `GET /conversations`: a page of the caller's list, or of what has changed in it, most recently active first.
+/// The route `GET /api/conversations`, which returns a page of the caller's conversations, or only of those that have
+/// changed. The most recently active conversation comes first.
 struct ConversationListRoute: FeaturePart {
-    /// This many members in a list count as one more call.
-    private static let membersPerCall: Int = 32
-    /// So do this many conversations whose names a search compares.
-    private static let namesPerCall: Int = 256
-    /// The cursor of a page of changes begins with this. Any other cursor continues the whole list.
+    /// This many members in a response count as one more request against the rate limit.
+    private static let membersPerRequest: Int = 32
+    /// This many conversations whose names a search compares count as one more request against the rate limit.
+    private static let namesPerRequest: Int = 256
+    /// The prefix of a cursor that continues a list of changed conversations. Any other cursor continues the whole
+    /// list.
     fileprivate static let changesPrefix: String = "~"
 
     let services: Services
@@ -20,22 +22,23 @@ struct ConversationListRoute: FeaturePart {
     func add(to table: RouteTable) { table.get("/api/conversations", .userOrGuest, .light) { try await list($0) } }
 
     private func list(_ request: Request) async throws -> Response {
-        var page: ConversationListRead = try request.conversationPage(of: request.caller().user)
-        let (onlyPinned, isLean) = try (request.flag("pinned"), request.flag("lean"))
+        var page = try request.conversationPage(of: request.caller().user)
+        let onlyPinned = try request.flag("pinned")
+        let isLean = try request.flag("lean")
         if onlyPinned { page.isPinned = true }
         if let text = request.query("q"), !text.isEmpty {
             return try await offLoop { [page] in try await find(text, from: page, isLean: isLean, request) }
         }
-        let given: ListState? = try request.listState()
+        let given = try request.listState()
         let isFirst = page.after == nil
         let wantsChanges = isFirst || request.query("cursor")?.hasPrefix(Self.changesPrefix) == true
         let (footprint, notify) = try await request.footprintAndLevel(at: node)
         let found: Gathered<ShownList> = await node.show(
             page, in: footprint, since: wantsChanges ? given : nil, isLean: isLean)
-        let list: ConversationList = found.value.list
-        let members: Int = list.conversations.reduce(0) { $0 + $1.members.count }
-        request.limits?.charge(page.user, calls: members / Self.membersPerCall)
-        let isIncomplete: Bool = try request.isIncomplete(found.failure)
+        let list = found.value.list
+        let members = list.conversations.reduce(0) { $0 + $1.members.count }
+        request.limits?.charge(page.user, calls: members / Self.membersPerRequest)
+        let isIncomplete = try request.isIncomplete(found.failure)
         let next: String? = list.nextCursor(after: page).map { list.isWhole ? $0 : Self.changesPrefix + $0 }
         let bytes: Int = list.conversations.reduce(1_024 + 200 * members) {
             $0 + 400 + ($1.reading?.lastMessage?.estimatedJSONBytes ?? 0)
@@ -65,8 +68,8 @@ struct ConversationListRoute: FeaturePart {
         let found = await node.find(page, in: footprint, isLean: isLean) { names in
             hasWords ? pattern.matches(names) : names.contains { $0.contains(text) }
         }
-        request.limits?.charge(page.user, calls: found.value.examined / Self.namesPerCall)
-        let isIncomplete: Bool = try request.isIncomplete(found.failure)
+        request.limits?.charge(page.user, calls: found.value.examined / Self.namesPerRequest)
+        let isIncomplete = try request.isIncomplete(found.failure)
         return .object {
             $0.rows(of: found.value.shown)
             $0.field("next_cursor", found.value.next?.base64URL)
@@ -77,7 +80,7 @@ struct ConversationListRoute: FeaturePart {
 
 extension JSONText {
     fileprivate mutating func rows(of shown: ShownList) {
-        let list: ConversationList = shown.list
+        let list = shown.list
         array("conversations", list.conversations) { $0.conversation($1, shown.people, hasProfiles: !list.isLean) }
         guard list.isLean else { return }
         array("people", shown.people.values.sorted { $0.user < $1.user }) { json, person in
@@ -87,10 +90,10 @@ extension JSONText {
 }
 
 extension Request {
-    /// The page of the user's list that the query's `limit` and `cursor` ask for.
+    /// Returns the read for the page of the user's conversations that the query's `limit` and `cursor` ask for.
     package func conversationPage(of user: UserID) throws(Problem) -> ConversationListRead {
         let limit: UInt32 = try query("limit", in: 1...UInt32(ReadLimits.conversations)) ?? 50
-        let cursor: String = query("cursor") ?? ""
+        let cursor = query("cursor") ?? ""
         let place: ConversationPlace? =
             cursor.isEmpty || cursor.utf8.count > 64
             ? nil : ConversationPlace(base64URL: String(cursor.trimmingPrefix(ConversationListRoute.changesPrefix)))

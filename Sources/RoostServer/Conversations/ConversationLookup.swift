@@ -5,7 +5,9 @@ internal import RoostNode
 package import RoostProtocol
 
 extension NodeService {
-    /// - Throws: 403, 404, 503.
+    /// Returns the HTTP response that describes a conversation as the user sees it.
+    /// - Throws: 403 if the user may not see the conversation, 404 if it does not exist, or 503 if a partition is
+    ///   unavailable.
     package func answer(_ id: ConversationID, for user: UserID) async throws -> Response {
         guard let conversation = try await ask(ConversationRead(id, for: user)) else {
             throw Problem(.noConversation(id))

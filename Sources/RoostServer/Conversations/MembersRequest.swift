@@ -4,7 +4,8 @@ package import RoostModel
 package import RoostNode
 package import RoostProtocol
 
-/// The body of `POST …/members`, on either port.
+/// The body of a `POST …/members` request, on the client port or the admin port. It changes or restricts a
+/// conversation's members.
 package struct MembersRequest {
     package enum Action: Equatable {
         case change(MembershipAction)
@@ -18,7 +19,7 @@ package struct MembersRequest {
         }
     }
 
-    /// The field `user_ids`.
+    /// The users that the field `user_ids` lists.
     let listed: UserList
     package let action: Action
     private let until: Int64
@@ -49,7 +50,7 @@ package struct MembersRequest {
         return time
     }
 
-    /// It can be repeated after a failure.
+    /// Applies the action to the listed users. The method can be repeated after a failure.
     package func apply(
         in conversation: ConversationID, by actor: UserID, at node: any NodeService,
         explaining: [Rejection: Problem] = [:]
@@ -62,7 +63,7 @@ package struct MembersRequest {
             try await node.apply(change.passingOver(unfitHeirs(after: change, at: node)), explaining: explaining)
         case .restrict(let restriction):
             if restriction == .ban, change.isByOperator {
-                let unfit: UnfitHeirs = try await unfitHeirs(after: change, at: node)
+                let unfit = try await unfitHeirs(after: change, at: node)
                 if !unfit.isEmpty { try await node.apply(change.passingOver(unfit)) }
             }
             try await node.apply(
@@ -72,7 +73,7 @@ package struct MembersRequest {
         }
     }
 
-    /// A guest is never promoted, nor made the owner of a group that has none.
+    /// Throws 403 if the change would promote a guest, or make a guest the owner of a group that has none.
     private func refuseGuests(in change: ChangeMembersCommand, at node: any NodeService) async throws {
         guard change.action == .promote || change.action == .add && change.isByOperator,
             try await node.people(users).values.contains(where: \.isGuest)
@@ -87,10 +88,11 @@ package struct MembersRequest {
         return try await node.ask(UnfitHeirsRead(after: change))
     }
 
-    /// - Throws: 404 naming those who have no account, or only a deleted one and are to be added.
+    /// - Throws: 404 with the names of the listed users who have no account. When users are added, a deleted account
+    ///   counts as none.
     package func requireUsers(among people: [UserID: Person]) throws(Problem) {
         let unknown = listed.spellings { user in
-            let person: Person? = people[user]
+            let person = people[user]
             return person == nil || action == .change(.add) && person?.isDeleted == true
         }
         guard unknown.isEmpty else {

@@ -1,7 +1,8 @@
 package import RoostModel
 internal import RoostProtocol
 
-/// The message that a note to oneself points to with its `meta.saved`.
+/// Identifies a message that a user has saved. Saving sends a note to the user's conversation with themselves, whose
+/// `meta.saved` points to the message.
 package struct SavedMessage: Sendable, Hashable {
     package let conversation: ConversationID
     package let seq: UInt64

@@ -3,29 +3,32 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// What the caller's own partition has said for one request.
+/// What one request has read from the partition that stores the caller's account.
 struct CallerHome: Sendable {
+    /// The caller's footprint: the partitions in which they are or were a member of a conversation.
     let footprint: PartitionSet
-    /// This is nil if the partition could not be asked.
+    /// The account's notification level. It is nil if the partition could not be reached.
     let notify: NotifyLevel?
 
-    init(_ answer: HomeAnswer<AccountRecord?>) {
-        footprint = answer.footprint
-        notify = answer.value?.quiet.level
+    init(_ result: HomeAnswer<AccountRecord?>) {
+        footprint = result.footprint
+        notify = result.value?.quiet.level
     }
 }
 
-/// Calls that ask several partitions about their caller.
+/// Helpers for requests that read the caller's data from several partitions.
 extension Request {
-    /// Any of them may read a page of results, so few partitions are charged as this many.
+    /// The smallest number of partitions that a request is charged for against the rate limit. Even a single partition
+    /// may have to read a whole page of results.
     private static let leastCharged = 32
 
-    /// The partitions to ask. Charges the call for them.
+    /// Returns the partitions in the caller's footprint, and charges the caller's rate limit for reading from them.
     func footprint(at node: any NodeService) async throws(Problem) -> [PartitionID] {
         try await footprintAndLevel(at: node).footprint
     }
 
-    /// Also returns the account's notification level, which the same read brings.
+    /// Does the same as `footprint(at:)`, and also returns the account's notification level, which comes with the same
+    /// read.
     func footprintAndLevel(at node: any NodeService) async throws(Problem)
         -> (footprint: [PartitionID], notify: NotifyLevel?)
     {
@@ -36,7 +39,8 @@ extension Request {
         return (partitions, found.notify)
     }
 
-    /// Whether the answer lacks something. With `partial=false`, that is a 503.
+    /// Returns whether the response is incomplete because a partition was unavailable. If the query has
+    /// `partial=false`, the method throws 503 instead.
     package func isIncomplete(_ failure: Rejection?, partialByDefault: Bool = true) throws(Problem) -> Bool {
         let partial = query("partial") ?? String(partialByDefault)
         guard partial == "true" || partial == "false" else { throw .invalid("partial must be true or false") }
@@ -47,7 +51,7 @@ extension Request {
 }
 
 extension Gathered {
-    /// Throws if anything is missing.
+    /// Returns the value that was read from several partitions, or throws if any of them failed.
     package func whole() throws(Problem) -> Value {
         if let failure { throw Problem(failure) }
         return value

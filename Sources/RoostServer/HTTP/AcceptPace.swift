@@ -1,28 +1,31 @@
 internal import NIOCore
 internal import RoostCore
 
-/// Spreads a burst of new connections, which wait in the kernel's backlog at no cost meanwhile. Accepting them all at
-/// once would take the processor from open sessions.
+/// Limits the rate at which a listening socket accepts a burst of new connections. Meanwhile they wait in the kernel's
+/// backlog at no cost. Accepting them all at once would take CPU time from open sessions.
 ///
-/// Nothing tells the backlog's clients apart, so it must not stay full: the pauses shrink while the burst lasts.
+/// The server cannot tell the clients in the backlog apart, so a backlog that stayed full would lock all of them out.
+/// The pauses therefore shrink while a burst lasts.
 final class AcceptPace: ChannelDuplexHandler {
     typealias InboundIn = any Channel
     typealias OutboundIn = Never
 
-    /// At the beginning of a burst: about a tenth of a core.
+    /// The connections that are accepted per second at the beginning of a burst. They take about a tenth of a CPU core.
     private static let perSecond = 1_000.0
     private static let atOnce = 8.0
-    /// After so many nanoseconds of one burst, there are no more pauses.
+    /// The duration of a burst, in nanoseconds, after which there are no more pauses.
     private static let patience = 2e9
-    /// More than a busy loop's turn. Nobody can have been waiting if nothing was accepted for so long.
+    /// A burst is over if nothing was accepted for this many nanoseconds. That is longer than an iteration of a busy
+    /// event loop, so no connection can have been waiting.
     private static let gap: UInt64 = 250_000_000
-    /// A read that brings fewer has emptied the backlog.
+    /// The most connections that one read of the listening socket accepts. A read that accepts fewer has emptied the
+    /// backlog.
     static let connectionsARead: UInt = 4
 
     private var bucket = TokenBucket()
     private var burstBegan: UInt64 = 0
     private var lastRead: UInt64 = 0
-    /// In the read under way.
+    /// The number of connections that the current read has accepted.
     private var accepted = 0
     private var isPaused = false
 
@@ -35,7 +38,8 @@ final class AcceptPace: ChannelDuplexHandler {
         let now = context.eventLoop.now.uptimeNanoseconds
         if accepted < Self.connectionsARead || now - lastRead > Self.gap { burstBegan = now }
         bucket.take(accepted, of: limit(at: now), now: now)
-        (accepted, lastRead) = (0, now)
+        accepted = 0
+        lastRead = now
         context.fireChannelReadComplete()
     }
 

@@ -1,21 +1,23 @@
 internal import NIOCore
 
-/// Holds one connection to its port's `AnonymousPace`, as long as its calls show no credential.
+/// Throttles one connection while its requests show no valid credential. All such connections of a port share one
+/// budget (`AnonymousPace`), and their work waits in a queue for its turn.
 struct ConnectionPace {
-    /// Work that must wait, and who pays for it.
+    /// A piece of work that must wait in the queue: the IP address that it is charged to, and its cost in simple
+    /// requests.
     struct Turn: Equatable {
         let address: ClientAddress
         let cost: Int
     }
 
-    /// Reads of the socket that an anonymous request may take before each further one waits for a turn.
+    /// The number of socket reads that an anonymous request gets without waiting. Each further read waits for a turn.
     private static let freeReads = 4
-    /// Of ending a connection in the middle of a request: what was sent of it must be thrown away.
+    /// The cost of closing a connection in the middle of a request. What the client has already sent must be discarded.
     private static let costOfBreakingOff = 4
 
     private let port: AnonymousPace
     private let peer: ClientAddress
-    /// Of the call under way.
+    /// Records whether the current request has shown a valid credential.
     private var credential: CredentialMark?
     private var reads = 0
     private var ticket: AnonymousPace.Ticket?
@@ -29,31 +31,35 @@ struct ConnectionPace {
     var isAnonymous: Bool { credential?.value != true }
 
     mutating func expectRequest() { reads = 0 }
-    mutating func begin(_ call: HTTPCall) { credential = call.credential }
+    mutating func begin(_ request: HTTPCall) { credential = request.credential }
 
-    /// Slows down input that never amounts to a request, such as empty lines or a byte at a time.
+    /// Counts a socket read, and returns the turn to wait for once the free reads are used up. This slows down input
+    /// that never amounts to a request, such as empty lines or one byte at a time.
     mutating func turnAfterRead() -> Turn? {
         guard port.applies(to: peer) else { return nil }
         reads += 1
         return reads > Self.freeReads ? Turn(address: peer, cost: 1) : nil
     }
 
-    /// Only now is it known whether the call was anonymous. Holding its response back also holds back the next request.
-    /// - Parameter breaksOff: the request's body has not been read.
-    mutating func turn(of answer: HTTPAnswer, to caller: ClientAddress, breaksOff: Bool = false) -> Turn? {
+    /// Returns the turn that a response must wait for, or nil if it can be written at once. Only after the handler has
+    /// run is it known whether the request was anonymous. Delaying the response also delays the next request.
+    /// - Parameter breaksOff: whether the request's body has not been read, so that the connection must be closed.
+    mutating func turn(of response: HTTPAnswer, to caller: ClientAddress, breaksOff: Bool = false) -> Turn? {
         guard isAnonymous else {
             if !isRefunded, port.applies(to: peer) { port.refundConnection() }
             isRefunded = true
             return nil
         }
-        guard case .reply(let reply) = answer, port.applies(to: caller) else { return nil }
+        guard case .reply(let reply) = response, port.applies(to: caller) else { return nil }
         return Turn(address: caller, cost: AnonymousPace.cost(of: reply) + (breaksOff ? Self.costOfBreakingOff : 0))
     }
 
-    /// Thousands of connections that were opened slowly may all break off their requests at the same moment.
+    /// The turn to wait for before a malformed or broken-off request is refused. Refusals are throttled too, because
+    /// thousands of connections that were opened slowly may all break off their requests at the same moment.
     var turnOfRefusal: Turn? { port.applies(to: peer) ? Turn(address: peer, cost: Self.costOfBreakingOff) : nil }
 
-    /// Gives up any earlier turn. Returns false if too much waits for the address.
+    /// Queues `proceed` until its turn comes, and cancels any earlier wait. Returns false if too much work is already
+    /// waiting for the same IP address.
     mutating func wait(for turn: Turn, on loop: any EventLoop, then proceed: @escaping () -> Void) -> Bool {
         cancel()
         let proceed = NIOLoopBound(proceed, eventLoop: loop)

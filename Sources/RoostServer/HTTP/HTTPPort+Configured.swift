@@ -1,7 +1,7 @@
 package import Logging
 package import RoostNode
 
-/// The two ports of a node, as `cluster.json` sets them.
+/// Creates a node's admin port and client port from the settings in `cluster.json`.
 extension HTTPPort {
     package static func admin(_ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates)
         -> HTTPPort
@@ -9,7 +9,8 @@ extension HTTPPort {
         var port = HTTPPort(
             host: config.security.adminHost, number: own.adminPort, limits: HTTPLimits(config),
             connections: ConnectionLimits(admin: config.limits), tls: tls.admin)
-        // A drain is answered when it is over.
+        // A request to drain the node (hand its work to other nodes) gets its response only when the drain is over, so
+        // the admin port's timeout is that much longer.
         port.limits.answerMilliseconds += config.timing.drainMilliseconds
         return port
     }

@@ -5,13 +5,15 @@ extension HTTPRequestHead {
     /// The request target up to the question mark.
     var path: Substring { Substring(uri.utf8.prefix { $0 != UInt8(ascii: "?") }) }
 
-    /// RFC 9112, section 3.2.
+    /// Whether the request has exactly one `Host` header, or none in a version that does not require it (RFC 9112,
+    /// section 3.2).
     var namesOneHost: Bool {
         let hosts = headers["host"].count
         return hosts == 1 || hosts == 0 && version != .http1_1
     }
 
-    /// With a path as its target. A whole URL is allowed too, and then names the host (RFC 9112, section 3.2.2).
+    /// The same request with only a path and a query as its target. A client may send a whole URL instead, whose host
+    /// then replaces the `Host` header (RFC 9112, section 3.2.2).
     var inOriginForm: HTTPRequestHead {
         guard uri.utf8.first != UInt8(ascii: "/"), let url = uri.wholeMatch(of: /(?i)https?:\/\/([^\/?]+)\/?(.*)/)
         else {
@@ -23,7 +25,8 @@ extension HTTPRequestHead {
         return head
     }
 
-    /// Whether `If-None-Match` names this ETag. Proxies that compress make tags weak (RFC 9110, section 13.1.2).
+    /// Returns whether `If-None-Match` names this ETag. Weak tags match too, because proxies that compress make tags
+    /// weak (RFC 9110, section 13.1.2).
     package func hasCopy(tagged tag: String) -> Bool {
         headers[canonicalForm: "if-none-match"].contains {
             $0 == "*" || $0.trimmingPrefix("W/") == tag.trimmingPrefix("W/")
@@ -32,13 +35,13 @@ extension HTTPRequestHead {
 }
 
 extension HTTPHeaders {
-    /// All values of a header, joined (RFC 9110, section 5.2).
+    /// Returns all values of a header, joined by commas (RFC 9110, section 5.2).
     func whole(_ name: String) -> String? {
         let values = self[name]
         return values.count < 2 ? values.first : values.joined(separator: ", ")
     }
 
-    /// The items of a list header, without the spaces around them (RFC 9110, section 5.6.1).
+    /// Returns the items of a comma-separated header, without the spaces around them (RFC 9110, section 5.6.1).
     func items(_ name: String) -> [Substring] {
         func isSpace(_ byte: UInt8?) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
         return self[name].flatMap { $0[...].parts(between: ",") }.map { item in
@@ -48,7 +51,8 @@ extension HTTPHeaders {
         }
     }
 
-    /// Whether the body is empty or declared as JSON. Forms cannot declare that, and other sites need a preflight.
+    /// Whether the body is empty or declared as JSON. This guards against cross-site requests: HTML forms cannot
+    /// declare JSON, and scripts of other sites need a CORS preflight to do so.
     var isJSON: Bool {
         guard let type = whole("content-type") else {
             return self["transfer-encoding"].isEmpty && whole("content-length") ?? "0" == "0"
@@ -56,7 +60,8 @@ extension HTTPHeaders {
         return type.prefix { $0 != ";" && $0 != " " }.lowercased() == "application/json"
     }
 
-    /// The value of `Date` (RFC 9110, section 5.6.7). The process keeps the C locale, so the names are English.
+    /// Formats a time for the `Date` header (RFC 9110, section 5.6.7). The process keeps the C locale, so the names of
+    /// days and months are English.
     static func date(_ seconds: time_t) -> String {
         var seconds = seconds
         var parts = tm()
@@ -69,14 +74,15 @@ extension HTTPHeaders {
     }
 }
 
-/// HTTP's syntax is one of bytes. These do not look for the boundaries of characters, which is several times slower.
+/// Helpers that work on UTF-8 bytes, as HTTP's syntax does. They avoid looking for the boundaries of characters, which
+/// is several times slower.
 extension Substring {
-    /// The parts between an ASCII separator, except empty ones.
+    /// Splits the text at an ASCII separator, and leaves out empty parts.
     func parts(between separator: Unicode.Scalar) -> [Substring] {
         utf8.split(separator: UInt8(ascii: separator)).map(Substring.init)
     }
 
-    /// What stands before and after the first ASCII separator. Without one, the second part is empty.
+    /// Returns the text before and after the first ASCII separator. If there is no separator, the second part is empty.
     func halves(at separator: Unicode.Scalar) -> (before: Substring, after: Substring) {
         guard let mark = utf8.firstIndex(of: UInt8(ascii: separator)) else { return (self, "") }
         return (Substring(utf8[..<mark]), Substring(utf8[utf8.index(after: mark)...]))

@@ -3,27 +3,31 @@ internal import NIOConcurrencyHelpers
 internal import NIOHTTP1
 internal import RoostNode
 
-/// Notices from the requests at the client port that a proxy in front of it is set up wrongly, and logs that.
+/// Detects from the requests at the client port that a reverse proxy in front of it is misconfigured, and logs a
+/// warning.
 ///
-/// It keeps only the last occurrence of each mistake, in memory. After a restart, the next request shows it again.
+/// Only the last occurrence of each mistake is kept, in memory. After a restart, the next request reveals the mistake
+/// again.
 package final class ProxyWatch: Sendable {
     /// What recent requests have shown.
     package struct Observations: Equatable, Sendable {
-        /// The address of a proxy on this machine that `security.trusted_proxies` does not list.
+        /// The IP address of a proxy on this machine that `security.trusted_proxies` does not list.
         package var untrustedProxy: String?
-        /// Whether that proxy has forwarded a request from another machine.
+        /// Whether the untrusted proxy has forwarded a request from another machine.
         package var hasRemoteClients: Bool
-        /// Whether WebSocket handshakes arrive without their upgrade.
+        /// Whether WebSocket handshakes arrive without asking for an upgrade, which means that a proxy drops those
+        /// headers.
         package var dropsUpgrade: Bool
     }
 
-    /// The way by which a request came. A program that bypasses a local proxy has its address, but not its header.
+    /// The way by which a request came. A local program that bypasses a local proxy has the same IP address as the
+    /// proxy, but sends no `X-Forwarded-For` header.
     private struct Route: Equatable {
         var peer: ClientAddress
         var isForwarded: Bool
     }
 
-    /// All times are of `NodeService.now`, in nanoseconds.
+    /// When each mistake was last seen. All times are in nanoseconds on the node's clock (`NodeService.now`).
     private struct State {
         var untrusted: (proxy: String, at: UInt64)?
         var remoteClientAt: UInt64?
@@ -32,7 +36,7 @@ package final class ProxyWatch: Sendable {
     }
 
     private static let minute: UInt64 = 60_000_000_000
-    /// How long a proxy is remembered after its last request. It outlasts a quiet weekend.
+    /// How long a proxy is remembered after its last request. The time is long enough to outlast a quiet weekend.
     private static let proxyMemory: UInt64 = 3 * 24 * 60 * minute
     /// How long a dropped upgrade is remembered, unless a later handshake by the same route is complete.
     private static let upgradeMemory: UInt64 = 60 * minute
@@ -59,7 +63,7 @@ package final class ProxyWatch: Sendable {
             dropsUpgrade: Self.isRecent(state.dropped?.at, Self.upgradeMemory, now))
     }
 
-    /// Looks at any request for the sign of an untrusted local proxy.
+    /// Checks whether a request came through a proxy on this machine that is not trusted.
     func noteRequest(_ call: HTTPCall) {
         guard let client = proxies.client(ofUntrustedLocal: call.peer, call.head.headers) else { return }
         let now = node.now()
@@ -77,8 +81,8 @@ package final class ProxyWatch: Sendable {
             """)
     }
 
-    /// Looks at a request to the WebSocket's path. A proxy passes `Sec-WebSocket-Key` on like any other header, but
-    /// the upgrade only if it is told to.
+    /// Checks whether a request to the WebSocket's path has lost its upgrade. A proxy forwards `Sec-WebSocket-Key` like
+    /// any other header, but forwards the upgrade only if it is configured to.
     func noteHandshake(_ call: HTTPCall) {
         guard call.head.headers.contains(name: "sec-websocket-key") else { return }
         let route = Route(peer: call.peer, isForwarded: call.head.headers.contains(name: "x-forwarded-for"))

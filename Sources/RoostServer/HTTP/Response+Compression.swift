@@ -4,21 +4,22 @@ internal import NIOHTTP1
 package import RoostProtocol
 
 extension Response {
-    /// A smaller body takes only a few packets anyway.
+    /// The smallest body that is compressed. A smaller one takes only a few packets anyway.
     private static let minCompressedBytes: Int = 4_096
 
-    /// Marks a response that contains a credential. It is never compressed, because its length would then tell whether
-    /// somebody's text beside the credential has guessed a part of it.
+    /// Marks a response as containing a credential, so that it is never compressed. An attacker who can put text into
+    /// the response could otherwise tell from the compressed length whether that text matches a part of the credential.
     package func withCredential() -> Response {
         var response = self
         response.holdsCredential = true
         return response
     }
 
-    /// A JSON object that holds a new secret.
+    /// Returns a response with a JSON object that contains a new secret, and is therefore never compressed.
     package static func secret(_ fields: (inout JSONText) -> Void) -> Response { object(fields).withCredential() }
 
-    /// Compresses large JSON off the event loop. Credentials are issued by other methods than GET, so those are left alone.
+    /// Compresses a large JSON response, off the event loop. Only responses to GET are compressed, because the other
+    /// methods may issue credentials.
     func compressed(for request: HTTPRequestHead) async -> Response {
         guard body.readableBytes >= Self.minCompressedBytes, request.method == .GET, request.acceptsGzip,
             !holdsCredential, rest == nil, headers.first(name: "content-type") == "application/json",
@@ -32,7 +33,7 @@ extension Response {
         return response
     }
 
-    /// The result is empty if it would be no smaller.
+    /// Returns the body compressed with gzip, or an empty buffer if that would not be smaller.
     private static func gzipped(_ plain: ByteBuffer) -> ByteBuffer {
         var packed = ByteBuffer()
         packed.writeWithUnsafeMutableBytes(minimumWritableBytes: plain.readableBytes) { room in
@@ -43,7 +44,7 @@ extension Response {
 }
 
 extension HTTPRequestHead {
-    /// A weight of 0 means that a coding is not accepted (RFC 9110, section 12.4.2).
+    /// Whether the client accepts gzip. A weight of 0 means that it does not (RFC 9110, section 12.4.2).
     var acceptsGzip: Bool {
         headers[canonicalForm: "accept-encoding"].contains { coding in
             let parts = coding.lowercased().split { $0 == ";" || $0 == " " || $0 == "=" }

@@ -5,11 +5,11 @@ internal import NIOHTTP1
 /// Writes the responses of one connection, and knows whether the kernel has taken all of them.
 final class ResponseWriter {
     enum Progress {
-        /// The client has taken a part of a streamed body, and the next one is on its way.
+        /// A part of a streamed body has been written, and the next part is about to follow.
         case part
         /// A streamed body cannot be finished, so the connection must be closed.
         case brokenOff
-        /// However it has ended.
+        /// The response has ended, whether it was written completely or has failed.
         case done
     }
 
@@ -20,21 +20,22 @@ final class ResponseWriter {
 
     var isWriting: Bool { unwritten > 0 }
 
-    /// Asks for the body, if the client waits for that.
+    /// Sends `100 Continue` if the client waits for that before it sends the request's body.
     func invite(bodyOf head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         guard head.version == .http1_1, head.headers["expect"].contains(where: { $0.lowercased() == "100-continue" })
         else { return }
         context.writeAndFlush(Self.wrap(.head(.init(version: head.version, status: .continue))), promise: nil)
     }
 
-    /// - Parameter head: nil if no request was read.
+    /// Writes a response, and reports each step to `progress`.
+    /// - Parameter head: the head of the request, or nil if no request was read.
     func write(
         _ reply: Response, to head: HTTPRequestHead?, closes: Bool, _ context: ChannelHandlerContext,
         progress: @escaping (Progress) -> Void
     ) {
         var headers = reply.headers
         origins?.add(to: &headers, for: head)
-        // A browser may otherwise show one user's response to the next.
+        // Without `no-store`, a browser may show one user's cached response to the next user.
         if !headers.contains(name: "cache-control") { headers.add(name: "cache-control", value: "no-store") }
         headers.add(name: "date", value: HTTPHeaders.date(time(nil)))
         let length = reply.body.readableBytes + (reply.rest?.range.count ?? 0)
@@ -56,7 +57,8 @@ final class ResponseWriter {
         write(reply.body, then: reply.rest, written, context, progress)
     }
 
-    /// The next part is read only once the kernel has taken this one.
+    /// Writes one part of a body, and then the rest. The next part is read only once the kernel has taken the current
+    /// one.
     private func write(
         _ part: ByteBuffer, then rest: StreamedBody?, _ written: EventLoopPromise<Void>,
         _ context: ChannelHandlerContext, _ progress: @escaping (Progress) -> Void
@@ -79,7 +81,8 @@ final class ResponseWriter {
         }
     }
 
-    /// Writes the 101, and puts the upgrade's handlers in the place of HTTP's.
+    /// Writes the response `101 Switching Protocols`, and replaces the pipeline's HTTP handlers with those of the
+    /// upgrade.
     func switchProtocols(
         by upgrade: HTTPUpgrade, version: HTTPVersion, removing front: any RemovableChannelHandler,
         _ context: ChannelHandlerContext
@@ -95,15 +98,16 @@ final class ResponseWriter {
             upgrade.abandon()
             return context.close(promise: nil)
         }
-        // The encoder goes first, since the new handlers may write while they are added; the decoder last, since it
-        // hands on what was received behind the request.
+        // The encoder is removed first, because the new handlers may write while they are added. The decoder is removed
+        // last, because it then passes on the bytes that were received after the request.
         pipeline.removeHandler(context: encoder, promise: nil)
         pipeline.removeHandler(front, promise: nil)
         do { try upgrade.install(channel) } catch { return context.close(promise: nil) }
         pipeline.removeHandler(context: context, promise: nil)
         let removed = channel.eventLoop.makePromise(of: Void.self)
         removed.futureResult.whenComplete { _ in
-            // In this order, because the new handlers may stop the reading again.
+            // Reading is turned on before the event is fired, because the new handlers may react by turning it off
+            // again.
             channel.setReading(true)
             channel.pipeline.fireChannelReadComplete()
         }

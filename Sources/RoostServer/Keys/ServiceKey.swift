@@ -2,7 +2,7 @@ package import Foundation
 internal import NIOCore
 package import RoostProtocol
 
-/// What the keys for APNs and FCM have in common.
+/// Reads private keys and signs JWTs for the push services of Apple (APNs) and Google (FCM).
 package enum ServiceKey {
     package static func read(_ path: String, for setting: String) throws(ConfigError) -> [UInt8] {
         do { return try ConfigFile.read(path, atMost: 65_536) } catch {
@@ -10,7 +10,8 @@ package enum ServiceKey {
         }
     }
 
-    /// Of the private key in PEM, also if its lines were indented, joined or escaped on their way into a secret store.
+    /// Returns the DER bytes of the private key in a PEM text. The text's lines may have been indented, joined or
+    /// escaped on their way into a secret store.
     package static func der(inPEM text: String) -> Data? {
         let parts = text.replacing(/\\+[nr]/, with: "").components(separatedBy: "-----")
         guard let begin = parts.dropLast(2).firstIndex(where: { $0.hasPrefix("BEGIN") && $0.hasSuffix("KEY") })

@@ -1,8 +1,9 @@
-/// Picks out what the author of a Markdown text says in their own words, in linear time.
+/// Extracts the prose of a Markdown text, which is what its author says in their own words. It takes linear time.
 enum MarkdownProse {
     typealias Text = ArraySlice<Unicode.Scalar>
 
-    /// Returns the text without quotations, code, links and backslash escapes. A line break stands for each gap.
+    /// Returns the text without quotations, code, links and backslash escapes. A line break takes the place of removed
+    /// code or a removed link.
     static func of(_ markdown: String) -> [Unicode.Scalar] {
         let text: [Unicode.Scalar] = markdown.unicodeScalars.filter { $0 != "\r" }
         var prose: [Unicode.Scalar] = []
@@ -52,7 +53,7 @@ enum MarkdownProse {
     private static func words(of line: Text) -> [Unicode.Scalar] {
         let codeEnds = codeEnds(in: line)
         var words: [Unicode.Scalar] = []
-        var rest: Text = line
+        var rest = line
         var labelStart: Int? = nil
         while let scalar = rest.popFirst() {
             if scalar == "\\", let next = rest.first, next.isASCII, !next.properties.isAlphabetic {

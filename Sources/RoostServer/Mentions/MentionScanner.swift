@@ -1,21 +1,23 @@
 internal import Foundation
 internal import RoostChat
 
-/// Finds the names behind the @ signs of a Markdown text. The web chat has the same rule in `text/names.js` and
+/// Finds the names after the @ signs of a Markdown text. The web chat implements the same rules in `text/names.js` and
 /// `text/mentions.js`.
 struct MentionScanner: Sendable {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
-    /// Later @ signs are ignored, which bounds the work that one text causes.
+    /// The most @ signs that are examined. Later ones are ignored, which limits the work that one text causes.
     private static let maxSigns: Int = 500
-    /// The most Unicode scalars that are read behind an @.
+    /// The most Unicode scalars that are read after an @.
     private static let maxNameLength: Int = 260
 
-    /// The folded text behind each @ that may begin a mention, and how many @ signs of any kind come before it.
+    /// For each @ that may begin a mention: the text after it, normalised by `folded`, and the number of @ signs of any
+    /// kind before it.
     private var candidates: [(text: Text, ordinal: Int)] = []
-    /// The beginning of each name that may be a full one: three ideographs, or two words that do not begin in lower case.
+    /// The beginnings of the mentions that look like a person's full name: three ideographs, or two words that do not
+    /// begin in lower case.
     private(set) var fullNames: [String] = []
-    /// The names of the form `issuer:subject`, as they are written.
+    /// The mentioned single sign-on identities, of the form `issuer:subject`, as they are written.
     private(set) var identities: [String] = []
 
     init(_ markdown: String) {
@@ -27,7 +29,7 @@ struct MentionScanner: Sendable {
             candidates.append((Self.folded(String(String.UnicodeScalarView(rest))), ordinal))
             if let name = Self.fullName(at: rest), !fullNames.contains(name) { fullNames.append(name) }
             let word = String(String.UnicodeScalarView(rest.prefix { !$0.properties.isWhitespace }))
-            let identity: String = word.trimmingCharacters(in: .punctuationCharacters)
+            let identity = word.trimmingCharacters(in: .punctuationCharacters)
             if AccountRecord.isExternal(identity), !identities.contains(identity) { identities.append(identity) }
         }
     }
@@ -35,7 +37,7 @@ struct MentionScanner: Sendable {
     /// Whether the text mentions nobody, whatever the members are called.
     var isEmpty: Bool { candidates.isEmpty }
 
-    /// The first word behind each @, which may be a username.
+    /// The first word after each @, which may be a username.
     var words: [String] {
         candidates.map { candidate in
             let end = candidate.text.indices.dropFirst().first {
@@ -45,11 +47,13 @@ struct MentionScanner: Sendable {
         }
     }
 
-    /// Returns who is mentioned, each once and in the text's order. Of several names that fit, the longest counts.
-    /// Anybody can choose any display name, so a username goes first, and a display name that two have means neither.
+    /// Returns the users who are mentioned, each once and in the text's order. If several names match, the longest
+    /// wins. Anybody can choose any display name, so a username takes precedence, and a display name that two users
+    /// share mentions neither.
     /// - Parameters:
-    ///   - usernames: of two that are equal, the later counts.
-    ///   - outsiders: names that mention nobody, unless a member has them too.
+    ///   - usernames: the members' usernames. If two are equal, the later one wins.
+    ///   - outsiders: the names of people outside the conversation. They mention nobody, unless a member has the same
+    ///     name.
     func mentioned<ID: Hashable>(usernames: [(String, ID)], displayNames: [(String, ID)], outsiders: [String] = [])
         -> [ID]
     {
@@ -82,13 +86,15 @@ struct MentionScanner: Sendable {
         let words = text.split(maxSplits: 1, omittingEmptySubsequences: false, whereSeparator: separators.contains)
         let initials = words.compactMap(\.first?.properties).filter { $0.isAlphabetic && !$0.isLowercase }
         guard initials.count == 2 else { return nil }
-        // Nothing shows where a name ends in `ジョン・スミスさん`, so only the first letter of such a word is taken.
+        // In scripts without spaces, nothing shows where a name ends and a suffix begins, so only the first letter of
+        // such a second word is taken. An example is `ジョン・スミスさん`.
         let word = words[1].prefix { $0.isLetterOrDigit || $0.isCombining }
         let end = word.first?.isUnspaced == true ? word.startIndex + 1 : word.endIndex
         return String(String.UnicodeScalarView(text[..<end]))
     }
 
-    /// Neither case, width nor the shape of a sign such as an apostrophe makes a difference between names.
+    /// Normalises a name for comparison, so that case, character width and the shape of signs such as apostrophes make
+    /// no difference.
     private static func folded(_ name: String) -> Text {
         if name.utf8.allSatisfy({ $0 < 0x80 }) { return Text(name.lowercased().unicodeScalars) }
         let lowercased = name.precomposedStringWithCompatibilityMapping.uppercased().lowercased()
@@ -96,7 +102,8 @@ struct MentionScanner: Sendable {
         return Text(plain.unicodeScalars.map { $0 == "ʼ" ? "'" : $0 })
     }
 
-    /// An @ within a word or a path is part of that, as in an e-mail address.
+    /// Returns whether an @ that follows `text` can begin a mention. An @ within a word or a path cannot, as in an
+    /// e-mail address.
     private static func mayBegin(after text: Text) -> Bool {
         guard let last = text.last else { return true }
         let earlier = text.dropLast().reversed()
@@ -107,7 +114,9 @@ struct MentionScanner: Sendable {
         }
     }
 
-    /// `@ann` is meant in `@ann.` and `@annさん`, but not in `@anna`, `@ann.lee`, `@ann/app` or `@ann@example.org`.
+    /// Returns whether a name can end at the index `end`.
+    /// For example, `ann` is mentioned in `@ann.` and `@annさん`,
+    /// but not in `@anna`, `@ann.lee`, `@ann/app` or `@ann@example.org`.
     private static func mayEnd(_ text: Text, at end: Int) -> Bool {
         guard let next = text[end...].first else { return true }
         if next.isCombining { return false }
@@ -129,7 +138,8 @@ extension Unicode.Scalar {
         }
     }
 
-    /// Thai, Lao, Tibetan, Burmese, Khmer, Korean, Japanese and Chinese need no space beside a name.
+    /// Whether the scalar belongs to a script that needs no space beside a name: Thai, Lao, Tibetan, Burmese, Khmer,
+    /// Korean, Japanese or Chinese.
     fileprivate var isUnspaced: Bool {
         switch value {
         case 0xe00...0x109f, 0x1100...0x11ff, 0x1780...0x17ff, 0x3005...0x31ff, 0xac00...0xd7ff, 0xff66...0xffdc: true

@@ -5,17 +5,19 @@ internal import RoostNode
 package import RoostProtocol
 
 private let membersPerPage: Int = 1_000
-/// Members beyond this many pages can be mentioned only by their usernames.
+/// The most pages of members that are read. Any further members can be mentioned only by their usernames.
 private let maxMemberPages: Int = 5
-/// These limit how many names of a text are looked up among non-members, and how long that may take.
+/// The most names in one text that are looked up among people outside the conversation.
 private let maxOutsiders: Int = 5
+/// The time limit for looking up outsiders, and for looking up linked accounts.
 private let outsiderMilliseconds: Int = 1_000
 private let namesOfEverybody: [String] = ["here", "channel", "everyone", "all"]
 
 extension NodeService {
-    /// Finds the members whom a program's text mentions. With `everybody`, they are at most `ClientSend.maxMentions`.
-    /// - Parameter sender: a member, or nil for an incoming hook, which is not one.
-    /// - Throws: 403 if the sender is not a member, or 503.
+    /// Finds the members whom a Markdown text from a program, such as an incoming hook, mentions. At most
+    /// `ClientSend.maxMentions` mentions are returned, and a mention of everybody counts as one of them.
+    /// - Parameter sender: the member who sends the text, or nil for an incoming hook, which is not a member.
+    /// - Throws: 403 if the sender is not a member, or 503 if a partition is unavailable.
     package func mentions(in markdown: String, of conversation: ConversationID, by sender: UserID?) async throws
         -> (people: [Person], everybody: Bool)
     {
@@ -31,7 +33,7 @@ extension NodeService {
         }
         if let after {
             let named = scanner.words.compactMap(UsernameRules.userID(of:)).filter { $0 > after }
-            // The sender may be a guest, who must not learn of strangers.
+            // The sender may be a guest, who must not learn of people with whom they share no conversation.
             known += try await visible(Array(people(named).values), toGuest: sender)
         }
         let others = await outsiders(named: scanner.fullNames, besides: known, for: sender)
@@ -41,7 +43,7 @@ extension NodeService {
         }
     }
 
-    /// Does the same for the direct conversation with `peer`, which need not exist yet.
+    /// Finds the people whom a text mentions in the direct conversation with `peer`, which need not exist yet.
     package func mentions(in markdown: String, peer: UserID, by sender: UserID) async throws
         -> (people: [Person], everybody: Bool)
     {
@@ -53,9 +55,10 @@ extension NodeService {
         return scanner.mentions(among: known, outsiders: others, links: links, isGroup: false)
     }
 
-    /// Finds the accounts that the text's `issuer:subject` names are linked to. Errors are ignored, as in `outsiders`.
+    /// Finds the accounts to which the single sign-on identities (`issuer:subject`) in the text are linked. Errors are
+    /// ignored, so that the message is sent even if a partition is unavailable.
     private func linkedAccounts(in scanner: MentionScanner) async -> [String: UserID] {
-        let identities: [String] = Array(scanner.identities.prefix(ClientSend.maxMentions))
+        let identities = Array(scanner.identities.prefix(ClientSend.maxMentions))
         guard !identities.isEmpty else { return [:] }
         let names: UserNames? = try? await within(milliseconds: outsiderMilliseconds) {
             try await self.resolve(identities)
@@ -63,8 +66,9 @@ extension NodeService {
         return names?.links ?? [:]
     }
 
-    /// Finds the names of people outside the conversation, so that `@Ann Lee` does not reach the member `ann` instead.
-    /// Errors are ignored, because an alert must not be lost for a partition that it does not need.
+    /// Finds the names of people outside the conversation, so that `@Ann Lee` does not mention the member `ann`
+    /// instead. Errors are ignored, because a message such as an alert must not be lost when an unrelated partition is
+    /// unavailable.
     private func outsiders(named names: [String], besides members: [Person], for sender: UserID?) async -> [String] {
         guard !names.isEmpty else { return [] }
         let taken = Set(members.flatMap(\.names))
@@ -101,7 +105,8 @@ extension MentionScanner {
     ) {
         let people = known.filter { !$0.isDeleted }.sorted { $0.user < $1.user }
         let everybody: [(String, UserID)] = isGroup ? namesOfEverybody.map { ($0, .everybody) } : []
-        // A member's username goes before each name of everybody except "all".
+        // Later entries win. So a member who is called "here", "channel" or "everyone" takes precedence over the
+        // mention of everybody, but "all" is appended again below and always means everybody.
         var usernames = everybody + people.map { ($0.username, $0.user) }
         for (name, user) in links.sorted(by: { $0.key < $1.key }) where people.contains(where: { $0.user == user }) {
             usernames.append((name, user))

@@ -1,6 +1,7 @@
 internal import RoostChat
 
-/// What a page of history holds instead of all messages. The raw value is the flag in the query.
+/// Selects what a page of a conversation's history contains, in place of the default of all messages. The raw value is
+/// the name of the flag in the request's query.
 enum HistoryFilter: String, CaseIterable, Sendable {
     case pinned
     case attachments = "files"
@@ -8,9 +9,9 @@ enum HistoryFilter: String, CaseIterable, Sendable {
     case mentions
     case pinChanges = "pin_changes"
 
-    /// Nil if the request has none of the flags.
+    /// Reads the filter from the request's query. Returns nil if the query has none of the flags.
     init?(_ request: Request) throws {
-        let chosen: [HistoryFilter] = try Self.allCases.filter { try request.flag($0.rawValue) }
+        let chosen = try Self.allCases.filter { try request.flag($0.rawValue) }
         guard let first = chosen.first else { return nil }
         guard chosen.count == 1, request.query("page") ?? "1" == "1", request.query("seqs") == nil else {
             throw Problem.invalid(
@@ -19,7 +20,7 @@ enum HistoryFilter: String, CaseIterable, Sendable {
         self = first
     }
 
-    /// Nil for those that have a read of their own.
+    /// The selection for the ordinary read of history. It is nil for the filters that use a separate kind of read.
     var selection: MessageSelection? {
         switch self {
         case .pinned: .pinned

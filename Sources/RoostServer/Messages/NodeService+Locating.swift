@@ -4,12 +4,13 @@ package import RoostModel
 internal import RoostNode
 
 extension NodeService {
-    /// Finds the oldest message with this id. Otherwise anybody could hide a message by reusing its id.
+    /// Finds a message by its id, in all partitions. If several messages have the id, the oldest is returned.
+    /// Otherwise, anybody could hide a message by reusing its id.
     package func locate(_ id: MessageID, among users: [UserID]) async throws -> (MessageLocation, PartitionID) {
         var refusal: Rejection?
         var found: (location: MessageLocation, partition: PartitionID)?
-        for (number, answer) in await readAll(MessageRead(id, among: users)).enumerated() {
-            switch answer {
+        for (number, result) in await readAll(MessageRead(id, among: users)).enumerated() {
+            switch result {
             case .success(let location?):
                 if let found, found.location.sentAt <= location.sentAt { continue }
                 found = (location, PartitionID(UInt16(number)))

@@ -4,6 +4,7 @@ package import RoostModel
 internal import RoostNode
 package import RoostProtocol
 
+/// Where and when a sent message was stored. Its times are in microseconds since 1970.
 package struct AcceptedSend {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -18,16 +19,17 @@ package struct AcceptedSend {
     }
 }
 
-/// These send a message without a session.
+/// Methods that send a message without a WebSocket session, such as for an HTTP request.
 extension NodeService {
     package func send(_ message: ClientSend, _ id: MessageID, from sender: UserID) async throws -> AcceptedSend {
         let (conversation, peer) = try await destination(of: message, from: sender)
-        // Calls have no order among each other: each is the first send of a session of its own.
+        // These sends need no order among each other, so each counts as the first send of a new, random session.
         let order = SendOrder(session: SessionID(.random(in: 1 ... .max)), run: 0, counter: 1, base: 1)
         var command = SendCommand(
             conversation: conversation, peer: peer, sender: sender, device: .server, id: id, type: message.type,
             content: message.content, order: order, details: message.details)
-        (command.yieldsToTimer, command.readSeq) = (message.yieldsToTimer, message.readSeq)
+        command.yieldsToTimer = message.yieldsToTimer
+        command.readSeq = message.readSeq
         let result = try await TraceParent.$current.withValue(message.trace ?? TraceParent.current) {
             try await apply(.send(command))
         }

@@ -2,7 +2,8 @@ internal import RoostHTTP
 package import RoostNode
 
 extension AllowedHosts {
-    /// Reads the key `allow_hosts` of a section.
+    /// Reads the key `allow_hosts` of a section of `cluster.json`. It lists the hosts that outbound requests may reach
+    /// even at a private IP address.
     package init(in section: ConfigSection, of nodes: [ClusterConfig.Node]) throws(ConfigError) {
         self.init(try section.take("allow_hosts")?.array().map(Self.host) ?? [], adminPorts: nodes.map(\.adminPort))
     }

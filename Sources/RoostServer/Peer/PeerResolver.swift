@@ -2,15 +2,16 @@ internal import Foundation
 internal import NIOCore
 internal import RoostHTTP
 
-/// Looks up the host names of other nodes, so that a slow name server does not keep them from linking. It is confined to
-/// its event loop.
+/// Resolves and caches the host names of other nodes, so that a slow name server does not keep the nodes from
+/// connecting. An instance may be used only on its event loop.
 ///
-/// Each name has one lookup at a time, on a thread of its own, and no deadline of a connection covers it. Once a name has
-/// an address, connections use that at once, and the next lookup runs beside them.
+/// Each name has at most one lookup at a time. The lookup runs on its own thread, and does not count towards the
+/// timeout of a connection. Once a name has an address, connections use that address at once, while the next lookup
+/// runs in the background.
 final class PeerResolver {
     typealias Resolve = @Sendable (_ host: String, _ port: Int) throws -> [SocketAddress]
 
-    /// Why a name has no address yet.
+    /// The reason why a name has no IP address yet.
     struct Failure: Error, CustomStringConvertible {
         let description: String
     }
@@ -22,11 +23,13 @@ final class PeerResolver {
 
     private struct Entry {
         var addresses: [SocketAddress] = []
-        /// It is set while a lookup runs, and fails early if that is slow.
+        /// The result of the running lookup, or nil if none is running. The future fails after `patience`, even though
+        /// the lookup goes on.
         var lookup: EventLoopFuture<[SocketAddress]>?
     }
 
-    /// A lookup that takes longer is reported, and the link tries its other addresses meanwhile.
+    /// The time after which a lookup is reported as slow. The connection then tries the node's other addresses
+    /// meanwhile.
     private static let patience = TimeAmount.seconds(1)
     /// The most names that are remembered. When there are more, those without a running lookup are dropped.
     private static let capacity: Int = 1_024
@@ -49,8 +52,8 @@ final class PeerResolver {
         if let literal = try? SocketAddress(ipAddress: host, port: port) { return loop.makeSucceededFuture([literal]) }
         if entries.count >= Self.capacity { entries = entries.filter { $0.value.lookup != nil } }
         let name = Name(host: host, port: port)
-        let entry: Entry = entries[name] ?? Entry()
-        let lookup: EventLoopFuture<[SocketAddress]> = entry.lookup ?? lookUp(name)
+        let entry = entries[name] ?? Entry()
+        let lookup = entry.lookup ?? lookUp(name)
         return entry.addresses.isEmpty ? lookup : loop.makeSucceededFuture(entry.addresses)
     }
 

@@ -2,10 +2,11 @@ internal import NIOCore
 internal import RoostCore
 internal import RoostNode
 
-/// The strangers and twins that keep asking for a link, so that an operator can be told of them.
+/// Remembers the nodes whose connections were recently refused, so that an operator can be told of them. These are
+/// nodes that do not belong to this cluster, and processes that use this node's own id.
 struct RefusalBook {
     private static let capacity = 16
-    /// A refused node asks again within about ten seconds.
+    /// How long a refusal is remembered. A refused node that is still running tries again within about ten seconds.
     private static let lifetime = TimeAmount.seconds(25)
     private var entries: [NodeID: (reason: String, at: NIODeadline)] = [:]
 

@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 
 extension NodeService {
-    /// The results of closed polls stay as they are.
+    /// Withdraws the users' votes from the conversation's open polls. The results of closed polls stay as they are.
     func withdrawVotes(of users: [UserID], in conversation: ConversationID) async throws {
         let polls: [[UInt64]] = try await ask(OpenVotesRead(of: users, in: conversation))
         _ = try await concurrently(zip(users, polls).flatMap { user, seqs in seqs.map { (user, $0) } }) { user, seq in

@@ -3,18 +3,18 @@ package import RoostChat
 package import RoostModel
 internal import RoostProtocol
 
-/// Checks a user's status and quiet hours, whether they come from a call or from an import.
+/// Checks a user's status and quiet hours, whether they come from a request or from an import.
 package enum QuietSettings {
-    /// Later times are probably milliseconds.
+    /// The allowed times, in seconds since 1970. A larger number is probably in milliseconds by mistake.
     private static let times: Range<Double> = 0..<1e11
 
     package static let offset: ZoneOffset = { zone, seconds in
         Int64(TimeZone(identifier: zone)?.secondsFromGMT(for: Date(timeIntervalSince1970: Double(seconds))) ?? 0)
     }
 
-    /// Returns nil for a status that shows nothing.
+    /// Checks and normalises a status. Returns nil if it has neither an emoji nor a visible text.
     package static func checked(_ status: UserStatus) throws -> UserStatus? {
-        let emoji: String? = status.emoji?.isEmpty == false ? status.emoji : nil
+        let emoji = status.emoji?.isEmpty == false ? status.emoji : nil
         guard emoji.map(Emoji.isOne) ?? true else { throw Problem.invalid("status.emoji must be one emoji") }
         guard status.text?.unicodeScalars.count ?? 0 <= UserStatus.maxLength else {
             throw Problem.invalid("status.text must have at most \(UserStatus.maxLength) characters")
@@ -82,7 +82,7 @@ package enum QuietSettings {
 }
 
 extension JSONText {
-    /// Only the user is shown their rule.
+    /// Writes the settings for when a user is not disturbed. Only the user themselves may be shown these fields.
     mutating func fields(of rule: QuietRule, at time: Int64) {
         field("quiet", rule.isQuiet(at: time, offset: QuietSettings.offset))
         field("quiet_until", rule.until.flatMap { $0 > time / 1_000_000 ? $0 : nil })

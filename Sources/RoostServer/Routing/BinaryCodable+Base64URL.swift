@@ -1,6 +1,7 @@
 internal import NIOCore
 package import RoostCore
 
+/// Converts a value's binary encoding to and from base64url, so that it can be used in a URL, for example as a cursor.
 extension BinaryCodable {
     package var base64URL: String { Base64URL.encode(Array(encoded.readableBytesView)) }
 

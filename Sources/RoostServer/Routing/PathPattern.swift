@@ -15,11 +15,12 @@ struct PathPattern: Sendable, Equatable {
 
     static func components(of path: Substring) -> [String] { path.parts(between: "/").map { String($0) } }
 
-    /// It has a 1 for each parameter, and a 0 for each other component.
+    /// A 1 for each parameter and a 0 for each literal component. Sorting patterns by this array puts literal
+    /// components before parameters.
     var wildcards: [Int] { parts.map { if case .parameter = $0 { 1 } else { 0 } } }
 
     func matches(_ components: [String]) -> Bool {
-        // Paths differ most at their ends.
+        // The components are compared from the end, because that is where paths differ most.
         components.count == parts.count
             && parts.indices.reversed().allSatisfy {
                 if case .literal(let text) = parts[$0] { text == components[$0] } else { true }
@@ -27,7 +28,7 @@ struct PathPattern: Sendable, Equatable {
     }
 }
 
-/// What a request's path has in the places of its route's parameters.
+/// The values that a request's path has for its route's parameters, such as `:id`.
 package struct PathParameters: Sendable {
     var pattern: PathPattern?
     var components: [String] = []

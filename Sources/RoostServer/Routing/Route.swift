@@ -2,45 +2,49 @@ internal import NIOHTTP1
 
 package typealias Handler = @Sendable (Request) async throws -> Response
 
-/// One HTTP call, as its feature declares it. Its port, its checks and its line in the audit log follow from that, and
-/// `RouteReferenceTests` compares it with the OpenAPI documents.
+/// One HTTP route, as its feature declares it. The declaration determines the route's port, its access checks and
+/// whether it appears in the audit log. `RouteReferenceTests` compares all routes with the OpenAPI documents.
 package struct Route: Sendable {
-    /// Who may call it.
+    /// Who may use a route.
     package enum Access: Sendable {
-        /// On the client port, without a credential.
+        /// Anybody may use the route on the client port, without a credential.
         case anybody
-        /// By a token, or by an API key and `Roost-As`. Guests are refused.
+        /// The route needs a user's token, or an API key with the header `Roost-As`, which names a user. Guests are
+        /// refused.
         case user
-        /// Like `user`, and open to guests.
+        /// The route needs the same credentials as `user`, but guests may use it too.
         case userOrGuest
-        /// Like `userOrGuest`, and open to a token that is good only for enrolling a second factor.
+        /// The route is like `userOrGuest`, but also accepts a token that only allows enrolling a second factor.
         case enrolling
-        /// An application's back end. The handler says which scope it needs, by `Request.apiKey`.
+        /// The route needs the API key of an application's back end. The handler checks the key's scope with
+        /// `Request.apiKey`.
         case apiKey
-        /// On the admin port, without a token.
+        /// Anybody may use the route on the admin port, without a token, as health probes do.
         case probe
-        /// On the admin port, without a token, but not from another site's page: the dashboard's sign-in.
+        /// The route is on the admin port and needs no token, but pages of other sites are refused. The dashboard's
+        /// sign-in uses such routes.
         case visitor
-        /// An operator.
+        /// Only an operator may use the route, on the admin port.
         case admin
     }
 
+    /// How a route's requests are run and audited.
     package enum Kind: Sendable, Equatable {
-        /// For operators and API keys it is audited, unless it is a GET.
+        /// An ordinary route. Requests by operators and API keys are audited, except for GET requests.
         case plain
         /// A frequent read that is less work than waking another thread, and so runs on the event loop. Its handler
-        /// passes whatever can be large to `Response.json(about:_:)` or `offLoop`.
+        /// must move any work that can be large off the loop, with `Response.json(about:_:)` or `offLoop`.
         case light
-        /// It reads messages or password hashes, and is audited whatever its method.
+        /// The route reveals messages or password hashes, so its requests are audited whatever their method.
         case revealing
-        /// The handler reads the body itself, and bounds its own memory and time.
+        /// The handler reads the request's body itself, and limits its own memory and time.
         case streaming
-        /// It may wait so many seconds, on top of the time that every call has.
+        /// The route is a long poll. It may wait this many seconds in addition to the timeout that every request has.
         case waiting(seconds: Int)
     }
 
     let method: HTTPMethod
-    /// A component such as `:id` is a parameter.
+    /// The route's path, in which a component such as `:id` is a parameter.
     let path: String
     let access: Access
     let kind: Kind

@@ -8,29 +8,34 @@ protocol Middleware: Sendable {
     func handle(_ request: Request, next: @escaping Handler) async throws -> Response
 }
 
-/// Dispatches the requests of one port. Every path answers 405 to the methods it does not have.
+/// Dispatches the requests of one port to their routes. A known path responds with 405 to the methods that it does not
+/// have.
 struct Router: HTTPService {
     private struct Path {
         let pattern: PathPattern
         var methods: [(route: Route, guarded: Handler)] = []
 
-        /// The answer to HEAD is that to GET; its body is left out when it is sent.
+        /// Returns the route for a method. HEAD uses the route of GET, and the response's body is left out when it is
+        /// written.
         subscript(method: HTTPMethod) -> (route: Route, guarded: Handler)? {
             methods.first { $0.route.method == (method == .HEAD ? .GET : method) }
         }
     }
 
-    /// The most light calls that run on the event loop at once. Further ones run on the pool, which gives way.
+    /// The most light requests (cheap, frequent reads) that run on the event loop at once. Further ones run on the
+    /// cooperative thread pool, so that they do not delay the loop's other work.
     static let maxLightCalls: Int = 32
-    /// A longer request target takes too long to parse on the event loop.
+    /// The longest target (path and query) of a light request, in bytes. A longer one takes too long to parse on the
+    /// event loop.
     private static let maxLightTarget: Int = 4_096
 
-    private let lightCalls: NIOLockedValueBox<Int> = NIOLockedValueBox(0)
+    private let lightRequests: NIOLockedValueBox<Int> = NIOLockedValueBox(0)
     private var paths: [Path] = []
     private var longPolls: [(target: String, seconds: Int)] = []
     private let logger: Logger
 
-    /// - Parameter middleware: by who may call a route, the first outermost. Other routes are not on this port.
+    /// - Parameter middleware: the middleware for each kind of access, the outermost first. Routes whose kind of access
+    ///   is not listed are not served on this port.
     init(_ routes: [Route], behind middleware: [Route.Access: [any Middleware]], logger: Logger) {
         self.logger = logger
         for route in routes {
@@ -70,7 +75,7 @@ struct Router: HTTPService {
         } catch let problem as Problem {
             return .reply(problem.reply)
         } catch is CancellationError {
-            // The client is gone: nobody reads this.
+            // The client has disconnected, so nobody reads this response.
             return .reply(Problem.unavailable("the call was cancelled").reply)
         } catch {
             logger.error(
@@ -81,7 +86,7 @@ struct Router: HTTPService {
     }
 
     private func match(_ target: Substring) -> (path: Path, parameters: PathParameters)? {
-        let components: [String] = PathPattern.components(of: target)
+        let components = PathPattern.components(of: target)
         guard let path = paths.first(where: { $0.pattern.matches(components) }) else { return nil }
         return (path, PathParameters(pattern: path.pattern, components: components))
     }
@@ -96,23 +101,25 @@ struct Router: HTTPService {
                 .adding(["allow": allowed])
         }
         var request = request
-        (request.kind, request.access, request.parameters) = (route.kind, route.access, parameters)
+        request.kind = route.kind
+        request.access = route.access
+        request.parameters = parameters
         guard route.kind == .light else { return try await handler(request) }
-        let running: Int = countLightCalls(1)
-        defer { countLightCalls(-1) }
+        let running = countLightRequests(1)
+        defer { countLightRequests(-1) }
         return try await offLoop(if: running > Self.maxLightCalls) { try await handler(request) }
     }
 
     @discardableResult
-    private func countLightCalls(_ change: Int) -> Int {
-        lightCalls.withLockedValue { count in
+    private func countLightRequests(_ change: Int) -> Int {
+        lightRequests.withLockedValue { count in
             count += change
             return count
         }
     }
 }
 
-/// Runs `next`, and tells the status of its answer or of its failure.
+/// Runs `next`, and passes the HTTP status of its response or of its error to `tell`.
 func observing(_ next: () async throws -> Response, tell: (HTTPResponseStatus) -> Void) async throws -> Response {
     do {
         let response = try await next()

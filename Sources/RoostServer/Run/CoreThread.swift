@@ -3,11 +3,12 @@ package import NIOCore
 
 /// Checks that a node's actors are entered only on its event loop.
 package enum CoreThread {
-    /// `./test` names a file in this variable, and fails if it exists afterwards. A crash alone could go unnoticed, because
-    /// `roost up` restarts the node.
+    /// The environment variable that names a file to which a violation is written. The script `./test` sets the
+    /// variable, and fails if the file exists afterwards. A crash alone could go unnoticed, because `roost up` restarts
+    /// the node.
     package static let reportVariable = "ROOST_ISOLATION_REPORT"
 
-    /// Returns a function that ends the process unless it is called on the loop.
+    /// Returns a function that crashes the process unless it is called on the event loop.
     package static func check(of loop: any EventLoop) -> @Sendable () -> Void {
         {
             guard !loop.inEventLoop else { return }

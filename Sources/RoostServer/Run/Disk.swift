@@ -1,7 +1,7 @@
 package import Foundation
 package import NIOCore
 
-/// The system calls for files that must be durable. They block.
+/// Wraps the system calls for files that must survive a crash. All of these functions block their thread.
 package enum Disk {
     package enum Failure: Error, Equatable {
         case full
@@ -9,7 +9,8 @@ package enum Disk {
         case failed(String)
     }
 
-    /// Writes any file durably, all or nothing, and readable by its owner only.
+    /// Creates or replaces a file atomically and durably, along with any missing folders. Only the file's owner can
+    /// read it.
     package static func replace(_ file: URL, with bytes: ByteBuffer) throws {
         let folders = sequence(first: file.absoluteURL) { $0.deletingLastPathComponent() }.dropFirst()
         for folder in try folders.prefix(while: { try !exists($0.path) }).reversed() { try makeFolder(folder.path) }

@@ -2,8 +2,9 @@ internal import Foundation
 
 /// Divides the process's limit of open files, so that the links between nodes and the database always have some left.
 ///
-/// Each port has a share, so that none can starve another. Besides, no connection but a link may take one of the highest
-/// descriptors. The kernel always hands out the lowest free one, so that rule needs no bookkeeping.
+/// Each port has a share, so that none can starve another. In addition, the highest descriptors are reserved, and the
+/// only connections that may use them are links between nodes. The kernel always hands out the lowest free descriptor,
+/// so that rule needs no bookkeeping.
 struct FileBudget: Sendable {
     let limit: Int
 
@@ -18,14 +19,14 @@ struct FileBudget: Sendable {
     var adminConnections: Int { min(1_024, limit / 16) }
     /// The most connections to the peer port in each of the two stages of a handshake.
     var peerHandshakes: Int { limit / 16 }
-    /// The most idle connections that a client of other servers keeps.
+    /// The most idle connections that an HTTP client for outbound requests keeps open.
     var idleOutboundConnections: Int { min(1_024, limit / 16) }
     /// The number of descriptors that are kept for the links, their handshakes and the database.
     var reserve: Int { min(448, limit / 4) }
 
     /// Whether a descriptor below the reserve is free.
     var hasRoom: Bool {
-        let lowest: Int32 = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
+        let lowest = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
         guard lowest >= 0 else { return errno != EMFILE }
         close(lowest)
         return lowest < limit - reserve

@@ -1,9 +1,10 @@
 internal import Foundation
 
-/// Paths that commands are given. Linux takes nearly any text for a folder's name, so one that was meant as another
-/// machine, a service or a variable would quietly lead to the wrong place.
+/// Checks the local paths that commands are given. Linux accepts nearly any text as a folder's name, so a path that was
+/// meant to name another machine, a service or a variable would silently lead to the wrong place.
 package enum LocalPath {
-    /// A name that follows `./` is taken as it is.
+    /// Throws a usage error if the path looks like a mistake. A name that follows `./` is taken literally and is not
+    /// checked.
     package static func check(_ path: String?, for option: String) throws(NodeRunError) {
         guard let path else { return }
         guard !path.allSatisfy(\.isWhitespace) else { throw NodeRunError(.usage, "\(option) must not be empty") }
@@ -17,7 +18,8 @@ package enum LocalPath {
         }
     }
 
-    /// - Parameter literal: how to write the path if it is meant as it is.
+    /// Returns the usage error that explains a mistake in a path.
+    /// - Parameter literal: how to write the path if it is meant literally.
     package static func refusal(_ path: String, for option: String, _ mistake: String, literal: String? = nil)
         -> NodeRunError
     {
@@ -26,7 +28,7 @@ package enum LocalPath {
         return NodeRunError(.usage, "\(option) \(withoutSecrets(path)): \(mistake)\(hint)")
     }
 
-    /// URLs may carry a password, or a signature in their query.
+    /// Hides the user, the password and the query of a URL, because they may contain a secret or a signature.
     static func withoutSecrets(_ path: String) -> String {
         path.contains("://") ? path.replacing(/:\/\/.*@/, with: "://…@").replacing(/\?.*/, with: "?…") : path
     }
@@ -54,12 +56,13 @@ package enum LocalPath {
         return hasVariable(name) ? variable : nil
     }
 
-    /// `$NAME`, `${NAME}`, `$(command)`, a command in backticks, or `%NAME%`.
+    /// Returns whether the name contains `$NAME`, `${NAME}`, `$(command)`, a command in backticks, or `%NAME%`.
     private static func hasVariable(_ name: Substring) -> Bool {
         name.contains(/\$[A-Za-z_{(]|`|%[A-Za-z_]{3,}%/)
     }
 
-    /// `//server/share`, unless the first slash is merely doubled.
+    /// Returns whether the path names a network share, as in `//server/share`. If its first folder exists locally, the
+    /// first slash is taken to be merely doubled.
     private static func isShare(_ path: String) -> Bool {
         guard path.hasPrefix("//"), let first = path.split(separator: "/").first else { return false }
         return !FileManager.default.fileExists(atPath: "/\(first)")

@@ -3,21 +3,22 @@ internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 
-/// Standard output or error. Once it is `detached`, a reader that stalls or goes away costs lines and holds up nobody.
+/// Writes lines to standard output or standard error. After `detach`, lines are written in the background, so a reader
+/// that stalls or goes away loses lines but never blocks the process.
 package final class Outlet: Sendable {
     package static let output = Outlet(STDOUT_FILENO)
     package static let errors = Outlet(STDERR_FILENO)
 
     private struct State {
         var backlog: LineBacklog
-        /// Words the line that stands for lost ones. Nil until detached.
+        /// Returns the text of the line that reports how many lines were lost. It is nil until the outlet is detached.
         var notice: (@Sendable (Int) -> String)?
         var isDraining = false
     }
 
     private let descriptor: Int32
-    /// A line for a file is waited for, which keeps the last lines before a crash. But its disk may hang, so the wait is
-    /// short, and nobody waits behind a line that is stuck.
+    /// Whether the output goes to a file. A writer then waits for its line to be written, so that the last lines before
+    /// a crash are kept. The file's disk may hang, so the wait is short, and nobody waits behind a line that is stuck.
     private let isFile: Bool
     private let state: NIOLockedValueBox<State>
     private let queue = DispatchQueue(label: "roost.outlet")
@@ -28,7 +29,8 @@ package final class Outlet: Sendable {
         state = NIOLockedValueBox(State(backlog: LineBacklog(maxBytes: maxBytes)))
     }
 
-    /// For processes that must stay up. Other commands wait for their readers, because their output is their result.
+    /// Makes both outlets write in the background, for processes that must keep running, such as a node. Other commands
+    /// block until their output is read, because that output is their result.
     package static func detach(notice: @escaping @Sendable (_ lost: Int) -> String) {
         for outlet in [output, errors] { outlet.detach(notice: notice) }
         atexit { Outlet.flush() }
@@ -36,17 +38,18 @@ package final class Outlet: Sendable {
 
     func detach(notice: @escaping @Sendable (Int) -> String) { state.withLockedValue { $0.notice = notice } }
 
-    /// Call it before the process ends in a way that skips `atexit`.
+    /// Waits briefly for the queued lines to be written. Call this method before the process ends in a way that skips
+    /// `atexit`.
     package static func flush() {
         let deadline = DispatchTime.now() + .seconds(2)
         for outlet in [errors, output] where !outlet.flush(until: deadline) {
-            // A slow reader should still learn why the process ends.
+            // Only the last lines are kept, so that even a slow reader learns why the process ends.
             outlet.state.withLockedValue { $0.backlog.shed(toLines: 8) }
             outlet.flush(until: deadline + .seconds(1))
         }
     }
 
-    /// Returns whether the backlog is empty.
+    /// Waits until the queued lines are written or the deadline has passed. Returns whether the backlog is empty.
     @discardableResult
     func flush(until deadline: DispatchTime) -> Bool {
         guard state.withLockedValue({ $0.isDraining }) else { return true }
@@ -57,7 +60,7 @@ package final class Outlet: Sendable {
 
     package var droppedLines: UInt64 { state.withLockedValue { $0.backlog.dropped } }
 
-    /// Lines of several threads do not mix.
+    /// Writes one line, or queues it if the outlet is detached. Lines from several threads are never mixed.
     /// - Returns: false if the bytes are known to be lost.
     @discardableResult
     package func write(_ line: [UInt8]) -> Bool {
@@ -92,12 +95,13 @@ package final class Outlet: Sendable {
     }
 }
 
-/// Lines that wait for a reader. The oldest give way, so the last words of a process are never the ones to go.
+/// The lines that wait to be written. When the backlog is full, the oldest lines are dropped, so the last lines of a
+/// process are always kept.
 struct LineBacklog {
     let maxBytes: Int
     private var lines = CircularBuffer<[UInt8]>()
     private var bytes = 0
-    /// Dropped lines that the reader has not been told of.
+    /// The number of dropped lines that the reader has not been told of yet.
     private var lost = 0
     private(set) var dropped: UInt64 = 0
 
@@ -121,7 +125,8 @@ struct LineBacklog {
 
     mutating func takeLost() -> Int { exchange(&lost, with: 0) }
 
-    /// A line was not written, and neither was the notice of the `untold` before it.
+    /// Records that a line could not be written. `untold` is the number of lines that were lost before it, and whose
+    /// notice could not be written either.
     mutating func failed(after untold: Int) {
         lost += untold + 1
         dropped += 1

@@ -1,5 +1,6 @@
 extension Release {
-    /// Whether the code that serves messages is optimised. It is not after `swift build` or `./start --quick`.
+    /// Whether the code that serves messages was compiled with optimisation. It is false for builds by `swift build` or
+    /// `./start --quick`.
     package static var isOptimised: Bool {
         #if DEBUG || QUICK_BUILD
         false

@@ -2,12 +2,13 @@ package import Logging
 internal import NIOHTTP1
 package import RoostNode
 
-/// Why a login at an identity provider signs nobody in. Anybody may see its text, so that holds no secret.
+/// The reason why a login at an identity provider has failed. Anybody may see its text, so the text must contain no
+/// secret.
 package enum LoginFailure: Error, Equatable, CustomStringConvertible {
     case expired
     case wrongState
     case wrongReturnAddress(String)
-    /// The provider sent the browser back with an error instead of a code.
+    /// The provider sent the browser back with an error instead of an authorization code.
     case refused(String)
     case codeRefused
     case invalidToken(String)
@@ -25,7 +26,8 @@ package enum LoginFailure: Error, Equatable, CustomStringConvertible {
         }
     }
 
-    /// A provider's failure is a 424, because clients repeat a 5xx at other nodes and proxies replace its body.
+    /// The HTTP error for this failure. A fault of the provider is a 424 rather than a 5xx, because clients retry a 5xx
+    /// at other nodes and proxies replace its body.
     package var problem: Problem {
         switch self {
         case .expired: Problem(.badRequest, "login_expired", description)
@@ -39,7 +41,7 @@ package enum LoginFailure: Error, Equatable, CustomStringConvertible {
         }
     }
 
-    /// Logs what an operator has to mend.
+    /// Logs the failure if it is one that an operator has to fix.
     package func log(of issuer: AuthConfig.Issuer, to logger: Logger) {
         switch self {
         case .invalidToken, .unreachable, .misconfigured:

@@ -4,10 +4,11 @@ package import RoostCore
 internal import RoostModel
 internal import RoostNode
 
-/// These find the account that a provider's user signs in to.
+/// Methods that find and update the account that the user of an identity provider signs in to.
 extension NodeService {
-    /// Returns the account that is linked to the `issuer:subject` with this id, or else the one with this id. Linking
-    /// disables the identity's own account, so no link need be looked up while that is in use.
+    /// Returns the account that an identity (`issuer:subject`) signs in to, given the user id that is derived from the
+    /// identity. That is the account to which an operator has linked the identity, or else the identity's own account.
+    /// Linking disables the own account, so no link has to be looked up while that account is enabled.
     package func account(behind identity: UserID) async throws(Problem) -> AccountRecord? {
         let own: AccountRecord? = try await ask(AccountRead(identity))
         guard own?.disabled != false,
@@ -17,11 +18,13 @@ extension NodeService {
         return linked
     }
 
-    /// Refuses somebody else who comes with the same e-mail address. The first to sign in is remembered.
+    /// Throws 403 if the account belongs to another person who has the same e-mail address at the provider. The account
+    /// remembers the provider's id of the first person to sign in. A different id replaces it only if the provider has
+    /// verified the address.
     package func requireOwner(_ identity: ProviderToken.Identity, of user: UserID, _ known: SignOn)
         async throws(Problem)
     {
-        let isOther: Bool = identity.subject.map { $0 != known.subject } ?? false
+        let isOther = identity.subject.map { $0 != known.subject } ?? false
         guard known.linkedTo ?? identity.username == identity.username,
             !isOther || known.subject == nil || identity.isAddressVerified
         else {
@@ -34,8 +37,9 @@ extension NodeService {
         try await apply(ChangeAccountCommand(user, .signedOn(subject: identity.subject, name: nil)))
     }
 
-    /// Takes over a name that has changed at the provider. Until then, one that the user chose in the chat stays.
-    /// At first, the login name becomes the user's `about`, which tells them from others of their name.
+    /// Copies the display name from the provider whenever it has changed there. Until then, a name that the user chose
+    /// in the chat stays. At the first sign-in, the login name also becomes the profile's `about`, which tells the user
+    /// apart from others with the same name.
     package func follow(_ identity: ProviderToken.Identity, in account: AccountRecord) async throws(Problem) {
         guard let name = identity.name, name != account.signOn.name else { return }
         var change = ProfileChange()
@@ -52,7 +56,8 @@ extension NodeService {
 }
 
 extension NodeService {
-    /// Closes or reopens the direct conversations of a replaced account, whose person would never see a message there.
+    /// Closes or reopens the direct conversations of an account that a link has replaced. Its person now signs in to
+    /// another account, and would never see a message in those conversations.
     package func setDirectChats(of user: UserID, closed: Bool) async throws(Problem) {
         for partition in await footprint(of: user) {
             var found: [ConversationID]

@@ -1,23 +1,24 @@
 package import RoostNode
 
-/// What opens the admin port after a login, once it is sealed. It needs no account, so it works without a majority.
+/// The token that gives an operator access to the admin port after a login at an identity provider. The operator holds
+/// it in encrypted form. It needs no stored account, so it works even when the cluster has lost its majority.
 package struct OperatorToken: Codable, Equatable, Sendable {
-    /// Seconds.
+    /// How long a token is valid, in seconds.
     package static let lifetime: Int64 = 8 * 3_600
 
-    /// For the audit log.
+    /// The operator's name, for the audit log.
     let username: String
     private let issuer: String
-    /// The entry of `login.operators` that the ID token matched.
+    /// The claim of the ID token that matched the setting `login.operators`. `value` is the matching value.
     private let claim: String
     private let value: String
-    /// UNIX seconds.
+    /// When the token expires, in seconds since 1970.
     private let expires: Int64
 
-    /// Nil if the ID token is not that of an operator.
+    /// Creates a token from the provider's ID token. Returns nil if the ID token is not an operator's.
     package init?(_ username: String, holding token: ProviderToken, of issuer: AuthConfig.Issuer, now: Int64) {
         let operators: [String: [String]] = issuer.login?.operators ?? [:]
-        // At many providers, users can enter any address.
+        // The `email` claim counts only if it is verified, because many providers let users enter any address.
         let claims: [String] = operators.keys.sorted().filter { $0 != "email" || token.isEmailVerified == true }
         let held: [(claim: String, value: String)] = claims.flatMap { claim in
             token.values(of: claim).map { (claim, $0) }
@@ -30,7 +31,8 @@ package struct OperatorToken: Codable, Equatable, Sendable {
         expires = now + Self.lifetime
     }
 
-    /// A token ends early when its entry is taken out of the configuration.
+    /// Returns whether the token is still valid. A token ends early when its claim and value are removed from
+    /// `login.operators`.
     func isValid(in auth: AuthConfig, now: Int64) -> Bool {
         now < expires && auth.issuers.first { $0.name == issuer }?.login?.operators[claim]?.contains(value) == true
     }
@@ -41,7 +43,7 @@ extension AuthConfig {
 }
 
 extension NodeService {
-    /// The name of the operator to whom a login has given this token, while it is valid.
+    /// Returns the name of the operator whose encrypted token is `text`, or nil if the text is not a valid token.
     func operatorName(of text: String?) async -> String? {
         guard configuration.auth.hasOperators, let text,
             let token: OperatorToken = await unseal(text, for: .operatorToken)

@@ -1,11 +1,12 @@
 internal import Logging
 internal import RoostNode
 
-/// Fetches one issuer's discovery document, and keeps the last one.
+/// Fetches and caches the OpenID Connect discovery document of one identity provider.
 package actor ProviderDiscovery {
-    /// Nanoseconds for which the outcome of a fetch stands. Anybody can begin logins, and must not flood the provider.
+    /// How long the outcome of a fetch is reused, in nanoseconds. Anybody can begin a login, and must not be able to
+    /// flood the provider that way.
     private static let pause: UInt64 = 1_000_000_000
-    /// Nanoseconds after which `recent` fetches the document again.
+    /// The age in nanoseconds at which `recent` fetches the document again.
     private static let maxAge: UInt64 = 300_000_000_000
 
     private typealias Outcome = Result<ProviderMetadata, LoginFailure>
@@ -24,7 +25,8 @@ package actor ProviderDiscovery {
         self.logger = logger
     }
 
-    /// Asks the provider, so that no browser is sent to one that is down.
+    /// Fetches the document unless that was done within the last second, so that no browser is sent to a provider that
+    /// is down.
     package func current() async throws(LoginFailure) -> ProviderMetadata {
         if let last, node.now() < last.at + Self.pause { return try last.outcome.get() }
         let task: Task<Outcome, Never> = fetching ?? Task { await fetch() }
@@ -38,7 +40,7 @@ package actor ProviderDiscovery {
     }
 
     private func fetch() async -> Outcome {
-        let timeout: Int = node.configuration.providerTimeoutMilliseconds
+        let timeout = node.configuration.providerTimeoutMilliseconds
         let outcome: Outcome
         do {
             outcome = .success(
@@ -54,6 +56,7 @@ package actor ProviderDiscovery {
 }
 
 extension ClusterConfig {
-    /// For one call to an identity provider. It leaves time to tell the caller what went wrong.
+    /// The timeout of one request to an identity provider. It is half of the node's own HTTP timeout, which leaves time
+    /// to tell the client what went wrong.
     package var providerTimeoutMilliseconds: Int { timing.httpTimeoutMilliseconds / 2 }
 }

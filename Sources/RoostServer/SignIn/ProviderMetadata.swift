@@ -3,7 +3,7 @@ internal import NIOHTTP1
 internal import RoostHTTP
 internal import RoostProtocol
 
-/// What a login needs of a provider's discovery document (OpenID Connect Discovery 1.0, section 3).
+/// The parts of an identity provider's discovery document that a login needs (OpenID Connect Discovery 1.0, section 3).
 package struct ProviderMetadata: Sendable, Equatable {
     let authorizationURL: String
     let tokenURL: String
@@ -11,10 +11,10 @@ package struct ProviderMetadata: Sendable, Equatable {
     let userInfoURL: String?
     /// The ways in which a client may present its secret.
     let authenticationMethods: [String]
-    /// Whether the provider adds `iss` to the return address (RFC 9207).
+    /// Whether the provider adds `iss` to the URL to which it sends the browser back (RFC 9207).
     let namesItself: Bool
 
-    /// Some issuers end in a slash, which the document's address does not repeat.
+    /// Returns the URL of an issuer's discovery document. Some issuers end in a slash, which is not doubled.
     static func address(of issuer: String) -> String {
         String(issuer.hasSuffix("/") ? issuer.dropLast() : issuer[...]) + "/.well-known/openid-configuration"
     }
@@ -23,7 +23,7 @@ package struct ProviderMetadata: Sendable, Equatable {
         of issuer: String, by outbound: any OutboundHTTP, timeoutMilliseconds: Int
     ) async throws(LoginFailure) -> ProviderMetadata {
         let request = OutboundRequest(method: .GET, url: address(of: issuer), timeoutMilliseconds: timeoutMilliseconds)
-        let response: OutboundResponse = try await outbound.askProvider(request)
+        let response = try await outbound.askProvider(request)
         guard response.isSuccess else {
             throw .misconfigured("\(request.url) answers \(response.status): check the setting issuer")
         }
@@ -37,8 +37,9 @@ package struct ProviderMetadata: Sendable, Equatable {
         guard named == issuer else {
             throw .misconfigured("the provider calls itself \(named.prefix(256)): set issuer to exactly that")
         }
-        // The browser goes to one of these addresses, and the secret to another.
-        let needsTLS: Bool = HTTPURL(issuer)?.origin.isSecure ?? true
+        // If the issuer uses HTTPS, its endpoints must too, because the browser is sent to one of them and the client
+        // secret to another.
+        let needsTLS = HTTPURL(issuer)?.origin.isSecure ?? true
         func url(_ field: String) throws(LoginFailure) -> String {
             guard let text: String = document[field], let url = HTTPURL(text), url.origin.isSecure || !needsTLS else {
                 throw .misconfigured("the discovery document's \(field) must be an \(needsTLS ? "https" : "http") URL")
@@ -55,9 +56,10 @@ package struct ProviderMetadata: Sendable, Equatable {
 }
 
 extension OutboundHTTP {
-    /// Calls an identity provider for JSON. The operator chose it, so it may have a private address.
+    /// Sends a request for JSON to an identity provider. The operator has chosen the provider, so it may have a private
+    /// IP address.
     func askProvider(_ request: OutboundRequest) async throws(LoginFailure) -> OutboundResponse {
-        var request: OutboundRequest = request
+        var request = request
         request.headers.add(name: "accept", value: "application/json")
         request.maxResponseBytes = 262_144
         request.allowPrivate = true

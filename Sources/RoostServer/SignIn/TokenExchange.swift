@@ -5,9 +5,11 @@ internal import RoostModel
 package import RoostNode
 package import RoostProtocol
 
-/// Exchanges the code of a login for its tokens, and asks for the claims that the ID token lacks.
+/// Exchanges the authorization code of an OpenID Connect login for its tokens, and asks the provider for claims that
+/// the ID token lacks.
 package struct TokenExchange {
-    /// How a client presents its secret. Providers disagree on whether Basic is percent-encoded (RFC 6749, section 2.3.1).
+    /// The ways in which Roost can present its client secret to a provider. Providers disagree on whether the
+    /// credentials of Basic authentication are percent-encoded (RFC 6749, section 2.3.1).
     package enum Method: CaseIterable {
         case basic, body, unencodedBasic
     }
@@ -34,17 +36,19 @@ package struct TokenExchange {
         self.timeoutMilliseconds = timeoutMilliseconds
     }
 
-    /// A client is registered for one method, whatever the provider lists. So all are tried, the likeliest first.
+    /// The methods to try, the likeliest first. All of them are tried, because a client is registered for just one
+    /// method, whichever ones the provider lists.
     var methods: [Method] {
         guard let secret = login.clientSecret else { return [.body] }
         let isPlain = PercentEncoding.encode(login.clientID + secret) == login.clientID + secret
-        let listed: [String] = provider.authenticationMethods
+        let listed = provider.authenticationMethods
         let prefersBasic =
             !listed.contains("client_secret_post") || isPlain && listed.contains("client_secret_basic")
         return (prefersBasic ? [.basic, .body] : [.body, .basic]) + (isPlain ? [] : [.unencodedBasic])
     }
 
-    /// - Parameter known: the method that worked last.
+    /// Exchanges the code for its tokens. Returns them with the method that the provider has accepted.
+    /// - Parameter known: the method that worked last time, which is tried first.
     package func redeem(_ code: String, of ticket: LoginTicket, trying known: Method? = nil) async throws(LoginFailure)
         -> (
             tokens: Tokens, method: Method
@@ -52,7 +56,7 @@ package struct TokenExchange {
     {
         var failures: [LoginFailure] = []
         for method in methods.filter({ $0 == known }) + methods.filter({ $0 != known }) {
-            let response: OutboundResponse = try await outbound.askProvider(request(code, of: ticket, by: method))
+            let response = try await outbound.askProvider(request(code, of: ticket, by: method))
             do {
                 return (try Self.tokens(in: response), method)
             } catch {
@@ -71,7 +75,7 @@ package struct TokenExchange {
         var headers: HTTPHeaders = ["content-type": "application/x-www-form-urlencoded"]
         if let secret = login.clientSecret, method != .body {
             let pair: [String] = [login.clientID, secret].map { method == .basic ? PercentEncoding.encode($0) : $0 }
-            let encoded: String = Data(pair.joined(separator: ":").utf8).base64EncodedString()
+            let encoded = Data(pair.joined(separator: ":").utf8).base64EncodedString()
             headers.add(name: "authorization", value: "Basic " + encoded)
         } else {
             fields.append(("client_id", login.clientID))
@@ -82,11 +86,12 @@ package struct TokenExchange {
             timeoutMilliseconds: timeoutMilliseconds)
     }
 
-    /// A refusal is not quoted, because it may quote the secret.
+    /// Parses the response of the token endpoint. Errors do not quote the provider's text, because that may contain the
+    /// client secret.
     static func tokens(in response: OutboundResponse) throws(LoginFailure) -> Tokens {
-        let body: JSONBody = (try? JSONBody(response.body)) ?? JSONBody()
+        let body = (try? JSONBody(response.body)) ?? JSONBody()
         let error: String? = body["error"]
-        // The second is Glewlwyd's word for it.
+        // The provider Glewlwyd sends `invalid_code` instead of the standard `invalid_grant`.
         if error == "invalid_grant" || error == "invalid_code" { throw .codeRefused }
         if error == "invalid_client" || error == "unauthorized_client" || response.status == 401 { throw clientRefused }
         guard response.isSuccess else {
@@ -94,20 +99,21 @@ package struct TokenExchange {
                 "the provider answers \(response.status) to the code: begin again, and if that fails too, check that "
                     + "Roost is registered there as a web application")
         }
-        // It never travels in a header, so only the size of the response bounds it.
+        // This ID token is never sent in a header, so it needs no size limit beyond that of the response.
         guard let text: String = body["id_token"], let token = ProviderToken(text, maxBytes: .max) else {
             throw .misconfigured("the provider must send a signed, unencrypted ID token")
         }
         return Tokens(identity: token, access: body["access_token"])
     }
 
-    /// The claims at the UserInfo endpoint (OpenID Connect Core 1.0, section 5.3). Nil if the provider has none.
+    /// Fetches the user's claims from the UserInfo endpoint (OpenID Connect Core 1.0, section 5.3). Returns nil if the
+    /// provider has no such endpoint, or has issued no access token.
     package func userInfo(for tokens: Tokens) async throws(LoginFailure) -> JSONBody? {
         guard let url = provider.userInfoURL, let access = tokens.access else { return nil }
         let request = OutboundRequest(
             method: .GET, url: url, headers: ["authorization": "Bearer " + access],
             timeoutMilliseconds: timeoutMilliseconds)
-        let response: OutboundResponse = try await outbound.askProvider(request)
+        let response = try await outbound.askProvider(request)
         guard response.isSuccess, let claims = try? JSONBody(response.body) else {
             throw .misconfigured("\(url) answers \(response.status), and not with the user's claims as plain JSON")
         }

@@ -4,10 +4,10 @@ package import RoostModel
 internal import RoostNode
 package import RoostProtocol
 
-/// Says whom the ids and usernames of a request mean. An `issuer:subject` that is linked means the account that it is
-/// linked to. An id always means its own account.
+/// Maps the user ids and usernames in a request to accounts. A single sign-on identity (`issuer:subject`) that an
+/// operator has linked to an account means that account. An id always means its own account.
 package struct UserNames: Sendable {
-    /// The linked accounts, by `issuer:subject`.
+    /// The ids of the linked accounts, keyed by `issuer:subject`.
     var links: [String: UserID] = [:]
 
     /// Returns nil if the text is neither an id nor a username.
@@ -17,18 +17,18 @@ package struct UserNames: Sendable {
 /// The users that a request lists, by id or username.
 struct UserList: Sendable {
     let written: [String]
-    /// Each user once, sorted.
+    /// The listed users, sorted and without duplicates.
     let users: [UserID]
     private let names: UserNames
 
-    /// - Parameter field: what errors call the list.
+    /// - Parameter field: the name of the list's field in the request, for error messages.
     init(_ written: [String], in field: String, atMost limit: Int, at node: any NodeService) async throws {
         guard written.count <= limit else {
             let setting = field == "user_ids" ? " (limits.max_members)" : ""
             throw Problem.invalid("\(field) may hold at most \(limit) users" + setting)
         }
         let names = try await node.resolve(written)
-        let users: [UserID] = written.compactMap { names.userID(named: $0) }
+        let users = written.compactMap { names.userID(named: $0) }
         guard users.count == written.count else {
             throw Problem.invalid("\(field) holds something that is neither a user's id nor a username")
         }
@@ -37,7 +37,7 @@ struct UserList: Sendable {
         self.names = names
     }
 
-    /// Returns some of the users as the request has written them.
+    /// Returns the ids or usernames of the wanted users, as the request has written them.
     func spellings(where isWanted: (UserID) -> Bool) -> [String] {
         written.filter { name in
             guard let user = names.userID(named: name) else { return false }
@@ -46,11 +46,12 @@ struct UserList: Sendable {
     }
 }
 
-/// Routes turn names into ids with these, so that a name means the same account everywhere.
+/// Methods that turn usernames into ids. All routes use them, so that a name means the same account everywhere.
 extension NodeService {
-    /// Looks up the links of those texts that have the form `issuer:subject`. Ids and other names cost nothing.
+    /// Looks up the linked accounts for the texts that have the form `issuer:subject`. Ids and other names need no
+    /// lookup.
     package func resolve(_ texts: [String]) async throws -> UserNames {
-        let identities: [String] = Set(texts.filter { AccountRecord.isExternal($0) }).sorted()
+        let identities = Set(texts.filter { AccountRecord.isExternal($0) }).sorted()
         guard !identities.isEmpty else { return UserNames() }
         let linked: [UserID?] = try await concurrently(identities) { name -> UserID? in
             guard let own = UsernameRules.userID(of: name), let account = try await self.account(behind: own) else {
@@ -68,9 +69,10 @@ extension NodeService {
         try await resolve([text]).userID(named: text)
     }
 
-    /// Parses a message whose mentions and buttons may name users. `toUser` stays as it is written.
+    /// Parses a message, and resolves the usernames in its mentions and buttons. Its recipient `toUser` is not
+    /// resolved.
     package func parseSend(_ text: ByteBuffer) async throws -> ClientSend {
-        let limit: Int = configuration.limits.maxContent
+        let limit = configuration.limits.maxContent
         let (send, written) = try parseNotingNames(text, contentLimit: limit)
         let names = try await resolve(written)
         if names.links.isEmpty { return send }
@@ -87,13 +89,14 @@ private func parseNotingNames(_ text: ByteBuffer, contentLimit: Int) throws -> (
     return (send, written)
 }
 
-/// Resolves the name of the user in a path, which `Request.user` then returns. That parameter is `:user`, or the `:id`
-/// of `/admin/users/:id`. It comes last, so that only admitted calls cause a lookup.
+/// Resolves the username in a request's path, so that `Request.user` returns the linked account. The username is the
+/// parameter `:user`, or the `:id` of `/admin/users/:id`. This middleware runs last, so that only requests that have
+/// passed all checks cause a lookup.
 struct UserNameMiddleware: Middleware {
     let node: any NodeService
 
     func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
-        let parameter: String = request.path.begins(with: "/admin/users/") ? "id" : "user"
+        let parameter = request.path.begins(with: "/admin/users/") ? "id" : "user"
         guard let text = request.pathText(parameter), AccountRecord.isExternal(text) else {
             return try await next(request)
         }

@@ -1,7 +1,7 @@
 internal import RoostTLS
 
 extension TLSCertificate {
-    /// All of a file in PEM, at least one.
+    /// Reads all certificates of a PEM file, which must contain at least one.
     static func readAll(_ path: String) throws(CertificateError) -> [TLSCertificate] {
         let bytes = try PrivateFile.read(path)
         do { return try all(inPEM: bytes) } catch { throw CertificateError("\(path) \(error)") }
@@ -9,7 +9,7 @@ extension TLSCertificate {
 }
 
 extension TLSContext {
-    /// With the chain and the key at these paths.
+    /// Creates a context from the files of a certificate chain and of its private key.
     static func read(
         certificate: String, key: String, trust: Trust, versions: Versions, protocols: [String]
     ) throws(CertificateError) -> TLSContext {

@@ -6,16 +6,17 @@ package import RoostNode
 package import RoostProtocol
 
 extension NodeService {
-    /// Returns the team's settings, if there is a team. If partition 0's leader takes more than a second, any of its replicas
-    /// answers, so that signing in needs only the user's own partition.
+    /// Returns the team's settings, or nil if there is no team. They are stored in partition 0. If that partition's
+    /// leader takes more than a second, a possibly stale copy is read from any replica, so that signing in needs a
+    /// leader only in the user's own partition.
     package func team() async throws(Problem) -> Team? {
         let current = await within(milliseconds: 1_000) { await gather(from: [0]) { _ in TeamRead() } }
         if let found = current.value.first { return found.answer }
         let stale = TeamRead(mayBeStale: true)
         let holders = await partitionPlacement().holders.first ?? []
         for holder in holders.filter({ $0 == nodeID }) + holders.filter({ $0 != nodeID }) {
-            let answer = await within(milliseconds: 1_000) { await read(stale.request, at: holder) }
-            if case .success(let team) = stale.result(answer) { return team }
+            let result = await within(milliseconds: 1_000) { await read(stale.request, at: holder) }
+            if case .success(let team) = stale.result(result) { return team }
         }
         return try await ask(TeamRead())
     }
@@ -24,21 +25,22 @@ extension NodeService {
         configuration.auth.isRegistrationOpen && (team?.isRegistrationOpen ?? !configuration.auth.registrationNeedsTeam)
     }
 
-    /// Whether the team requires a second factor that this account does not have.
+    /// Returns whether the team requires a second factor that this account does not have.
     package func lacksFactor(_ account: AccountRecord) async throws(Problem) -> Bool {
         guard account.isPersonWithPassword, account.security.factor == nil else { return false }
         return try await team()?.requiresFactor == true
     }
 
-    /// Leaves out the groups to which their sponsors cannot add people.
+    /// Returns the descriptions of the groups. Each group has a sponsor, the user on whose authority newcomers join it.
+    /// A group is left out if its sponsor cannot add people to it.
     package func listings(of groups: [SponsoredGroup]) async throws(Problem) -> [Listing] {
         var found: [Listing] = []
         for group in groups { if let listing = try await ask(SponsoredGroupRead(group)) { found.append(listing) } }
         return found
     }
 
-    /// Returns the default groups that newcomers can join. A private one needs an active admin who may add people to it. If
-    /// whoever chose it is none any more, another takes their place.
+    /// Returns the default groups that newcomers can join. A private group needs a sponsor who is an active admin and
+    /// may add people to it. If the admin who chose the group no longer qualifies, another admin takes their place.
     package func defaultGroups(of team: Team?) async throws(Problem) -> [SponsoredGroup] {
         var working: [SponsoredGroup] = []
         var others: [AccountRecord]?
@@ -62,7 +64,7 @@ extension NodeService {
         return try await ask(AccountRead(group.sponsor))?.isActiveAdmin == true
     }
 
-    /// Returns the admins who are not disabled. It reads every account.
+    /// Returns the admins who are not disabled. The method reads every account.
     package func admins() async throws -> [AccountRecord] {
         try await concurrently(PartitionSet(count: configuration.partitions).all) { partition in
             var admins: [AccountRecord] = []
@@ -76,7 +78,8 @@ extension NodeService {
         }.flatMap(\.self)
     }
 
-    /// Returns those of the people whom a guest may look up, or all of them if `guest` is nil.
+    /// Returns the people whom a guest may look up, because they share a conversation. Returns all of `people` if
+    /// `guest` is nil.
     package func visible(_ people: [Person], toGuest guest: UserID?) async throws(Problem) -> [Person] {
         guard let guest else { return people }
         let found = await gather(from: footprint(of: guest)) { _ in
@@ -87,7 +90,7 @@ extension NodeService {
         return people.filter { known.contains($0.user) }
     }
 
-    /// Returns the groups and channels that the user is in, each with their role.
+    /// Returns the groups and channels that the user is in, with the user's role in each.
     package func groups(of user: UserID) async throws -> [GroupMembership] {
         var found: [GroupMembership] = []
         var after: ConversationPlace?
@@ -106,7 +109,7 @@ extension NodeService {
 }
 
 extension Caller {
-    /// The user, if they are a guest.
+    /// The caller's id if they are a guest, or else nil.
     package var guest: UserID? { isGuest ? user : nil }
 }
 
@@ -117,7 +120,7 @@ extension Problem {
 }
 
 extension JSONText {
-    /// Writes what only the user is told of their account's security.
+    /// Writes the details of an account's security, which only its own user may be shown.
     mutating func security(of account: AccountRecord, at time: Int64) {
         if account.passwordHash.isEmpty { field("has_password", false) }
         if let factor = account.security.factor {

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import RoostChat
 
-/// Requests and imports check a team's name and logo alike.
+/// The checks of a team's name and logo, which requests and imports share.
 extension Team {
     private static let maxName: Int = 64
     private static let maxLogoBytes: Int = 32_768
@@ -14,7 +14,8 @@ extension Team {
         DisplayName.cleaned(name).flatMap { $0.count <= maxName ? $0 : nil }
     }
 
-    /// Strangers are shown the logo, so it cannot be an upload.
+    /// Returns whether the text is a valid logo: an HTTPS URL or a data URL. The logo cannot be an uploaded file,
+    /// because people who are not signed in must be able to see it.
     package static func isLogo(_ text: String) -> Bool {
         guard text.utf8.count <= maxLogoBytes else { return false }
         guard let head = text.prefixMatch(of: #/data:image/(?:png|jpeg|webp|gif);base64,/#) else {

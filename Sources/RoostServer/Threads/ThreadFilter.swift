@@ -2,15 +2,16 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 
-/// Narrows a page of history to one thread, or to the main line.
+/// Narrows a page of history to one thread, or to the main line, which is the conversation without the replies that
+/// appear only in threads.
 struct ThreadFilter: Sendable {
-    /// Nil stands for the main line.
+    /// The seq of the thread's root (its first message), or nil for the main line.
     private let root: UInt64?
 
-    /// Nil if the request asks for neither.
+    /// Reads the filter from the request's query. Returns nil if the query has neither `thread` nor `main`.
     init?(_ request: Request, besides only: HistoryFilter?) throws {
         root = try request.query("thread", in: Message.seqs)
-        let isMain: Bool = try request.flag("main")
+        let isMain = try request.flag("main")
         guard isMain || root != nil else { return nil }
         guard !isMain || root == nil, request.query("page") ?? "1" == "1", request.query("seqs") == nil,
             only == nil || only == .mentions || isMain && only == .events
@@ -21,7 +22,7 @@ struct ThreadFilter: Sendable {
         }
     }
 
-    /// The root, or 0 for the main line.
+    /// The seq of the thread's root, or 0 for the main line.
     var line: UInt64 { root ?? 0 }
 
     func page(_ read: HistoryRead, at node: any NodeService) async throws -> [Message] {

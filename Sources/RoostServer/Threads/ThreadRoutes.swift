@@ -56,14 +56,14 @@ struct ThreadRoutes: FeaturePart {
         var read = try ThreadsRead(
             user: request.caller().user, after: after, limit: request.query("limit", in: Self.pageSizes) ?? 20,
             onlyUnread: request.flag("unread"), withRoots: true)
-        let partitions: [PartitionID] = try await request.footprint(at: node)
+        let partitions = try await request.footprint(at: node)
         var found: Gathered<ThreadPage> = await page(read, from: partitions)
         if let blocked = try await blocked(by: read.user, ifMentionedIn: found.value.threads) {
             read.blocked = blocked
             found = await page(read, from: partitions)
         }
         let page: ThreadPage = found.value
-        let isIncomplete: Bool = try request.isIncomplete(found.failure)
+        let isIncomplete = try request.isIncomplete(found.failure)
         return .object {
             $0.objects("threads", page.threads) { $1.writeFields(to: &$0) }
             $0.field("next_cursor", page.hasMore ? page.threads.last?.place.base64URL : nil)
@@ -72,7 +72,8 @@ struct ThreadRoutes: FeaturePart {
     }
 
     private func markAllRead(_ request: Request) async throws -> Response {
-        let (user, partitions): (UserID, [PartitionID]) = try await (request.caller().user, request.footprint(at: node))
+        let user = try request.caller().user
+        let partitions = try await request.footprint(at: node)
         var read = ThreadsRead(
             user: user, after: nil, limit: ThreadsRead.maxThreads, onlyUnread: true, withRoots: false)
         while true {
@@ -98,7 +99,8 @@ struct ThreadRoutes: FeaturePart {
         }
     }
 
-    /// Whom the user has blocked, if that can change a count of mentions in these threads.
+    /// Returns the users whom `user` has blocked, because their mentions must not be counted. Returns nil if there are
+    /// none, or if the threads have no mentions.
     private func blocked(by user: UserID, ifMentionedIn threads: [MemberThread]) async throws -> [UserID]? {
         guard threads.contains(where: { $0.mentions > 0 }) else { return nil }
         return try await node.ask(AccountRead(user)).flatMap { $0.blocked.isEmpty ? nil : $0.blocked }
@@ -116,7 +118,8 @@ extension MemberThread {
                 $0.field("seq", seq)
                 $0.field("unavailable", true)
             }
-            // The summary is missing here if the root is unavailable.
+            // The summary of the replies is normally part of the root message. It is added here if the root lacks it,
+            // as when the root is unavailable.
             if root?.details?.replies == nil { $0.field("replies", ifPresent: replies) }
         }
         json.field("following", isFollowing ?? false)

@@ -1,29 +1,30 @@
 internal import Foundation
 
-/// Joins JavaScript modules into one script, which compresses to two thirds and takes one request. It knows only the forms
-/// that the client and the chat use: an import on one line, and `export` before a declaration.
+/// Bundles JavaScript modules into one script, which compresses to two thirds of their size and takes only one request.
+/// It supports only the syntax that the JavaScript client and the web chat use: an import on a single line, and
+/// `export` before a declaration.
 struct ScriptBundle: Sendable {
-    /// Thrown for any other form, a cycle or a missing file.
+    /// The error for any other syntax, for an import cycle, and for a missing file.
     private struct Unsupported: Error {}
 
     private struct Module {
-        /// The script that contains it.
+        /// The path of the entry script (a script into which modules are bundled) that contains this module.
         let entry: String
-        /// The constant that holds its exports.
+        /// The name of the JavaScript constant that holds the module's exports.
         let constant: String
-        /// It is nil while the module is being added.
+        /// The names that the module exports. It is nil while the module is being added, which reveals an import cycle.
         var exports: [Substring]?
     }
 
-    /// The script that is being made.
+    /// A script that is being generated.
     private struct Script {
         let path: String
-        /// Whether it takes in the modules that no other script contains.
+        /// Whether this is an entry script, which includes the imported modules that no other script contains yet.
         let isEntry: Bool
         var imports: [String] = []
         var modules: String = ""
 
-        /// The way from its folder to the root.
+        /// The relative path from the script's folder to the root folder.
         var root: String { "./" + String(repeating: "../", count: path.utf8.count { $0 == UInt8(ascii: "/") }) }
 
         mutating func add(_ name: String?, from module: String) {
@@ -35,20 +36,21 @@ struct ScriptBundle: Sendable {
     private static let declarations = ["async function ", "function ", "class ", "const "]
 
     private let read: @Sendable (String) -> String?
-    /// These stay modules of their own.
+    /// The paths of the modules that are never bundled, and stay separate files.
     private let apart: Set<String>
-    /// Whether other scripts can import the joined modules.
+    /// Whether other scripts can import the bundled modules.
     private let isShared: Bool
     private var modules: [String: Module] = [:]
     private var entries: [String: String] = [:]
 
-    /// Nil if the script cannot be joined, and has to be served as it is.
+    /// Bundles one script with its imports. Returns nil if the script cannot be bundled, and has to be served as it is.
     static func text(of path: String, apart: Set<String> = [], read: @escaping @Sendable (String) -> String?) -> String?
     {
         ScriptBundle([path], apart: apart, isShared: false, read: read)?.entries[path]
     }
 
-    /// Each entry takes in the modules that it imports, unless an earlier one has them.
+    /// Bundles the entry scripts at `paths`. Each includes the modules that it imports, unless an earlier entry has
+    /// them. Returns nil if any of them cannot be bundled.
     init?(_ paths: [String], apart: Set<String>, isShared: Bool, read: @escaping @Sendable (String) -> String?) {
         self.read = read
         self.apart = apart.union(isShared ? paths : [])
@@ -59,7 +61,8 @@ struct ScriptBundle: Sendable {
         }
     }
 
-    /// Returns any script in the form that goes with the entries, so that no module runs twice.
+    /// Returns the text to serve for any script. It gets bundled modules from their entry scripts, so that no module
+    /// runs twice.
     func text(of path: String) -> String? {
         var bundle = self
         var script = Script(path: path, isEntry: false)
@@ -75,7 +78,7 @@ struct ScriptBundle: Sendable {
         return script.imports.joined() + script.modules + own.joined(separator: "\n")
     }
 
-    /// The module with its imports replaced by the constants of their modules.
+    /// Returns a module's lines, with each import replaced by the constant that holds the imported module's exports.
     private mutating func lines(of path: String, in script: inout Script) throws -> [String] {
         guard let text = read(path) else { throw Unsupported() }
         let folder = path.split(separator: "/").dropLast()
@@ -86,7 +89,7 @@ struct ScriptBundle: Sendable {
                 guard isShared, path != script.path, strstr(line, "import(") != nil else { return line }
                 return ["import('", "import(`"].reduce(line) { $0.replacingOccurrences(of: $1, with: $1 + base) }
             }
-            // `import './a.js'`, or `import NAMES from './a.js'`, or the latter with `export`.
+            // The line is `import './a.js'`, `import NAMES from './a.js'` or `export NAMES from './a.js'`.
             let parts = line.split(separator: "'")
             guard parts.count == 2, parts[1].hasPrefix(".") else { throw Unsupported() }
             let target = try Self.path(parts[1], from: folder)
@@ -106,7 +109,8 @@ struct ScriptBundle: Sendable {
         }
     }
 
-    /// Each module gets a scope of its own, after those that it imports.
+    /// Adds a module to the script in its own function scope, after the modules that it imports. Returns the name of
+    /// the constant that holds its exports.
     private mutating func add(_ path: String, to script: inout Script) throws -> String {
         if let known = modules[path] {
             guard known.exports != nil else { throw Unsupported() }
