@@ -4,10 +4,11 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// A club in slow mode, with history for newcomers. More guests race for its invite than that admits, one comes with a
-/// revoked invite, one is banned, and one is silenced. Nothing is ever lifted, so a call that is applied late does no harm.
+/// Checks invites, bans, silencing and slow mode in the simulator, with one group (the "club") whose history newcomers
+/// may read. More guests race for an invite than it admits. One user tries a revoked invite, one is banned, and one is
+/// silenced. No restriction is ever lifted, so a command that is applied late does no harm.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's single thread uses it.
 final class AccessWatch: StoryWatch, @unchecked Sendable {
     static let rules = [
         PlantedRule("uses-uncounted", .usesUncounted, .mixed, "an invite admits no more than max_uses"),
@@ -33,7 +34,7 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
     private let guests = (1...5).map { UserID(foldedUsername: "guest-\($0)") }
     private var hasBegun = false
     var pending = 0
-    /// The seq of the host's message, from before anybody joined.
+    /// The seq (position in the conversation) of the message that the host sent before anybody joined.
     private var greeting: UInt64 = 0
     private var admitted = 0
     private var devices: [SimulationDevice] = []
@@ -67,12 +68,12 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
         return found + (admitted == Self.maxUses ? [] : [Breach(.access, "an invite has admitted \(admitted) guests")])
     }
 
-    // MARK: The story
+    // MARK: The steps of the scenario
 
     private func greet() {
         let device = connect(host)
-        device.onAccepted = { [weak self] _, _, answer in
-            self?.greeting = answer.seq
+        device.onAccepted = { [weak self] _, _, accepted in
+            self?.greeting = accepted.seq
             self?.letIn()
         }
         device.send(to: club, "welcome")
@@ -122,7 +123,7 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
         for number in 1...3 { device.send(to: club, "chatter \(number)") }
     }
 
-    // MARK: Calls
+    // MARK: Devices and commands
 
     private func connect(_ user: UserID) -> SimulationDevice {
         let device = SimulationDevice(user: user, device: DeviceID(validated: "phone"), cluster: cluster)
@@ -131,7 +132,8 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
         return device
     }
 
-    /// Each attempt has a new id, so that a late one cannot undo a revocation.
+    /// Creates an invite, and passes its id to `next`. Each attempt uses a new id, so that an attempt that is applied
+    /// late cannot bring back a revoked invite.
     private func invite(maxUses: UInt32?, then next: @escaping (AccessWatch, InviteID) -> Void) {
         func attempt() -> Command {
             let invite = Invite(id: InviteID(.version4(using: &generator)), createdAt: 0, maxUses: maxUses)
@@ -151,6 +153,6 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// Only those get in and write whom a conversation's invites and rules admit.
+    /// Users can join a conversation and write in it only if its invites and rules allow that.
     static let access = Self(rawValue: "access")
 }

@@ -3,10 +3,12 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// Strangers race for an invite to sign up, come with a revoked one, and try four groups: one is open, one private, one is
-/// closed again and one deserted. Whoever opened those two has left them, so a call that is applied late does no harm.
+/// Checks invites to sign up, open groups and the directory in the simulator. Strangers race for one invite, and a
+/// revoked invite is tried too. Users then try to join four groups: an open one, a private one, one that was open and
+/// is private again, and an open one that everybody has left. The founder of the last two has left them, so a late
+/// repetition of the command that opened them does no harm.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's single thread uses it.
 final class AdmissionWatch: StoryWatch, @unchecked Sendable {
     static let rules = [
         PlantedRule("sign-ups-uncounted", .signUpsUncounted, .mixed, "no more than max_uses users sign up"),
@@ -31,14 +33,15 @@ final class AdmissionWatch: StoryWatch, @unchecked Sendable {
     private let strangers = AdmissionWatch.names.dropFirst(2).map { UserID(foldedUsername: $0) }
     private var hasBegun = false
     private var signedUp = 0
-    /// Numbers of members: what the directory should say, and what it said last.
+    /// The number of members that the directory should list for each group.
     private var expected: [ConversationID: Int] = [:]
+    /// The numbers of members that the directory has listed. It is nil until the directory has been read.
     private var listed: [ConversationID: Int]?
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
         cluster = workload.cluster
         history = workload.history
+        // The seed is altered so that this checker's random ids differ from those of the other checkers.
         generator = SeededGenerator(seed: ~seed)
     }
 
@@ -82,7 +85,8 @@ final class AdmissionWatch: StoryWatch, @unchecked Sendable {
         }
     }
 
-    /// It is created a second time after the revocation, as a repeated import does.
+    /// Checks that a revoked invite admits nobody, even if it is created again after the revocation, as a repeated
+    /// import would do.
     private func revokeSignUp() {
         let invite = Invite(id: InviteID(.version4(using: &generator)), createdAt: 0)
         let uses = [founder, outcast].map { Command(UseSignUpInviteCommand(invite.id, for: $0)) }
@@ -155,9 +159,9 @@ final class AdmissionWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// An invite to sign up admits as many different users as it says, and none once it is revoked.
+    /// An invite to sign up admits exactly `maxUses` different users, and nobody once it is revoked.
     static let signUp = Self(rawValue: "sign-up")
-    /// Anybody but the banned joins an open group, and nobody a private one.
+    /// Anybody who is not banned can join an open group, and nobody can join a private group uninvited.
     static let openGroups = Self(rawValue: "open-groups")
     /// The directory lists exactly the open groups that have members.
     static let directory = Self(rawValue: "directory")

@@ -4,15 +4,17 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// An admin removes the owner of two private groups, who has a hook, an invite and a scheduled message. A colleague who has
-/// used a reset link must keep their own scheduled messages, which an erasure of a living account would take.
+/// Checks the removal of a person from the team in the simulator. An admin removes the owner of two private groups, who
+/// also has an incoming hook, an invite and a scheduled message. A colleague who has used a password reset link must
+/// keep their own scheduled messages, which they would lose if their account's data were wrongly erased.
 ///
-/// It is unchecked because only the simulation's one thread touches it.
+/// The class is `@unchecked Sendable` because only the simulation's single thread uses it.
 final class RemovalWatch: StoryWatch, @unchecked Sendable {
     /// What the cluster shows once it says that the removal has finished.
     struct Outcome: Sendable {
         var leaverHoldsSomething = false
-        /// The colleague shares the first group with the admin, who is alone in the second.
+        /// Whether the colleague has become the owner of the first group, in which the colleague and the admin remain.
+        /// In the second group only the admin remains, who must not inherit it.
         var hasColleagueInherited = true
         var hasAdminInherited = false
         var notesOfRevokedHook = 1
@@ -35,7 +37,7 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
         let leaver = UserID(foldedUsername: "removal-leaver")
         let colleague = UserID(foldedUsername: "removal-colleague")
         let bot = UserID(foldedUsername: "removal-bot")
-        /// The colleague has the third to themselves.
+        /// The two groups of the removed person, and a third whose only member is the colleague.
         let groups: [ConversationID]
     }
 
@@ -107,7 +109,7 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
         return scene
     }
 
-    /// Returns nil until the removal has finished.
+    /// Reads the state that the removal has left. Returns nil until the removal has finished.
     private static func outcome(_ cast: Cast, at node: Node) async throws -> Outcome? {
         guard try await node.read(AccountRead(cast.leaver)).get()?.security.removal?.isFinished == true else {
             return nil
@@ -128,7 +130,7 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
         outcome.hasAdminInherited = owners.contains(cast.admin)
         let history = HistoryRead(of: cast.groups[0], for: cast.admin, before: nil, after: 0, limit: 10)
         outcome.notesOfRevokedHook = try await node.read(history).get().count { $0.sender == cast.bot }
-        // Retention may have removed the note by the time that the removal has finished.
+        // Retention may already have removed the bot's note about the revoked hook when the removal finishes.
         if node.configuration.durability.retentionSeconds > 0 {
             outcome.notesOfRevokedHook = max(1, outcome.notesOfRevokedHook)
         }
@@ -137,6 +139,7 @@ final class RemovalWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// A removal finishes and leaves the person nothing, its admin inherits no private group, and no living account is erased.
+    /// A removal finishes, and leaves the person no group, hook, invite or scheduled message. The admin who asked for
+    /// it inherits no private group, and no data of an account that still exists is erased.
     static let removal = Self(rawValue: "removal")
 }

@@ -3,19 +3,21 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// A checker that plays a story, in which each call waits for the outcome of the one before.
+/// A checker in the simulator that plays a scripted sequence of commands and reads. Each step waits for the outcome of
+/// the step before it.
 protocol StoryWatch: FeatureWatch, Sendable {
     var cluster: SimulationCluster { get }
     var generator: SeededGenerator { get set }
-    /// Calls that have no definite answer yet.
+    /// The number of commands and reads whose outcome is not known yet.
     var pending: Int { get set }
 }
 
-/// Unchecked: like its watch, it is touched by the simulation's one thread only.
+/// One command or read, which is retried until its outcome is known. The class is `@unchecked Sendable` because only
+/// the simulation's single thread uses it.
 private final class StoryCall<Watch, Answer>: @unchecked Sendable {
-    /// Makes an attempt, which returns nil if its outcome is unknown.
+    /// Creates the closure for one attempt. That closure returns nil if the attempt's outcome is unknown.
     let make: () -> @Sendable (Node) async -> Answer?
-    /// Nil once it has been called.
+    /// The next step, which receives the result. It is set to nil when it runs, so that it runs only once.
     var next: ((Watch, Answer) -> Void)?
 
     init(make: @escaping () -> @Sendable (Node) async -> Answer?, next: @escaping (Watch, Answer) -> Void) {
@@ -30,7 +32,7 @@ extension StoryWatch {
         insist(command) { watch, _, _ in watch.apply(commands.dropFirst(), then: next) }
     }
 
-    /// Proposes at one node after the other until the outcome is known.
+    /// Proposes a command at a random running node every two seconds, until its outcome is known.
     func insist(
         _ command: @autoclosure @escaping () -> Command, then next: @escaping (Self, Command, CommandResult) -> Void
     ) {
@@ -45,7 +47,7 @@ extension StoryWatch {
         attempt(StoryCall(make: make) { next($0, $1.0, $1.1) })
     }
 
-    /// Asks one node after the other until the answer is not nil.
+    /// Runs `body` at a random running node every two seconds, until its result is not nil.
     func ask<Answer: Sendable>(
         _ body: @escaping @Sendable (Node) async -> Answer?, then next: @escaping (Self, Answer) -> Void
     ) {
@@ -58,10 +60,10 @@ extension StoryWatch {
         cluster.executor.schedule(after: 2_000_000_000) { [weak self] in self?.attempt(call) }
         let running = cluster.nodeIDs.filter { cluster.running[$0] != nil }
         guard let node = running.randomElement(using: &generator) else { return }
-        cluster.ask(node, call.make()) { [weak self] answer in
-            guard let self, let answer, let next = call.next.take() else { return }
+        cluster.ask(node, call.make()) { [weak self] result in
+            guard let self, let result, let next = call.next.take() else { return }
             pending -= 1
-            next(self, answer)
+            next(self, result)
         }
     }
 }

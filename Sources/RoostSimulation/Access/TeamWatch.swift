@@ -4,14 +4,16 @@ import RoostCore
 import RoostModel
 import RoostNode
 
-/// A code, a recovery code and a reset link are each used at several nodes at once. An owner leaves a group that has a guest,
-/// and the heir deletes it.
+/// Checks a team's security rules in the simulator. An authenticator's code, a recovery code and a password reset link
+/// are each used at several nodes at once. An owner leaves a group that has a guest, and the member who inherits the
+/// group deletes it.
 ///
-/// It is unchecked because only the simulation's one thread touches it.
+/// The class is `@unchecked Sendable` because only the simulation's single thread uses it.
 final class TeamWatch: StoryWatch, @unchecked Sendable {
-    /// What the story's people were told.
+    /// The results that the simulated users have received.
     struct History {
-        /// How often each secret was accepted. It may be never, because an answer can be lost.
+        /// How often each secret was reported as accepted. The count may be 0, because the result of a command can be
+        /// lost.
         var uses: [String: Int] = [:]
         var deletionByGuest: CommandResult?
         /// The number of messages that a former member can read after the deletion.
@@ -62,7 +64,8 @@ final class TeamWatch: StoryWatch, @unchecked Sendable {
         pending > 0 ? [Breach(.available, "the team's calls do not end")] : hasBegun ? history.breaches : []
     }
 
-    /// The account is made with its secrets, because a late repetition of a command would bring a used one back.
+    /// Uses each secret three times at once. The account is created with its secrets already in it, because a late
+    /// repetition of a separate command that sets a secret would bring a used one back.
     private func raceForSecrets() {
         let user = UserID(foldedUsername: "team-racer")
         let secret = InviteID(.version4(using: &generator))
@@ -110,6 +113,6 @@ final class TeamWatch: StoryWatch, @unchecked Sendable {
 }
 
 extension Promise {
-    /// Codes and reset links work once, guests inherit nothing, and nobody reads a deleted group.
+    /// Codes and reset links work only once, guests never inherit a group, and nobody can read a deleted group.
     static let team = Self(rawValue: "team")
 }

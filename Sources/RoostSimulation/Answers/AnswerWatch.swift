@@ -5,17 +5,19 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// One bot streams an answer until the faults end, and loses pieces. Another dies in the middle of its own. Of their two
-/// readers, one keeps reconnecting.
+/// Checks streamed answers (bots' messages that arrive in pieces) in the simulator. One bot streams an answer until the
+/// injected faults end, and loses some of its pieces. Another bot dies in the middle of its answer. Two users read both
+/// answers, and one of them keeps reconnecting.
 ///
-/// Unchecked: touched by the simulation's one thread only.
+/// The class is `@unchecked Sendable` because only the simulation's single thread uses it.
 final class AnswerWatch: StoryWatch, @unchecked Sendable {
     static let rules = [
         PlantedRule("pieces-skipped", .piecesSkipped, .mixed, "a session's pieces of an answer have no gaps"),
         PlantedRule("answers-not-resumed", .answersNotResumed, .mixed, "a new leader ends a dead bot's answer"),
     ]
 
-    /// A leader waits a minute for a silent bot.
+    /// How long the simulation waits for this check to pass. It must outlast the minute for which a leader waits before
+    /// it ends the answer of a silent bot.
     static var patienceSeconds: Int { 120 }
     static func isPart(of seed: UInt64) -> Bool { seed % 4 == 3 }
     static func switchOn(in configuration: inout ClusterConfig) {}
@@ -32,8 +34,8 @@ final class AnswerWatch: StoryWatch, @unchecked Sendable {
     private var readers: [SimulationDevice] = []
 
     init(_ workload: Workload, seed: UInt64) {
-        // Its ids must differ from those of the other watches.
         cluster = workload.cluster
+        // The seed is altered so that this checker's random ids differ from those of the other checkers.
         generator = SeededGenerator(seed: StableHash.mix(seed))
         room = ConversationID(.version4(using: &generator))
     }
@@ -86,19 +88,21 @@ final class AnswerWatch: StoryWatch, @unchecked Sendable {
         if !reader.sessions.allSatisfy({ $0.streamedText(of: seq).map(bot.text.hasPrefix) ?? false }) {
             return "the pieces of answer \(seq) have a gap, or are not the bot's"
         }
-        // Retention may remove the message before its end.
+        // Retention may remove the message before its stream ends, so the final text is checked only without retention.
         guard cluster.configuration.durability.retentionSeconds == 0 else { return nil }
         guard let message = reader.message(seq, in: room), let text = JSONBody.text(of: message.content) else {
             return "answer \(seq) does not arrive: \(reader.summary)"
         }
         let stage = message.details?.stream
-        // A bot that was cut off for a minute edits a message that has ended.
+        // If the living bot was cut off for a minute, the leader has already ended its answer. The bot's last frame is
+        // then an ordinary edit, so any stage but `open` is right.
         let isRight = hasDied ? stage == .interrupted && bot.text.hasPrefix(text) : stage != .open && text == bot.text
         return isRight ? nil : "answer \(seq) ends as \(String(describing: stage)) with \(text.utf8.count) bytes"
     }
 }
 
 extension Promise {
-    /// Readers see a beginning of a streamed answer, and end with all of it or with a message marked as interrupted.
+    /// While an answer is streamed, readers see a prefix of its text. In the end they have the whole text, or a message
+    /// that is marked as interrupted.
     static let answers = Self(rawValue: "answers")
 }
