@@ -4,7 +4,8 @@ internal import COpenSSL
 internal import CryptoKit
 #endif
 
-/// Hashes with the system's library. With swift-crypto, every other module would wait for BoringSSL to be compiled.
+/// Returns the SHA-1 digest of the bytes. It uses the system's library, because with swift-crypto every other module
+/// would have to wait for BoringSSL to be compiled.
 package func sha1(_ bytes: [UInt8]) -> [UInt8] {
     #if os(Linux)
     var digest: [UInt8] = Array(repeating: 0, count: Int(SHA_DIGEST_LENGTH))

@@ -1,32 +1,38 @@
-/// Places the ids that every message looks up in a `Dictionary` or `Set`, at a fraction of the cost of `Hasher`.
+/// A fast hash function for the ids that are looked up in a `Dictionary` or `Set` for every message. It costs a
+/// fraction of what `Hasher` does.
 ///
-/// Swift's collections ask a key for `_rawHashValue(seed:)`, and use `hash(into:)` only if it has none of its own. A key
-/// with several parts passes the value of each part as the seed of the next.
+/// Swift's collections ask a key for `_rawHashValue(seed:)`, and use `hash(into:)` only if the key does not implement
+/// that method. A key with several parts passes the hash of each part as the seed of the next.
 ///
-/// Clients choose some of these ids, so the function has a secret, as `Hasher` does. Its values differ in each process,
-/// and no decision may depend on them: use `StableHash` for that.
+/// Clients choose some of these ids, so the function has a secret, as `Hasher` does. Its values therefore differ in
+/// each process, and no decision may depend on them. Use `StableHash` where they must be the same everywhere.
 package enum TableHash {
-    /// These words come from the secret that the Swift runtime draws when the process starts.
+    /// Three words that are derived from the random secret which the Swift runtime draws when the process starts.
     private static let secret: (UInt64, UInt64, UInt64) = (secretWord(0), secretWord(1), secretWord(2) | 1)
 
     package static func of(_ first: UInt64, _ second: UInt64 = 0, seed: Int) -> Int {
-        let secret: (UInt64, UInt64, UInt64) = Self.secret
-        let mixed: UInt64 = foldedProduct(first ^ secret.0 ^ UInt64(truncatingIfNeeded: seed), second ^ secret.1)
+        let secret = Self.secret
+        let mixed = foldedProduct(first ^ secret.0 ^ UInt64(truncatingIfNeeded: seed), second ^ secret.1)
         // A table uses only the lowest bits, and the second round spreads every bit of the input over them.
         return Int(truncatingIfNeeded: foldedProduct(mixed, secret.2))
     }
 
-    /// Hashes a text of ASCII by its bytes. Other texts can be equal although their bytes differ, so they go to `Hasher`.
+    /// Hashes an ASCII string by its bytes. Other strings can be equal although their bytes differ, so they are left to
+    /// `Hasher`.
     static func of(_ text: String, seed: Int) -> Int {
-        var hash: Int = seed
+        var hash = seed
         var word: UInt64 = 1
         var all: UInt8 = 0
-        // A string's own iterator finds out for each byte how the string is stored.
-        var text: String = text
+        // `withUTF8` is faster than the string's iterator, which checks for each byte how the string is stored.
+        var text = text
         text.withUTF8 { bytes in
             for byte in bytes {
-                if word >> 56 != 0 { (hash, word) = (of(word, seed: hash), 1) }
-                (word, all) = (word << 8 | UInt64(byte), all | byte)
+                if word >> 56 != 0 {
+                    hash = of(word, seed: hash)
+                    word = 1
+                }
+                word = word << 8 | UInt64(byte)
+                all |= byte
             }
         }
         return all < 0x80 ? of(word, seed: hash) : text._rawHashValue(seed: seed)
@@ -37,7 +43,7 @@ package enum TableHash {
     }
 
     private static func foldedProduct(_ a: UInt64, _ b: UInt64) -> UInt64 {
-        let (high, low): (UInt64, UInt64) = a.multipliedFullWidth(by: b)
+        let (high, low) = a.multipliedFullWidth(by: b)
         return high ^ low
     }
 }
