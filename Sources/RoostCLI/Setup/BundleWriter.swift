@@ -2,7 +2,8 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostServer
 
-/// Writes the CA of a new cluster, and a bundle for each of its machines, into a directory.
+/// Writes the certificate authority (CA) of a new cluster into a directory, together with a bundle for each machine. A
+/// bundle is a file with the settings and the certificate that `roost setup` needs on that machine.
 struct BundleWriter {
     private static let secondsPerDay: Double = 86_400
 
@@ -49,7 +50,8 @@ struct BundleWriter {
             .write()
     }
 
-    /// A second run keeps a certificate, unless it is due for renewal.
+    /// Returns the credentials of an earlier run's bundle, unless they are due for renewal, or belong to another node
+    /// or CA.
     private func reusable(
         _ former: SetupBundle, for machine: SetupBundle.Machine, _ authority: CertificateAuthority
     ) -> NodeCredentials? {
@@ -65,7 +67,7 @@ struct BundleWriter {
             expires: Date() + Double(CertificateAuthority.nodeLifetimeDays) * Self.secondsPerDay)
     }
 
-    /// Returns the path as one word for a shell.
+    /// Returns the path quoted, if a shell would otherwise not read it as one word.
     private static func quoted(_ path: String) -> String {
         let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         return isPlain ? path : "'" + path.replacing("'", with: #"'\''"#) + "'"

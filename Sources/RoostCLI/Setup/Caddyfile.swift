@@ -1,6 +1,7 @@
 internal import Foundation
 
-/// Caddy's configuration. `roost setup` owns the lines between its two markers, and changes no others.
+/// The configuration file of the Caddy web server. `roost setup` owns the lines between its two marker comments, and
+/// changes no others.
 struct Caddyfile {
     private static let begin: String = "# BEGIN roost setup"
     private static let end: String = "# END roost setup"
@@ -13,23 +14,24 @@ struct Caddyfile {
             .map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// Whether an earlier run has added a site for this name.
+    /// Returns whether an earlier run of `roost setup` has added a site for the domain.
     func hasOwnSite(for domain: String) -> Bool {
         ownRange.map { Self.hosts(in: lines[$0]).contains(domain) } ?? false
     }
 
-    /// Whether the operator has written a site for this name.
+    /// Returns whether the operator has written a site for the domain outside the markers.
     func hasOtherSite(for domain: String) -> Bool {
         var others = lines
         if let ownRange { others.removeSubrange(ownRange) }
         return Self.hosts(in: others[...]).contains(domain)
     }
 
-    /// Without its admin endpoint, Caddy cannot reload its configuration.
+    /// Whether Caddy can reload its configuration. It cannot if its admin endpoint is turned off.
     var canReload: Bool { !lines.contains { Self.words(of: $0) == ["admin", "off"] } }
 
-    /// Returns the text with a site that forwards to `upstream`. An earlier run's site keeps the operator's additions,
-    /// which may restrict access, and its former name, to which people have links.
+    /// Returns the file's text with a site for `domain` that forwards to `upstream`. If an earlier run has added a
+    /// site, that site is updated. It keeps the operator's additions, which may restrict access, and its former domain,
+    /// to which people have links.
     func serving(_ domain: String, from upstream: String) -> String {
         let forwarding = "\treverse_proxy \(upstream)"
         let site = ["\(domain) {", forwarding, "}"]
@@ -53,7 +55,8 @@ struct Caddyfile {
         return result.joined(separator: "\n")
     }
 
-    /// Finds the first `reverse_proxy` that takes all requests. One that has a matcher is the operator's.
+    /// Finds the first `reverse_proxy` directive that takes all requests. A directive with a matcher was added by the
+    /// operator, and is skipped.
     private func firstUpstream(in range: ClosedRange<Int>) -> (line: Int, address: Substring)? {
         for line in range {
             let words = Self.words(of: lines[line]).filter { $0 != "{" }

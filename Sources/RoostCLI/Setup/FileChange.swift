@@ -1,13 +1,13 @@
 internal import ArgumentParser
 internal import Foundation
 
-/// The new text of a file. Writing it keeps a copy of the old one.
+/// A change that `roost setup` makes to a file. Writing the new text keeps a copy of the old file.
 struct FileChange: Equatable {
-    /// Who can read the file if it is new. A file that exists keeps its owner and mode.
+    /// Says who can read the file if it is new. A file that exists keeps its owner and mode.
     enum Access {
         case everybody
         case owner
-        /// Only the user that the node runs as.
+        /// Only the user that the node runs as can read the file.
         case node
     }
 
@@ -36,7 +36,7 @@ struct FileChange: Equatable {
         return copy
     }
 
-    /// Undoes `write`, which has returned `copy`.
+    /// Undoes `write`. Pass the path that `write` has returned as `copy`.
     func restore(from copy: String?) throws {
         let target = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
         guard (copy.map { rename($0, target) } ?? unlink(target)) == 0 else { throw Self.failure(path) }

@@ -15,7 +15,7 @@ struct IPAddress: Hashable {
         self.text = text
     }
 
-    /// Looks the name up, and waits for the result.
+    /// Resolves a host name, and blocks until the result is there.
     init?(resolving host: String) {
         guard let text = (try? SocketAddress.makeAddressResolvingHost(host, port: 0))?.ipAddress else { return nil }
         self.text = text

@@ -4,7 +4,8 @@ internal import NIOPosix
 internal import RoostClient
 internal import RoostProtocol
 
-/// Asks the package's node at its admin port, and tries it from outside as a client would.
+/// A client for the node that the Debian package has installed on this machine. It queries the node's admin port, and
+/// tests the public URL by connecting as an app would.
 struct InstalledNode {
     private static let usersPerPage: Int = 1_000
 
@@ -59,8 +60,9 @@ struct InstalledNode {
         }
     }
 
-    /// Opens a WebSocket without a token. A node upgrades the connection, and only then refuses the session.
-    /// - Returns: why that did not happen, or nil if it did.
+    /// Tests the URL by opening a WebSocket without a token. A working node upgrades the connection, and only then
+    /// refuses the session.
+    /// - Returns: why the test failed, or nil if a node responded.
     func handshakeProblem(at url: String) async -> String? {
         guard let server = ServerAddress(url) else { return "it is not a URL" }
         let request = DialRequest(

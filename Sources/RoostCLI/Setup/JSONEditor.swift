@@ -38,7 +38,7 @@ struct JSONEditor {
         insert(json, into: path)
     }
 
-    /// Puts the entry last. It gets a line of its own if the entry before it has one.
+    /// Appends an entry to an object or array. The entry gets a line of its own if the previous entry has one.
     private mutating func insert(_ entry: String, into path: [Key]) {
         guard let container = withNode(at: path, \.range) else { return }
         let entries = withNode(at: path) { node in

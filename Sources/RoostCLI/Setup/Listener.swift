@@ -5,7 +5,7 @@ internal import NIOCore
 struct Listener: Equatable {
     let port: Int
     let userID: Int
-    /// Only root can see the processes of other users.
+    /// The process that holds the socket. It is nil for another user's process, which only root can see.
     var processID: Int?
     var program: String?
 
@@ -25,7 +25,7 @@ struct Listener: Equatable {
         }
     }
 
-    /// Whether another socket keeps a server from listening at this address.
+    /// Returns whether another socket keeps a server from listening at this address.
     static func isInUse(host: String, port: Int) -> Bool {
         guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: port) else { return false }
         return address.withSockAddr { pointer, size in
@@ -48,7 +48,7 @@ struct Listener: Equatable {
         }
     }
 
-    /// The files of `/proc` claim to be empty, so they must be read to their end.
+    /// Reads a file of `/proc`. Such files report a size of 0, so they must be read in parts until they end.
     private static func text(of path: String) -> String {
         guard let file = FileHandle(forReadingAtPath: path) else { return "" }
         defer { try? file.close() }

@@ -5,6 +5,7 @@ internal import RoostNode
 internal import RoostOperations
 internal import RoostServer
 
+/// The locations of the Debian package's files, and of Caddy's configuration.
 enum SetupPaths {
     static let directory: String = "/etc/roost"
     static let cluster: String = directory + "/cluster.json"
@@ -14,9 +15,10 @@ enum SetupPaths {
     static let caddyfile: String = Caddy.directory + "/Caddyfile"
 }
 
-/// All that `SetupPlan` knows about a machine. The defaults describe one on which nothing is installed.
+/// Everything that `roost setup` finds out about a machine before it plans its steps. The default values describe a
+/// machine on which nothing is installed.
 struct MachineFacts {
-    /// The package's `cluster.json`. A dry run shows it if it cannot read the real one.
+    /// The `cluster.json` that the Debian package ships. A dry run shows this text if it cannot read the real file.
     static let packagedClusterText: String = """
         {
           "cluster": "roost",
@@ -36,27 +38,27 @@ struct MachineFacts {
     var caddy: UnitState = UnitState()
     var backupTimer: UnitState = UnitState()
 
-    /// The texts of the files that setup may change, by path. A file that does not exist has none.
+    /// The contents of the files that setup may change, by path. A file that does not exist has no entry.
     var files: [String: String] = [:]
     /// Whether this user may not read `/etc/roost`, so that a dry run must assume the package's files.
     var areFilesHidden: Bool = false
-    /// Why files that exist cannot be used.
+    /// The reasons why files that exist cannot be used.
     var fileProblems: [Failure] = []
     /// The contents of `cluster.json`, or nil if it is invalid.
     var config: ClusterConfig?
-    /// The first data directory that is not empty.
+    /// The first of the nodes' data directories that is not empty.
     var usedDataDirectory: String?
     var certificateExpires: Date?
     var now: Date = Date(timeIntervalSince1970: 0)
 
     var resolved: [String: IPAddress] = [:]
     var addresses: Set<IPAddress> = []
-    /// The sockets that are in the way of Caddy or the node.
+    /// The sockets of other programs that occupy a port which Caddy or the node needs.
     var conflicts: [Listener] = []
 
-    /// Nil unless the node runs and responds.
+    /// What the running cluster reports about itself. It is nil unless the node runs and responds.
     var cluster: ClusterState?
-    /// Whether the site exists, and a WebSocket can be opened through it.
+    /// Whether Caddy has a site for the domain, and a WebSocket can be opened through that site.
     var siteWorks: Bool = false
 
     var clusterText: String { files[SetupPaths.cluster] ?? Self.packagedClusterText }
@@ -66,7 +68,7 @@ struct MachineFacts {
 extension MachineFacts {
     private static let maxFileBytes: Int = 1_048_576
 
-    /// Looks at this machine, and changes nothing.
+    /// Gathers the facts about this machine without changing anything.
     static func observe(for request: SetupRequest, node: InstalledNode) async -> MachineFacts {
         var facts = MachineFacts(now: Date())
         await facts.observeServices()
@@ -117,7 +119,8 @@ extension MachineFacts {
     private mutating func read(_ path: String) {
         do {
             let bytes = try BoundedFile.read(path, atMost: Self.maxFileBytes)
-            // A node reads its file in several encodings. Other files must keep their bytes.
+            // A node accepts `cluster.json` in several encodings, so that file is converted to UTF-8. Other files must
+            // keep their bytes.
             let utf8 = path == SetupPaths.cluster ? bytes.map(TextEncoding.utf8) : bytes
             files[path] = utf8.flatMap { String(validating: $0, as: UTF8.self) }
             guard files[path] == nil else { return }

@@ -4,15 +4,15 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// The node's files as `roost setup` wants them, and where Caddy then finds the node.
+/// Works out how `roost setup` must change the node's files, and to which address Caddy must then forward.
 struct NodeSettings {
     private static let minPasswordLength: Int = 8
 
-    /// Only the files that must change.
+    /// The new contents of the files that must change.
     private(set) var changes: [FileChange] = []
     /// The address and port that Caddy forwards to.
     private(set) var upstream: String = ""
-    /// A node picks up a renewed certificate by itself, but no other change.
+    /// Whether the node must be restarted. A node picks up a renewed certificate by itself, but no other change.
     private(set) var needsRestart: Bool = false
 
     private let facts: MachineFacts
@@ -46,7 +46,8 @@ struct NodeSettings {
         }
         upstream = authority(host: bound.isWildcard ? bound.loopbackOfSameFamily : bound.text, port: node.clientPort)
         editor.set(["nodes", .index(0), "client_url"], to: Console.json("https://\(domain)"))
-        // A connection to an address of this machine comes from that address, except on loopback.
+        // Caddy's connection to one of this machine's addresses comes from that same address, except on the loopback
+        // interface.
         trust(bound.isWildcard || bound.isLoopback ? bound.loopbackOfSameFamily : bound.text)
         selectNode(node.id.name)
     }
@@ -88,7 +89,8 @@ struct NodeSettings {
         editor.set(["nodes"], to: "[\n\(nodes.joined(separator: ",\n"))\n  ]")
         editor.set(["replication"], to: "3")
         editor.set(["security", "certificates"], to: Console.json(SetupPaths.certificates))
-        // The first machines' sites are public before the last machine can set the team up.
+        // The sites of the first machines are public before the last machine can set up the team, so registration must
+        // not be open meanwhile.
         if bundle.admission != .open, config.auth.isRegistrationOpen {
             editor.set(["auth", "registration"], to: Console.json("team"))
         }
@@ -102,7 +104,8 @@ struct NodeSettings {
         }
     }
 
-    /// A member keeps its certificate, unless the bundle has a newer one.
+    /// Installs the bundle's key and certificates. A node that already belongs to the cluster keeps its certificate,
+    /// unless the bundle has a newer one.
     private mutating func installCredentials(of bundle: SetupBundle, isMember: Bool) throws(Failure) {
         let credentials = bundle.credentials
         let tolerance: TimeInterval = 86_400
@@ -132,7 +135,7 @@ struct NodeSettings {
         needsRestart = change(SetupPaths.environment, to: changed) || needsRestart
     }
 
-    /// Returns whether the file has another text so far.
+    /// Records the file's new text, unless the file has that text already. Returns whether the file changes.
     @discardableResult
     private mutating func change(_ path: String, to text: String, access: FileChange.Access = .everybody) -> Bool {
         guard facts.files[path] != text else { return false }

@@ -4,12 +4,13 @@ internal import RoostCore
 internal import RoostHTTP
 internal import RoostServer
 
-/// All that one machine of a new cluster needs to know, as a JSON file. It contains the node's private key.
+/// A JSON file with everything that one machine of a new cluster needs for its setup. It contains the node's private
+/// key.
 struct SetupBundle: Codable, Equatable {
     struct Machine: Codable, Equatable {
         let id: String
         let domain: String
-        /// Where the other machines reach it.
+        /// The IP address at which the other machines reach this machine.
         let address: String
     }
 
@@ -22,7 +23,7 @@ struct SetupBundle: Codable, Equatable {
     var format: Int = currentFormat
     /// The machine that this bundle is for.
     let machine: Machine
-    /// All machines, including that one.
+    /// All machines of the cluster, including `machine`.
     let machines: [Machine]
     let admission: Admission
     let credentials: NodeCredentials
@@ -30,7 +31,7 @@ struct SetupBundle: Codable, Equatable {
     var others: [Machine] { machines.filter { $0 != machine } }
     var installedFiles: CertificateFiles { CertificateFiles(directory: SetupPaths.certificates, name: machine.id) }
 
-    /// - Parameter path: `-` stands for standard input.
+    /// Reads a bundle from a file, or from standard input if `path` is `-`.
     static func read(_ path: String) throws -> SetupBundle {
         guard path != "-" else {
             let input = try FileHandle.standardInput.read(upToCount: maxBytes) ?? Data()
@@ -53,13 +54,15 @@ struct SetupBundle: Codable, Equatable {
         return bundle
     }
 
-    /// The machines' names end up in paths and configuration files, so they are checked as on the command line.
+    /// Whether the machines pass the same checks as on the command line. That matters because their names end up in
+    /// paths and configuration files.
     private var isWellFormed: Bool {
         machines.contains(machine) && (try? Machine.parse(machines.map { "\($0.domain)=\($0.address)" })) == machines
     }
 }
 
-/// What a node shows to the other nodes, and what it checks them with, in PEM.
+/// A node's certificate and private key, and the CA certificate with which it verifies the other nodes. All are in PEM
+/// format.
 struct NodeCredentials: Codable, Equatable {
     let authority: String
     let certificate: String

@@ -3,6 +3,7 @@ internal import Foundation
 internal import RoostChat
 internal import RoostServer
 
+/// The command `roost setup`, which configures the Debian package's node and puts it behind the Caddy web server.
 struct SetupCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "setup", abstract: "Put the Debian package's node on the internet, behind Caddy with HTTPS.",
@@ -85,7 +86,7 @@ struct SetupCommand: AsyncParsableCommand {
 }
 
 extension [Failure] {
-    /// Ends the command with a line for each obstacle, if there is any.
+    /// Ends the command with an error line for each of these failures. It does nothing if the array is empty.
     func refuse() throws {
         guard var last else { return }
         for obstacle in dropLast() { Console.error(obstacle.message) }
@@ -93,7 +94,7 @@ extension [Failure] {
         throw last
     }
 
-    /// The end of a dry run's output.
+    /// The last lines of a dry run's output, which say what would stop the setup.
     var preview: [String] {
         isEmpty ? ["Nothing would stop it."] : ["It would stop, and change nothing:"] + map { "  - \($0.message)" }
     }

@@ -1,18 +1,21 @@
 internal import ArgumentParser
 internal import RoostNode
 
-/// What `roost setup` will do on a machine, and what would stop it. It is decided from facts alone, without I/O.
+/// The steps that `roost setup` will take on a machine, and the obstacles that would stop it. The plan follows from
+/// `MachineFacts` alone, without I/O.
 struct SetupPlan {
     enum Step: Equatable {
         case write(FileChange)
         case systemctl(String, unit: String)
-        /// Waits for the node. If other machines are still missing, the steps that need the cluster are left out.
+        /// Waits until the node is ready. If other machines are still missing, the steps that need the cluster are left
+        /// out.
         case awaitNode
-        /// Carries out a `TeamDecision`, which can only be made once the node runs.
+        /// Sets up the team and its first admin if that is needed, which can only be decided once the node runs.
         case settleTeam(isPublic: Bool)
-        /// Changes the Caddyfile, if there is a change, and has Caddy load it. If that fails, the change is undone.
+        /// Changes the Caddyfile, if there is a change, and has Caddy load the file. If loading fails, the change is
+        /// undone.
         case publish(FileChange?, command: String)
-        /// Unless it is forced, a backup is made only if the cluster has none.
+        /// Makes a backup. Unless `isForced` is set, it does so only if the cluster has no backup yet.
         case backUp(isForced: Bool)
         case checkHandshakes
     }
@@ -91,7 +94,8 @@ struct SetupPlan {
         steps.append(.checkHandshakes)
     }
 
-    /// Refuses early where the facts already show that the team's step would refuse.
+    /// Throws before anything is changed if the facts already show that the step `settleTeam` would fail because
+    /// anybody could sign up.
     private func checkRegistration(_ facts: MachineFacts, _ config: ClusterConfig) throws(Failure) {
         guard config.auth.isRegistrationOpen else { return }
         if facts.cluster == nil, facts.usedDataDirectory != nil, request.admission == .unstated {

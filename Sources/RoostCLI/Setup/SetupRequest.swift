@@ -1,15 +1,16 @@
 internal import ArgumentParser
 internal import RoostServer
 
-/// What an operator has asked `roost setup` to make of this machine.
+/// The options with which an operator has asked `roost setup` to configure this machine.
 struct SetupRequest {
     /// The machine's public name.
     let domain: String
     let admission: Admission
-    /// Nil for a cluster of one machine.
+    /// This machine's settings and certificate in a cluster of several machines. It is nil for a cluster of one
+    /// machine.
     var bundle: SetupBundle?
 
-    /// The public URLs of all machines, beginning with this one.
+    /// The public URLs of all machines, beginning with this machine's.
     var urls: [String] {
         let others = (bundle?.others ?? []).map(\.domain)
         return ([domain] + others).map { "https://\($0)" }
@@ -26,12 +27,13 @@ extension SetupRequest {
 enum Admission: Equatable, Codable {
     case team(String)
     case open
-    /// Registration must be closed already.
+    /// The operator has said nothing, so registration must be closed already.
     case unstated
 }
 
 enum DomainName {
-    /// Returns the name in lower case and without a final dot. It is then safe in a Caddyfile, a URL and a path.
+    /// Checks a domain name, and returns it in lower case and without a final dot. The result is safe to use in a
+    /// Caddyfile, a URL and a path.
     static func parse(_ text: String, of option: String) throws -> String {
         let shown = "\(option): \"\(Console.harmless(text, inOneLine: true))\""
         try require(

@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import RoostClient
 
-/// Performs the steps of a `SetupPlan`, and says what it has done.
+/// Performs the steps that `roost setup` has planned for this machine, and prints what it has done.
 struct SetupRunner {
     /// How long the node may take to start, and Caddy to get a certificate.
-    private static let patience: Duration = .seconds(90)
+    private static let startTimeout: Duration = .seconds(90)
     private static let reloadSeconds: Int = 30
 
     let request: SetupRequest
@@ -37,7 +37,8 @@ struct SetupRunner {
         Console.out("ran systemctl \(command) \(unit)")
     }
 
-    /// Returns the machines whose nodes do not run yet, or none once the cluster is ready.
+    /// Waits until the cluster is ready, and then returns an empty list. If other machines' nodes do not run yet, it
+    /// returns those machines instead.
     private func awaitNode() async throws -> [SetupBundle.Machine] {
         var missing: [SetupBundle.Machine] = []
         let problem = try await Self.retry {
@@ -52,7 +53,8 @@ struct SetupRunner {
         throw Failure("the node is not ready (\(problem)): see journalctl -u roost, and run this again", .unavailable)
     }
 
-    /// The others are tried only after this node listens, so that one of several simultaneous runs finds them all.
+    /// Returns the other machines whose nodes do not listen yet. They are tried only after this machine's node listens.
+    /// If setup runs on all machines at once, at least one of the runs therefore finds all nodes.
     private func missingMachines() async -> [SetupBundle.Machine] {
         guard let bundle = request.bundle, await listens(bundle.machine) else { return [] }
         var missing: [SetupBundle.Machine] = []
@@ -72,7 +74,7 @@ struct SetupRunner {
         ]
     }
 
-    /// Returns the last lines of the command's output.
+    /// Sets up the team and its first admin if that is needed. Returns the last lines of the command's output.
     private func settleTeam(isPublic: Bool) async throws -> [String] {
         let state = try await node.state()
         let url = "https://\(request.domain)"
@@ -83,8 +85,8 @@ struct SetupRunner {
             _ = try await node.withClient { try await $0.post("/admin/team", ["name": team, "username": admin]) }
             return ["The chat is at \(url). The team \(team) is set up for its admins, and registration is closed."]
         case .inviteAdmin(let team):
-            let answer = try await node.withClient { try await $0.post("/admin/team", ["name": team]) }
-            guard let code = answer["code"]?.stringValue else { throw Failure("the node has returned no link") }
+            let response = try await node.withClient { try await $0.post("/admin/team", ["name": team]) }
+            guard let code = response["code"]?.stringValue else { throw Failure("the node has returned no link") }
             return [
                 "The team \(team) is set up, and registration is closed. Open this link to become its first admin:",
                 "", "  \(url)/#invite=\(code)", "", "It works once, for a day. Running this again replaces it.",
@@ -95,7 +97,8 @@ struct SetupRunner {
     private func publish(_ change: FileChange?, _ command: String) async throws {
         let copy = try change?.write()
         do {
-            // If Caddy 2.6 refuses a reload, it never tells systemd that the reload is over.
+            // The command needs a timeout: if Caddy 2.6 refuses a reload, it never tells systemd that the reload is
+            // over.
             Console.progress("waiting for Caddy")
             defer { Console.progress("") }
             try await Systemd.run(command, "caddy", timeoutSeconds: Self.reloadSeconds)
@@ -136,7 +139,7 @@ struct SetupRunner {
 
     /// Repeats the attempt until it returns no problem. Returns the last problem if the time runs out.
     private static func retry(_ attempt: () async throws -> String?) async throws -> String? {
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + startTimeout
         while let problem = try await attempt() {
             guard ContinuousClock.now < deadline else { return problem }
             try await Task.sleep(for: .milliseconds(500))

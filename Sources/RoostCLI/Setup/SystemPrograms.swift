@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// What another program has printed, and whether it has succeeded.
 struct ProgramResult: Sendable {
-    /// The most that is kept of each stream. Earlier output is dropped.
+    /// The most bytes that are kept of standard output, and of standard error. Earlier output is dropped.
     private static let maxBytes: Int = 65_536
 
     private(set) var isSuccess: Bool = false
@@ -15,7 +15,7 @@ struct ProgramResult: Sendable {
     var text: String { String(decoding: output, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines) }
     var errorLines: [Substring] { String(decoding: errors, as: UTF8.self).split(separator: "\n") }
 
-    /// Runs the program to its end. One that cannot be started counts as failed.
+    /// Runs the program, and waits until it exits. A program that cannot be started counts as failed.
     static func of(_ program: String, _ arguments: [String]) async -> ProgramResult {
         await withCheckedContinuation { continuation in
             let result = Mutex(ProgramResult())
@@ -62,8 +62,8 @@ enum Systemd {
             processID: lines.compactMap { Int($0.trimmingPrefix("MainPID=")) }.first { $0 != 0 })
     }
 
-    /// Runs a command such as `restart`, which may have options, for the unit.
-    /// - Parameter timeoutSeconds: how long to wait for it. With 0, there is no limit.
+    /// Runs a `systemctl` command such as `restart`, which may have options, for the unit.
+    /// - Parameter timeoutSeconds: how long to wait for the command. With 0, there is no limit.
     static func run(_ command: String, _ unit: String, timeoutSeconds: Int = 0) async throws {
         let words = command.split(separator: " ").map(String.init)
         let result = await ProgramResult.of(
@@ -80,7 +80,8 @@ enum Caddy {
 
     /// Returns why Caddy would not accept this text as its Caddyfile, or nil if it would.
     static func objection(to text: String) async -> String? {
-        // Only the service has the variables that such a file names. If it refuses the file, the change is undone.
+        // A file that uses environment variables cannot be checked here, because only Caddy's service has them. If the
+        // service refuses the file later, the change is undone.
         guard !text.contains("{$") else { return nil }
         let files = FileManager.default
         let trial = files.temporaryDirectory.path + "/roost-setup-\(UUID())"
@@ -88,7 +89,8 @@ enum Caddy {
         do {
             try files.createDirectory(
                 atPath: trial, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o700])
-            // Imports are relative to the Caddyfile, so the trial needs the same neighbours.
+            // Caddy resolves `import` relative to the Caddyfile, so the trial directory needs links to the files beside
+            // the real one.
             for name in (try? files.contentsOfDirectory(atPath: directory)) ?? [] where name != "Caddyfile" {
                 try files.createSymbolicLink(atPath: "\(trial)/\(name)", withDestinationPath: "\(directory)/\(name)")
             }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// What a running cluster says about itself.
+/// What a running cluster reports about itself to `roost setup`.
 struct ClusterState: Equatable {
     var clientURL: String?
     var team: String?
@@ -13,12 +13,13 @@ struct ClusterState: Equatable {
 /// What `roost setup` does about the team before the site becomes public.
 enum TeamDecision: Equatable {
     case leaveAlone
-    /// Sets the team up, which closes registration, and makes a link for its first admin.
+    /// Sets up the team, which closes registration, and makes an invite link for its first admin.
     case inviteAdmin(team: String)
     /// Sets the team up for an admin who has an account already.
     case adopt(team: String, admin: String)
 
-    /// - Parameter isPublic: whether an earlier run has added the site.
+    /// Decides from the operator's options and the cluster's state.
+    /// - Parameter isPublic: whether an earlier run has already added the site to Caddy.
     /// - Throws: if strangers could sign up, and the operator has not agreed to that.
     init(_ admission: Admission, _ state: ClusterState, isPublic: Bool) throws(Failure) {
         switch (admission, state.team, state.admin) {
