@@ -4,9 +4,11 @@ internal import RoostNode
 internal import RoostOperations
 internal import RoostServer
 
-/// Compares an export with what the cluster has of it, before anything is written: an import cannot be undone.
+/// Compares a chat export from another product with what earlier imports have stored in the cluster. The comparison
+/// happens before anything is written, because an import cannot be undone.
 struct EarlierImports {
     private static let anew = "add --into new to import it as a group of its own"
+    /// One second in microseconds, the unit of all times in this type.
     private static let second: Int64 = 1_000_000
 
     private let history: History
@@ -17,13 +19,13 @@ struct EarlierImports {
     private var names: [String] = []
     private var known: Int = 0
     private var continued: [StoredConversation] = []
-    /// The groups that lose members if the export is not older than one that was imported before.
+    /// The groups that will lose members, unless the export turns out to be older than an earlier import.
     private var doubtful: [(group: StoredConversation, removed: [UserID])] = []
-    /// How each chat of the export goes on from its stored conversation, by the chat's id.
+    /// Where the import of each chat resumes in its stored conversation, by the chat's id.
     private(set) var continuations: [ConversationID: Import.Continuation] = [:]
     /// The groups that must become private, or lose members, before they get new messages.
     private(set) var restrictions: [(group: StoredConversation, removed: [UserID])] = []
-    /// What the export has and the import does not add, although that is no failure.
+    /// How many of the export's messages and attachments are skipped without that counting as a failure.
     private(set) var leftOut: (messages: Int, attachments: Int) = (0, 0)
 
     init(history: History, client: DataClient) {
@@ -32,7 +34,7 @@ struct EarlierImports {
         lastMessageTime = history.lastMessageTime
     }
 
-    /// The lines for the summary.
+    /// The lines about earlier imports in the summary that the command prints.
     var lines: [String] {
         guard let name = names.first else { return [] }
         let more = names.count > 1 ? " and \(names.count - 1) more" : ""
@@ -41,12 +43,14 @@ struct EarlierImports {
             + (leftOut.attachments > 0 ? [late] : [])
     }
 
-    /// How far the times of an earlier import may be off. No two time zones are further apart, and Slack's times have none.
+    /// The most by which the times of an earlier import can differ because it used another time zone. No two zones are
+    /// more than 26 hours apart. Slack's times do not depend on a zone.
     private var maxShift: Int64 { history.product == .slack ? 0 : 26 * 3_600 * Self.second }
 
     // MARK: Finding the conversation
 
-    /// Gives each chat the id of the conversation that it continues, where the export itself does not tell.
+    /// Gives each chat the id of the stored conversation that it continues, where the export's own ids do not show
+    /// that.
     mutating func findContinued() async throws {
         for (index, chat) in history.chats.enumerated() {
             guard let mirror = chat.mirrorID, try await StoredConversation(chat.id, in: client) == nil,
@@ -59,15 +63,17 @@ struct EarlierImports {
         if history.product == .telegram, try await StoredConversation(chat.id, in: client) != nil { return }
         guard let best = try await bestMatch(for: chat) else { return history.continue(chat.id) }
         history.continue(best.id)
-        // Telegram has told these two apart, so only the operator can say that they are one.
+        // The match is doubtful, or Telegram has given the two chats different ids. Only the operator can say that they
+        // are the same chat.
         guard best.verdict == .doubtful || history.product == .telegram else { return }
         throw InputFlaw(
             "this chat shares messages with \(Self.shown(best.name)), but may be another. If it is, \(Self.anew). "
                 + "If it is the same, even with renamed contacts, add --into \(best.id)")
     }
 
-    /// A WhatsApp chat has no id, and a Telegram group gets a new one when it becomes a supergroup. So a newer export is
-    /// known by the messages that it shares with an earlier one.
+    /// Returns the imported conversation whose messages match the chat's best. Ids cannot tell which conversation a
+    /// newer export continues: a WhatsApp chat has no id, and a Telegram group gets a new id when it becomes a
+    /// supergroup.
     private mutating func bestMatch(for chat: RoostImport.Chat) async throws -> (
         id: ConversationID, name: String, verdict: Overlap.Verdict, rank: Int
     )? {
@@ -80,12 +86,12 @@ struct EarlierImports {
         var best: (id: ConversationID, name: String, verdict: Overlap.Verdict, rank: Int)?
         for id in ids {
             guard let stored = try await StoredConversation(id, in: client) else { continue }
-            // The names of WhatsApp's placeholders depend on the chat's id.
+            // The usernames of the placeholder accounts for a WhatsApp chat's senders depend on the chat's id.
             history.continue(id)
             lookUpAccounts()
             var overlap = blank
             var later = 0
-            var name = stored.name ?? ""
+            let name = stored.name ?? ""
             overlap.accounts = accounts
             try await stored.scan(from: start - shift) {
                 try overlap.add($0)
@@ -95,14 +101,15 @@ struct EarlierImports {
             try overlap.finish()
             let verdict = id == chat.id ? .same : overlap.verdict(name: name, members: stored.members.count)
             guard verdict != .other else { continue }
-            // Of several imports of one chat, that with these options.
+            // If a chat was imported several times, the import that agrees with the current options ranks first.
             let rank = overlap.known + (try await objection(to: overlap, in: name) == nil ? 1 << 32 : 0)
             if (verdict, rank) > (best?.verdict ?? .other, best?.rank ?? 0) { best = (id, name, verdict, rank) }
         }
         return best
     }
 
-    /// Release 1.1 made one placeholder for a bot, with its first name. That name keeps it.
+    /// Reuses the placeholder accounts of bots that post under several names. An earlier import may have made a single
+    /// account for such a bot, with the first of its names. The sender of that name keeps the account.
     func findBots() async throws {
         for (index, person) in history.people.enumerated() where person.account == nil {
             guard let bot = history.formerUsernames(of: person).first,
@@ -117,7 +124,7 @@ struct EarlierImports {
         accounts = history.people.map { UsernameRules.userID(named: history.username(of: $0)) }
     }
 
-    /// Whether the cluster has any of the chats. Call `findContinued` first.
+    /// Returns whether the cluster already has any of the export's chats. Call `findContinued` first.
     func continuesAny() async throws -> Bool {
         for chat in history.chats where try await stored(chat) != nil { return true }
         return false
@@ -212,7 +219,8 @@ struct EarlierImports {
         return references
     }
 
-    /// Times rise within a conversation, so its last event decides which messages it can still take.
+    /// Returns where the import resumes in a stored conversation. Times must rise within a conversation, so its last
+    /// event decides which messages can still be added.
     private func continuation(of stored: StoredConversation, _ name: String, _ overlap: Overlap) async throws
         -> Import.Continuation
     {
@@ -221,7 +229,8 @@ struct EarlierImports {
         var continuation = Import.Continuation(lastEvent: lastEvent, start: lastEvent - tolerance)
         let overtaken = overlap.newMessages(from: lastMessage - tolerance, through: continuation.start - 1)
         guard overtaken > 0, history.product != .whatsapp else { return continuation }
-        // Release 1.1 gave an edit its own time, even if that was long after the export's last message.
+        // An earlier import may have stored an edit under the edit's own time, long after the export's last message.
+        // Such an edit must not keep the messages before it from being added.
         var lastEdit: Int64 = 0
         try await stored.scan(from: 0) {
             lastEdit = max(lastEdit, $0.state?.editedAt ?? 0)
@@ -235,7 +244,8 @@ struct EarlierImports {
         return continuation
     }
 
-    /// Nobody may read a private channel's new messages whom the export does not list. Nothing is ever opened.
+    /// Makes a stored Slack channel as restricted as it is in the export, so that only the members whom the export
+    /// lists can read a private channel's new messages. A private conversation is never made public.
     private mutating func follow(
         _ chat: RoostImport.Chat, members: [UserID], in stored: StoredConversation, bringsMessages: Bool
     ) async throws {
@@ -247,7 +257,7 @@ struct EarlierImports {
         let current = stored.members.filter(\.value.isCurrent).keys
         let unlisted = Set(current).subtracting(members).sorted()
         guard isOpen || chat.listsMembers && !unlisted.isEmpty else { return }
-        // Removing them would be a guess, and no import brings a former member back.
+        // Without a list of members, removing anybody would be a guess, and no import brings a former member back.
         guard chat.listsMembers || unlisted.isEmpty else {
             throw InputFlaw(
                 "\(name) has become private, but the export does not list its members, so it cannot tell who may go on "

@@ -3,6 +3,7 @@ internal import Foundation
 internal import RoostClient
 internal import RoostModel
 
+/// The command `roost groups`, which lists, finds and deletes groups and channels.
 struct GroupsCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "groups", abstract: "List, find and delete groups and channels.",
@@ -29,19 +30,20 @@ private struct ListGroups: AsyncParsableCommand {
 }
 
 extension AdminClient {
-    /// Fetches all pages of the groups whose names have words that begin with those of `text`.
+    /// Fetches all groups in whose name each word of `text` is the beginning of a word.
     fileprivate func groups(named text: String) async throws -> [JSONValue] {
         let search = "/admin/conversations?limit=100&q=\(PercentEncoding.encode(text))"
         var groups: [JSONValue] = []
         var cursor: String? = ""
         while let next = cursor {
-            let page: JSONValue = try await get("\(search)&cursor=\(next)")
+            let page = try await get("\(search)&cursor=\(next)")
             groups += page["conversations"]?.arrayValue ?? []
             cursor = page["next_cursor"]?.stringValue
         }
         return groups
     }
 
+    /// Returns the id of the group that `text` names.
     /// - Parameter text: an id, or the whole name of exactly one group that has members. Case does not matter.
     func groupID(named text: String) async throws -> String {
         if ConversationID(text) != nil { return text }

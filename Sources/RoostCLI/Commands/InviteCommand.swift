@@ -3,13 +3,14 @@ internal import Foundation
 internal import RoostClient
 internal import RoostModel
 
+/// The command `roost users invite`, which manages the links with which people sign up.
 struct InviteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "invite", abstract: "Manage links that let people sign up, and lead them into groups.",
         subcommands: [CreateInvite.self, ListInvites.self, RevokeInvite.self], defaultSubcommand: CreateInvite.self)
 }
 
-/// Seconds, written with or without a unit.
+/// A duration on the command line, such as `30m`, `12h` or `7d`. A number without a unit counts seconds.
 struct Lifetime: ExpressibleByArgument {
     private static let units: [Substring: Int] = ["": 1, "s": 1, "m": 60, "h": 3_600, "d": 86_400]
 
@@ -40,7 +41,7 @@ private struct CreateInvite: AsyncParsableCommand {
             try require((1...366 * 86_400).contains(expiresIn.seconds), "--expires-in must be 1s to 366d")
         }
         if let maxUses { try require("--max-uses", maxUses, in: 1...1_000_000) }
-        let (links, answer) = try await options.with { client in
+        let (links, response) = try await options.with { client in
             let links = try await ChatLinks(client)
             var body: [String: JSONValue] = ["expires_in": expiresIn?.seconds, "max_uses": maxUses]
                 .compactMapValues { $0.map { .integer(Int64($0)) } }
@@ -49,10 +50,10 @@ private struct CreateInvite: AsyncParsableCommand {
             if !ids.isEmpty { body["conversation_ids"] = .array(ids) }
             return (links, try await client.post("/admin/invites", encoding: body))
         }
-        let invite = InviteRow(answer)
+        let invite = InviteRow(response)
         let details =
             [["id", invite.id], ["expires", invite.expires], ["used", invite.used]] + groups.map { ["joins", $0] }
-        options.show(answer, links.lines("invite", answer, details: details))
+        options.show(response, links.lines("invite", response, details: details))
         links.warnIfLocal(options)
     }
 }
@@ -64,11 +65,11 @@ private struct ListInvites: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        let answer = try await options.with { try await $0.get("/admin/invites") }
-        let rows = (answer["invites"]?.arrayValue ?? []).map(InviteRow.init).map {
+        let response = try await options.with { try await $0.get("/admin/invites") }
+        let rows = (response["invites"]?.arrayValue ?? []).map(InviteRow.init).map {
             [$0.id, $0.created, $0.expires, $0.used, $0.groups]
         }
-        options.show(answer, Console.table(["ID", "CREATED", "EXPIRES", "USED", "GROUPS"], rows))
+        options.show(response, Console.table(["ID", "CREATED", "EXPIRES", "USED", "GROUPS"], rows))
     }
 }
 
@@ -81,14 +82,14 @@ private struct RevokeInvite: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        // A code would end up in the audit log, as part of the path.
+        // If the operator gave the invite's secret code instead, it would end up in the audit log as part of the path.
         try require(UUID128(id) != nil, "give the invite's id, as `roost users invite list` shows it")
-        let answer = try await options.with { try await $0.delete("/admin/invites/\(id)") }
-        options.show(answer, ["revoked \(id)"])
+        let response = try await options.with { try await $0.delete("/admin/invites/\(id)") }
+        options.show(response, ["revoked \(id)"])
     }
 }
 
-/// An invite in words.
+/// The fields of an invite, formatted for printing.
 private struct InviteRow {
     let id: String
     let created: String

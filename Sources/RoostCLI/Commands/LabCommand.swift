@@ -2,7 +2,8 @@ package import ArgumentParser
 internal import Foundation
 internal import RoostServer
 
-/// The commands of `roost-lab`, the program beside `roost` (docs/internals/decisions/0027-roost-lab.md).
+/// The commands that `roost` hands over to `roost-lab`, a second program that is installed in the same directory. See
+/// docs/internals/decisions/0027-roost-lab.md.
 package enum LabCommand: String {
     case bench
     case simulate
@@ -10,10 +11,11 @@ package enum LabCommand: String {
 
     private static let variable = "ROOST_PROGRAM"
 
-    /// For the lab: the `roost` that started it, or else the one beside it.
+    /// The path of the `roost` program that `roost-lab` runs nodes with. It is the `roost` that started `roost-lab`, or
+    /// else the `roost` in the same directory.
     package static let roost = ProcessInfo.processInfo.environment[variable] ?? beside("roost")
 
-    /// With links resolved.
+    /// The path of the running executable, with symbolic links resolved.
     private static let ownPath = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
 
     private static func beside(_ name: String) -> String {
@@ -30,8 +32,8 @@ package enum LabCommand: String {
         return CommandConfiguration(commandName: rawValue, abstract: abstract, discussion: discussion)
     }
 
-    /// If the arguments name one of these commands, or ask for its help, this process becomes the lab. Call it before
-    /// any signal is ignored or blocked, or the lab would inherit that.
+    /// Replaces this process with `roost-lab` if the arguments name one of its commands, or ask for the help of one.
+    /// Call this before any signal is ignored or blocked, because `roost-lab` would inherit those settings.
     static func handOver(_ arguments: ArraySlice<String>) throws(Failure) {
         let name = arguments.first { !["help", "-h", "--help", "--help-hidden"].contains($0) }
         guard let command = name.flatMap(Self.init) else { return }
@@ -53,31 +55,33 @@ package enum LabCommand: String {
             .unavailable)
     }
 
-    /// The script that builds the lab, if this is the program that `./start` has built in a checkout.
+    /// The path of the script that builds `roost-lab`. It is nil unless `./start` has built the running program in a
+    /// checkout.
     private static var compileScript: String? {
         guard let checkout = ownPath.wholeMatch(of: /(.*)\/\.build\/[^\/]+\/release\/roost/)?.1 else { return nil }
         let script: String = checkout + "/dist/compile"
         return FileManager.default.isExecutableFile(atPath: script) ? script : nil
     }
 
-    /// Returns only if the program cannot be started, and then with the error's number.
+    /// Replaces this process with the command. It returns only if the program cannot be started, and then gives
+    /// `errno`.
     private static func replaceProcess(with command: [String]) -> Int32 {
         execv(command[0], command.map { strdup($0) } + [nil])
         return errno
     }
 }
 
-/// A line of `roost --help`.
+/// A stub that only makes `roost --help` list this command. `roost-lab` runs the real one.
 struct BenchEntry: ParsableCommand {
     static let configuration: CommandConfiguration = LabCommand.bench.configuration()
 }
 
-/// A line of `roost --help`.
+/// A stub that only makes `roost --help` list this command. `roost-lab` runs the real one.
 struct SimulateEntry: ParsableCommand {
     static let configuration = LabCommand.simulate.configuration()
 }
 
-/// A line of `roost --help`.
+/// A stub that only makes `roost --help` list this command. `roost-lab` runs the real one.
 struct TortureEntry: ParsableCommand {
     static let configuration = LabCommand.torture.configuration()
 }

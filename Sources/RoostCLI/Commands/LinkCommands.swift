@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import RoostClient
 
+/// The command `roost users link`, which lets a user of an identity provider sign in to an existing account.
 struct LinkUser: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "link", abstract: "Let a user of an identity provider sign in to an existing account.",
@@ -17,16 +18,16 @@ struct LinkUser: AsyncParsableCommand {
     func run() async throws {
         var unmoved: [JSONValue] = []
         try await account.change("linked \(to) to", options) { client, path in
-            let answer: JSONValue = try await client.put(path + "/link", ["to": to])
-            unmoved = answer["groups_not_moved"]?.arrayValue ?? []
-            guard !options.json else { return answer }
-            let isReplaced = answer["disabled_user_id"]?.stringValue != nil
-            let moved = answer["groups_moved"]?.intValue ?? 0
+            let response = try await client.put(path + "/link", ["to": to])
+            unmoved = response["groups_not_moved"]?.arrayValue ?? []
+            guard !options.json else { return response }
+            let isReplaced = response["disabled_user_id"]?.stringValue != nil
+            let moved = response["groups_moved"]?.intValue ?? 0
             if isReplaced {
                 Console.out("disabled the account that \(to) had until now; its messages stay where they are")
             }
             if isReplaced || moved > 0 { Console.out("groups moved to the linked account: \(moved)") }
-            return answer
+            return response
         }
         for group in unmoved {
             let name = ["id", "name"].compactMap { group[$0]?.stringValue }.joined(separator: " ")
@@ -61,7 +62,8 @@ struct ReadmitUser: AsyncParsableCommand {
     func run() async throws {
         var body: [String: JSONValue] = ["username": .string(username)]
         body["guest"] = guest.map(JSONValue.bool)
-        let answer = try await options.with { try await $0.post("/admin/readmissions", encoding: body) }
-        options.show(answer, ["\(username) now signs in to the new account \(answer["username"]?.stringValue ?? "?")"])
+        let response = try await options.with { try await $0.post("/admin/readmissions", encoding: body) }
+        options.show(
+            response, ["\(username) now signs in to the new account \(response["username"]?.stringValue ?? "?")"])
     }
 }

@@ -9,7 +9,8 @@ internal import RoostServer
 extension History.Product: ExpressibleByArgument {}
 extension History.DateOrder: ExpressibleByArgument {}
 
-/// `roost import --from`: converts another product's export, and imports the records part by part.
+/// The options and the work of `roost import --from`, which converts another product's export and imports the records
+/// part by part.
 struct MoveIn: ParsableArguments {
     @Option(help: "The product that FILE was exported from.")
     var from: History.Product?
@@ -70,7 +71,7 @@ struct MoveIn: ParsableArguments {
             describe(
                 history, as: "imported or already there", messages: imported - earlier.leftOut.messages,
                 earlier: earlier)
-            Console.out("open \(address(of: history, access)) to read")
+            Console.out("open \(chatURL(of: history, access)) to read")
             guard imported == history.messageCount else {
                 throw Failure(
                     "messages left out: \(history.messageCount - imported), because their conversations have later "
@@ -90,7 +91,9 @@ struct MoveIn: ParsableArguments {
             product == .whatsapp || dates == nil && name == nil, "--dates and --name are only for WhatsApp")
         try require(product != .slack || into == nil, "--into is only for WhatsApp and Telegram")
         var options = History.Options()
-        (options.dates, options.name, options.members) = (dates, name, member)
+        options.dates = dates
+        options.name = name
+        options.members = member
         if let timezone {
             let known = TimeZone.knownTimeZoneIdentifiers.first { $0.lowercased() == timezone.lowercased() }
             options.zone = TimeZone(identifier: known ?? timezone)
@@ -103,7 +106,7 @@ struct MoveIn: ParsableArguments {
             try require(
                 !sender.isEmpty && UsernameRules.userID(named: account) != nil,
                 "--user must be a sender and a username, as in --user 'Anna Berg=anna', not \(pair)")
-            // By id, so that two spellings of a name are one account.
+            // Usernames are compared by the ids that they map to, so that two spellings of a name count as one account.
             let same = options.accounts.values.first {
                 UsernameRules.userID(named: $0) == UsernameRules.userID(named: account)
             }
@@ -130,7 +133,8 @@ struct MoveIn: ParsableArguments {
         return try await earlier.continuesAny()
     }
 
-    /// Also returns which of the export's accounts exist.
+    /// Checks the export against the cluster before anything is written. Returns the comparison with earlier imports,
+    /// and the usernames of those of the export's accounts that already exist.
     private func check(_ history: History, in client: DataClient) async throws -> (EarlierImports, Set<String>) {
         var earlier = EarlierImports(history: history, client: client)
         if into == nil { try await earlier.findContinued() }
@@ -149,7 +153,8 @@ struct MoveIn: ParsableArguments {
         return (earlier, accounts)
     }
 
-    /// Returns how many of the messages the cluster has.
+    /// Imports the accounts and then the messages. Returns how many of the export's messages the cluster has
+    /// afterwards.
     private func add(_ history: History, after earlier: EarlierImports, accounts: Set<String>, to client: DataClient)
         async throws -> Int
     {
@@ -182,7 +187,8 @@ struct MoveIn: ParsableArguments {
             job.latestEdit = latestEdit
             for (id, stored) in part.continued {
                 guard var continuation = earlier.continuations[id] else { continue }
-                (continuation.start, continuation.seqs) = (max(continuation.start, stored.start), stored.seqs)
+                continuation.start = max(continuation.start, stored.start)
+                continuation.seqs = stored.seqs
                 job.continuations[id] = continuation
             }
             return (job, part, folder)
@@ -217,8 +223,8 @@ struct MoveIn: ParsableArguments {
             } ?? "-"
         }
         let people: [[String]] = history.people.map { person in
-            let placeholder: String = person.isGuest ? " (placeholder, guest)" : " (placeholder)"
-            let account: String = history.username(of: person) + (person.account == nil ? placeholder : "")
+            let placeholder = person.isGuest ? " (placeholder, guest)" : " (placeholder)"
+            let account = history.username(of: person) + (person.account == nil ? placeholder : "")
             return [person.name, account, "\(person.messages)"]
         }
         let chats = history.chats.map {
@@ -242,7 +248,7 @@ struct MoveIn: ParsableArguments {
                 + "attachments: \(history.fileCount - (earlier?.leftOut.attachments ?? 0))")
     }
 
-    private func address(of history: History, _ access: DataOptions) -> String {
+    private func chatURL(of history: History, _ access: DataOptions) -> String {
         let config = try? access.admin.config.loadIfPresent(for: .caller)
         let isOwn = access.admin.admin.isEmpty || access.admin.admin.contains { config?.adminURLs.contains($0) == true }
         let node = (isOwn ? config?.nodes.first?.clientURL ?? config?.clientURLs.first : nil) ?? "<a node's address>"
@@ -250,7 +256,8 @@ struct MoveIn: ParsableArguments {
     }
 }
 
-/// One line on a terminal, and elsewhere a new one every five seconds.
+/// Shows the import's progress. On a terminal it updates a single line, and otherwise it prints a new line every five
+/// seconds.
 private struct Progress {
     private var last = ContinuousClock.now
 

@@ -4,6 +4,7 @@ internal import RoostNode
 internal import RoostOperations
 internal import RoostServer
 
+/// The command that changes the number of replicas of each partition, and waits until the cluster has reached it.
 struct ReplicationCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "replication",
@@ -36,7 +37,7 @@ struct ReplicationCommand: AsyncParsableCommand {
         try await RingProgress.follow {
             let overview = try await options.with { try await $0.get("/admin/overview") }
             guard let picture = ClusterPicture(overview: overview) else { return ("waiting for the cluster", false) }
-            // The first answers may be from before the change.
+            // The first responses may still show the replication from before the change.
             guard picture.replication == copies || !hasBegun else {
                 throw Failure("somebody has set replication to \(picture.replication) meanwhile")
             }

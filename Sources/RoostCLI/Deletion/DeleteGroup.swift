@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import RoostClient
 
+/// The command `roost groups delete`, which permanently deletes a group or channel after a confirmation.
 struct DeleteGroup: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "delete", abstract: "Delete a group or channel for good, with its messages and files.")

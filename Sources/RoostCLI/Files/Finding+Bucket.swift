@@ -2,6 +2,7 @@ internal import RoostFiles
 internal import RoostServer
 
 extension Finding {
+    /// Turns the check of the S3 bucket for attachments into a result of `roost doctor`.
     init(_ check: BucketCheck) {
         self = Finding(check.finding)
             .warn(if: check.severity == .warning, check.remedy)

@@ -1,14 +1,16 @@
 internal import RoostClient
 internal import RoostModel
 
-/// The questions of a conversation's polls as the terminal has printed them, so that a vote can name the one it answers.
+/// The questions of a conversation's polls as the terminal has printed them. A vote is sent with the question that the
+/// user saw, so that it does not count if the question has been edited since.
 struct ShownQuestions {
-    /// Beyond this many polls, the oldest is forgotten.
+    /// The most polls that are remembered. When there are more, the oldest is dropped.
     private static let capacity: Int = 1_024
 
     private var questions: [UInt64: String] = [:]
 
-    /// The highest seq that has been printed. A press names it, so that it does not count for a later edit.
+    /// The highest seq that has been printed. It is sent with the press of a button, so that the press does not count
+    /// if the message was edited later.
     private(set) var revision: UInt64?
 
     subscript(seq: UInt64) -> String? { questions[seq] }

@@ -3,9 +3,9 @@ internal import RoostClient
 internal import RoostModel
 internal import RoostProtocol
 
-/// People count a poll's options from 1, and the protocol counts them from 0.
+/// Parses the terminal's commands for polls. People count a poll's options from 1, and the protocol counts them from 0.
 extension TerminalLine {
-    /// Reads what follows `/poll` or `/multipoll`.
+    /// Parses the text that follows `/poll` or `/multipoll`.
     static func asking(_ command: Substring, _ text: String) -> TerminalLine {
         let parts: [String] = text.split(separator: "|", omittingEmptySubsequences: false)
             .map { $0.trimmingCharacters(in: .whitespaces) }
@@ -19,7 +19,7 @@ extension TerminalLine {
         return .poll(question, Poll(options: options, isMultiple: command == "/multipoll"))
     }
 
-    /// Reads what follows `/vote 12`.
+    /// Parses the numbers of the options in a line such as `/vote 12 1`, in which 12 is the poll's seq.
     static func voting(in seq: UInt64, _ text: String) -> TerminalLine {
         let numbers: [Int] = text.split { $0 == " " || $0 == "," }.map { Int($0) ?? 0 }
         guard seq > 0, numbers.allSatisfy((1...Poll.optionCounts.upperBound).contains) else {
@@ -34,19 +34,20 @@ extension MessagePrinter {
         let options: [String] = zip(poll.options, poll.counts).enumerated().map { index, option in
             "\(index + 1). \(option.0) (\(option.1)\(poll.ownVotes.contains(index) ? ", yours" : ""))"
         }
-        let kind: String = poll.isClosed ? "closed poll" : poll.isMultiple ? "poll, several choices" : "poll"
+        let kind = poll.isClosed ? "closed poll" : poll.isMultiple ? "poll, several choices" : "poll"
         return "[\(kind): \(options.joined(separator: " | "))]"
     }
 
     static func describe(_ change: PollChange, of target: String) -> String {
         let counts: [String] = change.counts.enumerated().filter { $1 > 0 }.map { "\($1) for option \($0 + 1)" }
-        let votes: String = counts.isEmpty ? "none" : counts.joined(separator: ", ")
+        let votes = counts.isEmpty ? "none" : counts.joined(separator: ", ")
         return "\(change.isClosed ? "final votes" : "votes") in \(target): \(votes)"
     }
 }
 
 extension SessionTerminal {
-    /// Sends a change. If it is a vote, it names the question that was printed.
+    /// Sends a change of a message. A vote is sent with the question that was printed, so that it does not count if the
+    /// question has been edited since.
     func submit(_ change: ClientChange.Kind, of seq: UInt64, in id: ConversationID, question: String?) async
         -> SendTicket
     {
@@ -61,13 +62,13 @@ extension SessionTerminal {
         guard let message = try await client.messages([seq], in: id, token: token).first, let poll = message.poll else {
             throw Failure("message #\(seq) is not a poll")
         }
-        let page: VoterPage = try await client.votes(in: seq, of: id, token: token)
+        let page = try await client.votes(in: seq, of: id, token: token)
         await names.load([message.sender])
         Console.out(printer.line(Message(message)))
         if page.nextCursor != nil { Console.note("these are the first \(page.voters.count) voters") }
         for (index, option) in poll.options.enumerated() {
             let voters: [String] = page.voters.filter { $0.options.contains(index) }.map(\.user.markedName).sorted()
-            let listed: String = voters.isEmpty ? "nobody" : voters.joined(separator: ", ")
+            let listed = voters.isEmpty ? "nobody" : voters.joined(separator: ", ")
             Console.out(Console.harmless("  \(index + 1). \(option): \(listed)", inOneLine: true))
         }
     }

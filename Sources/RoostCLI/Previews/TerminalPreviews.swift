@@ -2,7 +2,7 @@ internal import RoostClient
 internal import RoostModel
 
 extension TerminalLine {
-    /// Reads what follows `/link`. The preview is that of the first word which is a link.
+    /// Parses the text that follows `/link`. The first word that is a URL gets a preview.
     static func linking(_ text: String) -> TerminalLine {
         guard let url = text.split(separator: " ").first(where: { WebLink(String($0)) != nil }) else {
             return .mistake("type /link TEXT, with an http:// or https:// link between spaces")
@@ -12,7 +12,8 @@ extension TerminalLine {
 }
 
 extension MessagePrinter {
-    /// The site comes first, because it is the only part that the sender cannot choose.
+    /// Describes a link preview in one line. The site comes first, because it is the only part that the sender cannot
+    /// choose.
     static func describe(_ preview: LinkPreview) -> String {
         let parts: [String] = [preview.site, preview.title, preview.description].compactMap { $0 }
         return "[link: \(parts.joined(separator: " | "))]"
@@ -20,7 +21,7 @@ extension MessagePrinter {
 }
 
 extension SessionTerminal {
-    /// A message is sent as plain text if its link gives no preview, whatever the cause.
+    /// Fetches the preview of a link. Returns nil after any failure, and the message is then sent as plain text.
     func preview(of url: String) async -> LinkPreview? {
         let preview: LinkPreview? = try? await client.preview(of: url, token: token)
         if preview == nil { Console.note("there is no preview of this link") }

@@ -3,6 +3,7 @@ internal import Foundation
 internal import RoostClient
 internal import RoostModel
 
+/// The command `roost users tokens`, which lists the tokens that a user has given to agents.
 struct ListAgentTokens: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "tokens", abstract: "List the tokens that a user has given to agents.")
@@ -38,7 +39,8 @@ struct RevokeAgentToken: AsyncParsableCommand {
     var id: String
     @OptionGroup var options: AdminOptions
 
-    /// A token itself would end up in the audit log, as part of the path.
+    /// Requires a token's id. If the operator gave the secret token instead, it would end up in the audit log as part
+    /// of the request's path.
     func validate() throws {
         guard UUID(uuidString: id) != nil else {
             throw ValidationError("Give the token's id, as `roost users tokens` shows it.")

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import RoostClient
 internal import RoostModel
 
+/// The command `roost users reset-link`, which prints a link for choosing a new password.
 struct MakeResetLink: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "reset-link", abstract: "Print a link with which somebody chooses a new password.",
@@ -14,8 +15,8 @@ struct MakeResetLink: AsyncParsableCommand {
         try await options.with { client in
             let id = try await account.id(asking: client)
             let links = try await ChatLinks(client)
-            let answer = try await client.post("/admin/users/\(id)/reset-link", [:])
-            options.show(answer, links.lines("reset", answer))
+            let response = try await client.post("/admin/users/\(id)/reset-link", [:])
+            options.show(response, links.lines("reset", response))
             links.warnIfLocal(options)
         }
     }

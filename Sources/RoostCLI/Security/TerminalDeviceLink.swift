@@ -1,7 +1,8 @@
 internal import Foundation
 internal import RoostClient
 
-/// Logs in with the code that a signed-in device shows. It talks on standard error.
+/// Logs in with a code that another device of the user shows, on which they are already signed in. Instructions are
+/// printed to standard error.
 struct TerminalDeviceLink {
     private struct Claim: Decodable {
         let ticket: String
@@ -10,7 +11,8 @@ struct TerminalDeviceLink {
     }
 
     private static let pollInterval: Duration = .milliseconds(500)
-    /// The node ends a link sooner than this, so it is reached only while no node answers.
+    /// How long failed requests are retried. A code expires sooner than this, so the timeout is reached only while no
+    /// node responds.
     private static let timeout: Duration = .seconds(150)
 
     let client: RoostClient
@@ -35,21 +37,21 @@ struct TerminalDeviceLink {
         let deadline = ContinuousClock.now + Self.timeout
         while true {
             do {
-                let answer = try await client.call("POST", "/link/token", token: nil, body: body)
-                guard answer.isSuccess else { throw APICoding.error(of: answer) }
-                if answer.status != 202 { return answer.body }
-            } catch let error as RoostError where Self.mayPass(error) && ContinuousClock.now < deadline {
+                let response = try await client.call("POST", "/link/token", token: nil, body: body)
+                guard response.isSuccess else { throw APICoding.error(of: response) }
+                if response.status != 202 { return response.body }
+            } catch let error as RoostError where Self.isTemporary(error) && ContinuousClock.now < deadline {
                 // The ticket stays valid while a node restarts or a partition elects its leader.
             }
             try await Task.sleep(for: Self.pollInterval)
         }
     }
 
-    private static func mayPass(_ error: RoostError) -> Bool {
+    private static func isTemporary(_ error: RoostError) -> Bool {
         [.unreachable, .unavailable, .timeout, .rateLimited].contains(error.code)
     }
 
-    /// `ProcessInfo.hostName` would wait for a name server.
+    /// This machine's host name. `ProcessInfo.hostName` is avoided, because it would wait for a name server.
     private static var hostName: String {
         var name = [CChar](repeating: 0, count: 256)
         guard gethostname(&name, name.count - 1) == 0 else { return "a computer" }

@@ -3,7 +3,7 @@ internal import RoostClient
 internal import RoostNode
 internal import RoostServer
 
-/// How a command reaches the admin ports.
+/// The options that tell a command how to reach the nodes' admin ports.
 package struct AdminAccess: ParsableArguments {
     @Option(help: "A node's admin endpoint, as http://host:port; may be repeated (default: from the cluster file).")
     var admin: [String] = []
@@ -13,19 +13,20 @@ package struct AdminAccess: ParsableArguments {
 
     package init() {}
 
-    /// As the command line gives them, or else the cluster file.
+    /// Returns the admin URLs and the admin token. They come from the command line, or else from the cluster file.
     package func endpoints() throws -> (urls: [String], token: String?) {
         guard admin.isEmpty else {
             let urls = try ServerAddress.urls(in: admin, of: "--admin")
             let file = try config.loadIfPresent(for: .caller)
-            // The package's token is not for other clusters.
+            // The token in the installed package's cluster file must not be sent to the URLs of other clusters.
             let own = file?.adminURLs.compactMap { ServerAddress($0) } ?? []
             let isForeign = config.isInstalled && !urls.compactMap { ServerAddress($0) }.allSatisfy(own.contains)
             return (urls, token.value(or: isForeign ? nil : file))
         }
         var file = try config.load(for: .caller)
         if token.value(or: file) == nil, !ConfigFile.isLoopback(file.security.adminHost) {
-            // The token is needed, so this says why it cannot be had.
+            // A token is needed but missing. Loading the file as a node does, with its secrets, reports why the token
+            // cannot be read.
             file = try config.load()
         }
         return (file.adminURLs, token.value(or: file))

@@ -2,7 +2,8 @@ internal import Foundation
 internal import RoostClient
 internal import RoostServer
 
-/// Prints links into the web chat. Make it before asking for a code, so that no failure loses the code.
+/// Formats links to the web chat that carry a code, such as an invite. Create this value before requesting the code:
+/// its initialiser can fail, and a code cannot be shown again.
 struct ChatLinks {
     private let clientURL: String
 
@@ -10,10 +11,11 @@ struct ChatLinks {
         clientURL = try await client.get("/admin/cluster")["client_url"]?.stringValue ?? ""
     }
 
-    /// Returns a table with the link, its code and `details`, or else the time at which it expires.
-    func lines(_ kind: String, _ answer: JSONValue, details: [[String]]? = nil) -> [String] {
-        let code = answer["code"]?.stringValue ?? "?"
-        let expires = answer["expires_at"]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
+    /// Returns a table with the link, its code and `details`. Without `details`, the last row says when the link
+    /// expires.
+    func lines(_ kind: String, _ response: JSONValue, details: [[String]]? = nil) -> [String] {
+        let code = response["code"]?.stringValue ?? "?"
+        let expires = response["expires_at"]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
         let rows: [[String]] = details ?? [["expires", expires ?? "never"]]
         return Console.table(["link", "\(clientURL)/#\(kind)=\(code)"], [["code", code]] + rows)
     }

@@ -8,7 +8,7 @@ package import RoostNode
 internal import RoostOperations
 package import RoostServer
 
-/// How every command finds the cluster file.
+/// The options with which every command finds the cluster file.
 package struct ConfigOptions: ParsableArguments {
     private static let localPath = "cluster.json"
     private static let installedPath = "/etc/roost/cluster.json"
@@ -19,7 +19,7 @@ package struct ConfigOptions: ParsableArguments {
     @Option(help: "PEM file with more CAs to trust for nodes at https:// (default: $ROOST_CA_FILE).")
     var caFile: String?
 
-    /// Nil: the system's CAs alone.
+    /// Returns TLS settings that also trust the CAs of `--ca-file`, or nil if only the system's CAs are trusted.
     package func tls() throws -> ClientTLS? {
         guard let path = caFile ?? ProcessInfo.processInfo.environment["ROOST_CA_FILE"] else { return nil }
         do throws(RoostError) {
@@ -33,7 +33,8 @@ package struct ConfigOptions: ParsableArguments {
         config ?? ProcessInfo.processInfo.environment["ROOST_CONFIG"].flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// Whether the file is the package's, without anybody having asked for it. Only its folder is visible to all users.
+    /// Whether the installed package's cluster file is used by default, because no other file was named or found. This
+    /// checks only for the file's folder, because not every user can see into it.
     var isInstalled: Bool {
         named == nil && !FileManager.default.fileExists(atPath: Self.localPath)
             && FileManager.default.fileExists(atPath: "/etc/roost")
@@ -48,20 +49,22 @@ package struct ConfigOptions: ParsableArguments {
         return try ConfigFile.load(path: path, for: reader)
     }
 
-    /// For commands that can do without the file. One that was named must exist.
+    /// Loads the cluster file for a command that can do without it. A file that was named explicitly must exist.
     func loadIfPresent(for reader: ConfigFile.Reader = .node) throws -> ClusterConfig? {
         let isThere = isInstalled ? access(path, R_OK) == 0 : FileManager.default.fileExists(atPath: path)
         return named != nil || isThere ? try load(for: reader) : nil
     }
 
-    /// For commands that write into the nodes' data directories.
+    /// Loads the cluster file for a command that writes into the nodes' data directories. It fails if root would write
+    /// into the directories of the package's service.
     func loadAsOwner() throws -> ClusterConfig {
         let file = try load()
         for node in file.nodes { try requireOwner(of: node.dataDirectory) }
         return file
     }
 
-    /// Keeps root from leaving files that the package's service, with its own user, cannot open.
+    /// Throws if root is about to write into a directory of the package's service. The service runs as its own user,
+    /// and could not open the files that root leaves there.
     func requireOwner(of path: String) throws {
         guard isInstalled, let owner = PlaceOwner(of: path) else { return }
         throw Failure(
@@ -71,7 +74,7 @@ package struct ConfigOptions: ParsableArguments {
 }
 
 extension ClusterConfig {
-    /// The node that `--id` names, or else those on this machine. Never empty.
+    /// Returns the node that `--id` names, or else the nodes on this machine. The result is never empty.
     func localNodes(id: String?) throws -> [Node] {
         if let id {
             guard let node = node(NodeID(id)) else { throw Failure("--id: the file has no node \(id)", .usage) }
@@ -84,7 +87,8 @@ extension ClusterConfig {
             }
             return own.contains(address) || ConfigFile.isLoopback(address) || Node.isWildcard(address)
         }
-        // Behind NAT a host is no address of its machine, and a wildcard to listen on fits every machine.
+        // Behind NAT, a node's `host` is not an address of its machine, so the address that it listens on counts too. A
+        // wildcard address fits every machine, so it counts only in a cluster of one node.
         let local = nodes.filter { node in
             isHere(node.host) || (nodes.count == 1 || !Node.isWildcard(node.boundHost)) && isHere(node.boundHost)
         }

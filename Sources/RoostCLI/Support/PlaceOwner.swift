@@ -1,13 +1,15 @@
 internal import ArgumentParser
 internal import Foundation
 
-/// The user whose directory root is about to write into. A service cannot open what root leaves there.
+/// The system user who owns a directory that root is about to write into. A service that runs as that user could not
+/// open the files that root leaves there.
 struct PlaceOwner {
     let name: String
     private let user: UInt32
     private let group: UInt32
 
-    /// The owner of `path`, or of the nearest folder above it that exists. Nil unless we are root and they are not.
+    /// Finds the owner of `path`, or of the nearest folder above it that exists. Returns nil unless this process runs
+    /// as root and the owner is another user.
     init?(of path: String) {
         guard geteuid() == 0 else { return nil }
         var place = URL(fileURLWithPath: path).standardizedFileURL
@@ -20,14 +22,14 @@ struct PlaceOwner {
         self.group = UInt32(clamping: group)
     }
 
-    /// The process goes on as this user, for good.
+    /// Makes the process run as this user from now on. That cannot be undone.
     func become() throws {
         guard setgid(group) == 0, setuid(user) == 0 else {
             throw Failure("cannot act as \(name): \(String(cString: strerror(errno)))", .noPermission)
         }
     }
 
-    /// Gives them a directory with all that is in it. Links are not followed.
+    /// Makes this user the owner of a directory and of everything in it. Symbolic links are not followed.
     func take(_ directory: String) throws {
         for name in try FileManager.default.subpathsOfDirectory(atPath: directory) + ["."] {
             guard lchown("\(directory)/\(name)", user, group) == 0 else {

@@ -12,7 +12,8 @@ extension NamedPerson {
 }
 
 extension User: NamedPerson {
-    /// The username of an incoming webhook is only an id, so its name is shown instead.
+    /// The name to show for the bot account of an incoming webhook, whose username is only an id. It is nil for other
+    /// users.
     var hookName: String? { HookBot.isOne(username: username, isBot: isBot) ? name.map { "\($0) (webhook)" } : nil }
 }
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import RoostClient
 
+/// The command `roost users remove`, which disables an account and takes it out of all groups.
 struct RemoveUser: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove", abstract: "Remove somebody from the team. Their messages and direct chats stay.",
@@ -26,11 +27,11 @@ struct RemoveUser: AsyncParsableCommand {
         try await account.change("removed", options) { client, path in
             let counts = try await client.get(path + "/removal")
             if !options.json { for line in describe(counts) { Console.out(line) } }
-            let answer = try await client.post(path + "/removal", encoding: ["keep_hooks": keepHooks])
-            if answer["status"]?.stringValue == "removing" {
+            let response = try await client.post(path + "/removal", encoding: ["keep_hooks": keepHooks])
+            if response["status"]?.stringValue == "removing" {
                 Console.note("the account is disabled, and the cluster finishes the rest by itself")
             }
-            return answer
+            return response
         }
     }
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import RoostClient
 
+/// The command `roost team`, which sets up a team so that its admins can run the cluster from the chat.
 struct TeamCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "team", abstract: "Let admins run this cluster from the chat.", subcommands: [SetUpTeam.self])
@@ -21,19 +22,19 @@ private struct SetUpTeam: AsyncParsableCommand {
         try await options.with { client in
             if name == nil { try require(await client.get("/admin/team")["team"]?["name"] != nil, "--name is missing") }
             let links = try await ChatLinks(client)
-            let answer = try await client.post(
+            let response = try await client.post(
                 "/admin/team", ["name": name, "username": username].compactMapValues { $0 })
             var lines: [String] = []
             if username == nil {
                 lines =
-                    links.lines("invite", answer) + [
+                    links.lines("invite", response) + [
                         "", "Whoever signs up with this link becomes an admin. It works once.",
                     ]
             }
-            lines.append("The team \(answer["name"]?.stringValue ?? "?") is set up, and registration is closed.")
-            let admins = (answer["admins"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ", ")
+            lines.append("The team \(response["name"]?.stringValue ?? "?") is set up, and registration is closed.")
+            let admins = (response["admins"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ", ")
             if !admins.isEmpty { lines.append("These admins can now run it from the chat: \(admins)") }
-            options.show(answer, lines)
+            options.show(response, lines)
             if username == nil { links.warnIfLocal(options) }
         }
     }

@@ -4,7 +4,7 @@ internal import RoostClient
 internal import RoostModel
 
 extension TerminalLine {
-    /// Reads `/thread`, `/threads`, `/follow` or `/unfollow`. The `seq` is 0 if the line names no message.
+    /// Parses `/thread`, `/threads`, `/follow` or `/unfollow`. The `seq` is 0 if the line names no message.
     static func aboutThreads(_ command: Substring, seq: UInt64, rest: String, hasArguments: Bool) -> TerminalLine {
         switch command {
         case "/threads": hasArguments ? .mistake("type /threads") : .threads
@@ -27,11 +27,11 @@ extension MessagePrinter {
         return notes
     }
 
-    /// Describes a thread in one line: its root, and what is unread.
+    /// Describes a thread in one line: its first message (the root), and how many replies are unread.
     func line(_ thread: ThreadStatus<StoredMessage>) -> String {
-        let elsewhere: String = chat == thread.conversation ? "" : " (thread #\(thread.seq) in \(thread.conversation))"
-        let missing: String = "#\(thread.seq) can't be read" + (thread.replies.map { " [\(Self.count($0))]" } ?? "")
-        let unread: String = thread.unread > 0 ? " (\(thread.unread) unread)" : ""
+        let elsewhere = chat == thread.conversation ? "" : " (thread #\(thread.seq) in \(thread.conversation))"
+        let missing = "#\(thread.seq) can't be read" + (thread.replies.map { " [\(Self.count($0))]" } ?? "")
+        let unread = thread.unread > 0 ? " (\(thread.unread) unread)" : ""
         return (thread.root.map { line(Message($0)) } ?? missing) + unread + elsewhere
     }
 
@@ -44,10 +44,11 @@ extension SessionTerminal {
     private static let shownReplies: Int = 100
     private static let listedThreads: Int = 50
 
-    /// Prints a root and its latest replies. On a terminal they then count as read.
+    /// Prints a thread's first message and its latest replies. If the output goes to a terminal, the replies are marked
+    /// as read.
     func showThread(_ seq: UInt64, in id: ConversationID) async throws {
-        let thread: ThreadStatus<StoredMessage> = try await client.thread(seq, in: id, token: token)
-        let newest: [StoredMessage] = try await client.history(
+        let thread = try await client.thread(seq, in: id, token: token)
+        let newest = try await client.history(
             of: id, in: .thread(thread.seq), size: Self.shownReplies, token: token)
         await names.load(Array(Set(newest.map(\.sender) + [thread.root?.sender].compactMap { $0 })))
         Console.out(printer.line(thread))
@@ -56,9 +57,9 @@ extension SessionTerminal {
         if isSeen, let last = newest.first { await session.markRead(id, upTo: last.seq, in: .thread(thread.seq)) }
     }
 
-    /// Prints the threads that the user follows, the one with the latest reply last.
+    /// Prints the threads that the user follows. The thread with the latest reply comes last.
     func listThreads() async throws {
-        let page: ThreadStatusPage<StoredMessage> = try await client.threads(limit: Self.listedThreads, token: token)
+        let page = try await client.threads(limit: Self.listedThreads, token: token)
         await names.load(page.threads.compactMap(\.root?.sender))
         if page.threads.isEmpty { Console.note("you follow no threads") }
         if page.nextCursor != nil { Console.note("these are the latest \(Self.listedThreads) threads") }
@@ -68,7 +69,7 @@ extension SessionTerminal {
 }
 
 extension Message {
-    /// Takes from a message of history what `MessagePrinter` shows.
+    /// Converts a message from a conversation's history, keeping the fields that the terminal prints.
     init(_ stored: StoredMessage) {
         var details = MessageDetails(
             replyTo: stored.replyTo, mentions: stored.mentions.map { UserID($0) ?? .everybody },
