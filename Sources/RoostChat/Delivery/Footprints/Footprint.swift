@@ -1,8 +1,10 @@
 package import RoostCore
 internal import RoostModel
 
-/// The partitions in which a user is or was a member of something. The user's own partition keeps it. It only grows,
-/// and may say too much but never too little: see decision 0033.
+/// The partitions in which a user is or was a member of a conversation. Sessions and lists ask only those partitions.
+///
+/// The footprint is stored in the user's home partition, which holds their account. It only grows, and may list too
+/// many partitions but never too few. See docs/internals/decisions/0033-footprints.md.
 package struct Footprint: Sendable, Equatable {
     package var user: UserID
     package var partitions: PartitionSet
@@ -22,7 +24,7 @@ extension Footprint: PartitionRow {
     package init(columns row: some StoredColumns) throws { try self.init(of: UserID(row.uuid(1)), row.decoded(2)) }
 }
 
-/// Adds a partition to the footprints of users who share a home. They need not have an account yet.
+/// Adds a partition to the footprints of users who have the same home partition. They need not have an account yet.
 package struct NoteFootprintsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var partition: PartitionID
     package var users: [UserID]
@@ -32,8 +34,8 @@ package struct NoteFootprintsCommand: Sendable, Equatable, StoredCommand, WireRe
         self.users = users
     }
 
-    /// One for each home of these users, among `count` partitions. An entry is applied within one turn, so a very long
-    /// one is split.
+    /// Returns one command for each home partition of the users, in a cluster of `count` partitions. A long list of
+    /// users is split into several commands, because the node does nothing else while it applies a log entry.
     package static func all(_ partition: PartitionID, for users: [UserID], among count: Int) -> [Self] {
         Dictionary(grouping: users.sortedOnce) { PartitionID(of: $0.uuid, count: count) }.sorted { $0.key < $1.key }
             .flatMap { $0.value.chunks(of: ReadLimits.accounts) }.map { Self(partition, for: $0) }
@@ -62,12 +64,14 @@ package struct NoteFootprintsCommand: Sendable, Equatable, StoredCommand, WireRe
 }
 
 extension AccountState {
-    /// A deleted account needs it until its conversations are cleaned up.
+    /// Whether the account's footprint is maintained. A deleted account needs its footprint until its conversations are
+    /// cleaned up.
     fileprivate var keepsFootprint: Bool { record.map { !$0.isDeleted || $0.cleanup != nil } ?? true }
 }
 
 extension PartitionState {
-    /// For a user whose home this is. All partitions as long as it could say too little.
+    /// Returns the footprint of a user whose account is in this partition. As long as the stored footprint could be
+    /// incomplete, the result is all partitions.
     package func footprint(of user: UserID) -> PartitionSet {
         guard footprintStage == .complete, self[user: user].keepsFootprint else {
             return PartitionSet(count: limits.partitions)
@@ -75,7 +79,8 @@ extension PartitionState {
         return self[user: user].footprint
     }
 
-    /// Those whom the command may make members, and who are not known to have been so before. Loads nothing.
+    /// Returns the users whom the command may make members of a conversation, and who are not known to have been its
+    /// members before. It looks only at cached conversations, and loads nothing.
     package func newcomers(by command: Command) -> [UserID] {
         switch command {
         case .send(let send):

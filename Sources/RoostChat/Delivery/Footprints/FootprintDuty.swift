@@ -1,13 +1,19 @@
 package import RoostCore
 internal import RoostModel
 
+/// The database lookup with which `FootprintDuty` goes through a partition's memberships.
 package protocol FootprintStore {
-    /// The users of the next `limit` memberships above `user`, current or former. Ascending, with repetitions.
+    /// Returns the users of the next `limit` current or former memberships after `user`, in ascending order. A user
+    /// appears once for each membership.
     func members(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [UserID]
 }
 
-/// Takes a partition through the stages of `FootprintStage`, and is idle from then on. Partition 0 finds out when all
-/// are swept, and the others ask it. Every step can be repeated, so a new leader simply starts over.
+/// A leader's background job that adds its partition to the footprints of all existing members. A user's footprint is
+/// the set of partitions in which they have conversations.
+///
+/// The job raises the partition's `FootprintStage` to `noting`, sweeps through the memberships page by page, and raises
+/// the stage to `swept`. Partition 0 finds out when all partitions are swept, and the others ask partition 0. The stage
+/// then becomes `complete`, and the job is idle. Every step can be repeated, so a new leader simply starts over.
 package struct FootprintDuty: Duty {
     package enum Answer: Sendable {
         case page([UserID])
@@ -17,34 +23,39 @@ package struct FootprintDuty: Duty {
     }
 
     private static let membershipsAPage = 2_048
-    /// After a page, in nanoseconds for each partition: together they note 8,192 memberships a second.
+    /// The pause after each page, in nanoseconds. It is multiplied by the number of partitions, so that all of them
+    /// together record 8,192 memberships a second.
     private static let pagePause: UInt64 = 250_000_000
     private static let retryPause: UInt64 = 300_000_000
 
     package private(set) var pace = DutyPace.every(ticks: 1)
-    /// The sweep has covered the users up to this one, and the page that is being noted ends with that one.
+    /// The last user whom the sweep has covered.
     private var place: UserID?
+    /// The last user of the page that is being recorded, or nil if that page is the final one.
     private var pageEnd: UserID?
     private var isSwept = false
     /// The partitions that are known to be swept.
     private var swept = PartitionSet()
-    private var unanswered = 0
-    /// Of the page that is being noted. It does not reach 0 if one fails.
+    private var pendingResults = 0
+    /// How many commands for the current page have yet to succeed. The count does not reach 0 if one of them fails.
     private var notesLeft = 0
-    /// On the node's clock.
+    /// The earliest time for the next step, in nanoseconds on the node's clock.
     private var notBefore: UInt64 = 0
 
     package init() {}
 
-    package mutating func takeOver(from former: Self) { (place, isSwept) = (former.place, former.isSwept) }
+    package mutating func takeOver(from former: Self) {
+        place = former.place
+        isSwept = former.isSwept
+    }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected, .applied: break
-        case .tick: if unanswered == 0, now.monotonic >= notBefore { takeStep(state, into: &effects) }
-        case .answered(let answer):
-            unanswered -= 1
-            take(answer, state, now: now.monotonic, into: &effects)
+        case .tick: if pendingResults == 0, now.monotonic >= notBefore { takeStep(state, into: &effects) }
+        case .answered(let result):
+            pendingResults -= 1
+            take(result, state, now: now.monotonic, into: &effects)
         }
     }
 
@@ -54,32 +65,34 @@ package struct FootprintDuty: Duty {
         case .noting where isSwept || state.limits.planted.contains(.footprintsNotSwept):
             effects.append(raise(to: .swept, state))
         case .noting:
-            unanswered = 1
+            pendingResults = 1
             effects.append(readPage(of: state.partition, asOf: state.appliedIndex))
         case .swept:
             swept[state.partition] = true
             let others = state.limits.allPartitions.filter { !swept[$0] }
             guard !others.isEmpty else { return effects.append(raise(to: .complete, state)) }
             for other in state.partition == 0 ? others : [0] {
-                unanswered += 1
+                pendingResults += 1
                 effects.append(.ask(FootprintStageRead(), of: other) { .stage((try? $0.get()) ?? .unknown, of: other) })
             }
         case .complete, .reconciled: pace = .never
         }
     }
 
-    private mutating func take(_ answer: Answer, _ state: PartitionState, now: UInt64, into effects: inout Effects) {
-        switch answer {
+    private mutating func take(_ result: Answer, _ state: PartitionState, now: UInt64, into effects: inout Effects) {
+        switch result {
         case .page(let users):
             pageEnd = users.count < Self.membershipsAPage ? nil : users.last
             let notes = NoteFootprintsCommand.all(state.partition, for: users, among: state.limits.partitions)
-            (unanswered, notesLeft) = (notes.count, notes.count)
+            pendingResults = notes.count
+            notesLeft = notes.count
             effects += notes.map { .decide(Command($0)) { $0 == .done ? .noted : .failed } }
             isSwept = notes.isEmpty
         case .noted:
             notesLeft -= 1
             guard notesLeft == 0 else { return }
-            (place, isSwept) = (pageEnd, pageEnd == nil)
+            place = pageEnd
+            isSwept = pageEnd == nil
             if !isSwept { notBefore = now + Self.pagePause * UInt64(state.limits.partitions) }
         case .stage(.complete, _): swept = PartitionSet(count: state.limits.partitions)
         case .stage(.swept, let other) where state.partition == 0: swept[other] = true
@@ -87,14 +100,15 @@ package struct FootprintDuty: Duty {
         }
     }
 
-    /// Only this leader may append `.noting`, because another might not know yet that it must note.
+    /// Returns the effect that raises the stage. It appends to this leader's own log, because `.noting` must not be
+    /// appended by another leader, which might not know yet that it must record new members in their footprints.
     private func raise(to stage: FootprintStage, _ state: PartitionState) -> Effects.Element {
         .append(Command(FootprintProgress(stage, in: state.limits.cluster)))
     }
 
     private func readPage(of partition: PartitionID, asOf index: UInt64) -> Effects.Element {
         .lookUp(.everything, failed: .failed) { [place] store in
-            // While the disk is full, the tables may lag.
+            // While the disk is full, the tables may lag behind the log and lack some memberships.
             guard try store.appliedIndex(partition) >= index else { return .failed }
             return .page(try store.members(partition: partition, after: place, limit: Self.membershipsAPage))
         }

@@ -2,8 +2,9 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// The footprints of users who subscribe to their own partition. It takes a position in that partition's stream, as a
-/// `DeliverBatch` does, so that its loss shows.
+/// A frame that tells a node the footprints of its connected users, which are the partitions in which each of them has
+/// conversations. The leader of the partition that holds their accounts sends it. The frame takes a position in that
+/// leader's numbered stream to the node, as deliveries do, so that its loss shows as a gap.
 package struct FootprintNews: FrameItem, Sendable, Equatable {
     package var partition: PartitionID
     package var term: UInt64
@@ -46,8 +47,8 @@ extension Footprint: WireValue {
 }
 
 extension SubscriptionTable.View {
-    /// What the nodes of these users' sessions must know. Nothing until footprints are complete, because sessions
-    /// subscribe everywhere until then.
+    /// Returns the users' footprints, grouped by the nodes on which they have sessions. The result is empty until older
+    /// memberships have been added to all footprints, because sessions subscribe to every partition until then.
     package func footprints(of users: [UserID], _ state: PartitionState) -> [(key: NodeID, value: [Footprint])] {
         guard state.footprintStage == .complete else { return [] }
         var found: [NodeID: [Footprint]] = [:]

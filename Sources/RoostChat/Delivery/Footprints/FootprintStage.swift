@@ -1,27 +1,29 @@
 package import RoostCore
 internal import RoostModel
 
-/// How far a partition has come in making footprints complete. Memberships from before an upgrade, a restore or a
-/// recovery may be missing from them.
+/// How far a partition has come in making footprints complete. A user's footprint is the set of partitions in which
+/// they have conversations. Memberships from before an upgrade, a restore or a recovery may be missing from it.
 package enum FootprintStage: UInt8, Sendable, Comparable, WireTag {
     case unknown = 0
-    /// Every membership that a later entry of this log makes has been noted before.
+    /// From this log entry on, each new membership is recorded in the user's footprint before it is made.
     case noting = 1
-    /// So have all earlier ones by now.
+    /// All older memberships of this partition have been recorded too.
     case swept = 2
-    /// All partitions are swept, so the footprints that this one keeps can be trusted.
+    /// All partitions are `swept`, so the footprints that this partition stores can be trusted.
     case complete = 3
-    /// The partition's `ReconciliationDuty` is done too. That is recorded here because it is also due once for each id
-    /// of the cluster. For footprints it is the same as `complete`.
+    /// The partition has also finished `ReconciliationDuty`, which makes partitions agree after a restore or a
+    /// recovery. That job is recorded here because it, too, runs once for each cluster id. For footprints, this stage
+    /// is the same as `complete`.
     case reconciled = 4
 
     package static func < (a: Self, b: Self) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// A partition's stage. Proposing it raises the stage.
+/// The row that stores a partition's stage. It is also the command that raises the stage.
 package struct FootprintProgress: Sendable, Equatable, StoredCommand, WireRecord {
     package var stage: FootprintStage
-    /// It counts only under this id. A restore or a recovery may lose notes, and gives the cluster a new one.
+    /// The cluster id under which the stage is valid. A restore or a recovery may lose updates of footprints. It also
+    /// gives the cluster a new id, so the stages start again.
     package var cluster: UUID128
 
     package init(_ stage: FootprintStage, in cluster: UUID128) {
@@ -60,7 +62,8 @@ extension PartitionState {
     }
 }
 
-/// Stages only rise, so the answer needs no proof of leadership.
+/// Reads a partition's stage. Stages only rise, so an outdated result does no harm, and the leader need not prove that
+/// it still leads.
 package struct FootprintStageRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 

@@ -1,5 +1,7 @@
 import RoostModel
 
+/// Registers the commands, reads and tables of footprints. A user's footprint is the set of partitions in which they
+/// have conversations.
 enum FootprintsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [NoteFootprintsCommand.self, FootprintProgress.self]
     static let reads: [any DeclaredRead.Type] = [

@@ -2,8 +2,9 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// A read of a user's own partition that can bring their footprint along. A read of its own would wait for a second
-/// proof of leadership.
+/// A read of the partition that holds a user's account. It can return the user's footprint too, which is the set of
+/// partitions in which they have conversations. A separate read of the footprint would have to wait for the leader to
+/// prove a second time that it still leads.
 package protocol HomeRead: PartitionRead {
     static var tagWithFootprint: UInt8 { get }
     var user: UserID { get }
@@ -17,6 +18,7 @@ extension SessionRead: HomeRead {
     package static var tagWithFootprint: UInt8 { 71 }
 }
 
+/// Wraps a read so that its result comes with the user's footprint.
 package struct WithFootprint<Read: HomeRead>: Sendable, Equatable, DeclaredRead {
     package var read: Read
 
@@ -37,6 +39,7 @@ package struct WithFootprint<Read: HomeRead>: Sendable, Equatable, DeclaredRead 
     }
 }
 
+/// The result of a read, together with the user's footprint.
 package struct HomeAnswer<Value: Sendable & WireValue>: Sendable, WireValue {
     package var value: Value
     package var footprint: PartitionSet

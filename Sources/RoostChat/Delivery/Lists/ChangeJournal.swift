@@ -2,13 +2,13 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// A place in a partition's log, up to which a client's list is known to be right.
+/// A position in a partition's log, up to which a client's list of conversations is known to be up to date.
 package struct ListMark: Sendable, Equatable {
     /// The mark of a client that knows nothing of the partition.
     package static let none: ListMark = ListMark(index: 0, term: 0)
 
     package var index: UInt64
-    /// A hash of the entry's term. It tells this log from one that went on from an old copy.
+    /// A hash of the entry's Raft term. It distinguishes this log from a log that was continued from an old copy.
     var termHash: UInt32
 
     package init(index: UInt64, term: UInt64) {
@@ -29,19 +29,22 @@ extension ListMark: WireValue {
     }
 }
 
-/// Remembers which log entry last changed what a list shows of each conversation. Every replica keeps one in memory,
-/// and forgets the oldest changes first. Those are then found in the tables: see `JournalRow` and decision 0046. No
-/// entry's outcome depends on it.
+/// Remembers which log entry last changed each conversation as it appears in a user's list of conversations. That lets
+/// a client fetch only the conversations that have changed.
+///
+/// Every replica keeps a journal in memory, and forgets the oldest changes first. Forgotten changes are looked up in
+/// the tables, for which the journal produces `JournalRow`s. Applying an entry never depends on the journal. See
+/// docs/internals/decisions/0046-lists-tell-changes.md.
 final class ChangeJournal {
-    /// The indexes of the last changes.
+    /// The log indexes of the last changes of a conversation, or of one user's view of it.
     private struct Stamps {
-        /// All members can see this change.
+        /// The last change that all members can see.
         var shared: UInt64 = 0
-        /// This change is of any kind.
+        /// The last change of any kind.
         var any: UInt64 = 0
-        /// Sessions were sent the whole conversation for this change.
+        /// The last change for which sessions were sent the whole conversation.
         var described: UInt64 = 0
-        /// This change has moved a member's marks.
+        /// The last change that moved a member's marks, which say how far they have received and read.
         var marks: UInt64 = 0
     }
 
@@ -50,23 +53,25 @@ final class ChangeJournal {
 
     /// The most keys in one generation. When `young` is full, it replaces `old`.
     private let capacity: Int
-    /// The keys are hashes. A collision only makes a conversation look changed.
+    /// The newer of two generations of changes. Each key is a hash of a conversation, or of a conversation and a user.
+    /// A collision only makes a conversation look changed.
     private var young: [UInt64: Stamps] = [:]
     private var old: [UInt64: Stamps] = [:]
-    /// No stamp in `old` is above this index.
+    /// The highest log index that `old` can contain.
     private var oldEnd: UInt64
-    /// Every change above this index is remembered.
+    /// The log index above which every change is remembered.
     private(set) var floor: UInt64
     private var terms: [(firstIndex: UInt64, term: UInt64)] = []
-    /// The entry that is being applied, or was applied last.
+    /// The index of the entry that is being applied, or was applied last.
     private var index: UInt64
     /// The index of the last change.
     private(set) var latest: UInt64
-    /// When a member of some conversation last got a new name, by the log's stamps. A new member counts too, because
-    /// this partition was not told of their earlier changes.
+    /// The timestamp of the last entry that gave a member of any conversation a new name. A new member counts too,
+    /// because this partition was not told of their earlier changes of name.
     var renamedAt: Int64
     private var isStored = false
-    /// The changes since the last `takeRows`, apart from events.
+    /// The changes since the last `takeRows`. Messages and other events are left out, because their own rows record
+    /// their log index.
     private var unstored: [JournalRow] = []
 
     init(after index: UInt64, at stamp: Int64 = 0, capacity: Int) {
@@ -80,7 +85,7 @@ final class ChangeJournal {
 
     // MARK: Storing
 
-    /// Call it before the first entry is applied.
+    /// Starts collecting rows for the tables. Call this before the first entry is applied.
     func beginStoring(terms runs: [RaftTermRun]) {
         isStored = true
         unstored = [JournalRow(key: .start, index: index)]
@@ -90,7 +95,8 @@ final class ChangeJournal {
         terms = Array(terms.suffix(Self.maxTerms))
     }
 
-    /// Leaves out the rows that a later change has overtaken. In a busy conversation, the next message does that.
+    /// Returns the rows that were collected since the last call. It leaves out rows that a later change has made
+    /// obsolete, as the next message soon does in a busy conversation.
     func takeRows() -> [JournalRow] {
         defer { unstored = [] }
         return unstored.filter { row in
@@ -117,8 +123,9 @@ final class ChangeJournal {
         floor = max(floor, terms[0].firstIndex)
     }
 
-    /// Records what the current entry's rows imply. Cursors, settings and restraints show in a list only in part, so
-    /// the code that changes those calls `note` itself.
+    /// Records the changes that follow from the rows which the current entry writes. A list shows only some changes of
+    /// cursors, settings and restraints (bans, silences and slow mode), so the code that changes those calls `note`
+    /// itself.
     func note(_ changes: borrowing [StateChange], from first: Int, at stamp: Int64) {
         for place in first..<changes.count {
             switch changes[place] {
@@ -128,7 +135,7 @@ final class ChangeJournal {
                 renamedAt = stamp
             case .unsigned(let command): note(command.conversation)
             case .member(let conversation, let row): note(conversation, for: row.user)
-            // These come with one of the above.
+            // These changes always come together with one of the cases above.
             case .changed, .stripped, .idsForgotten, .journal: break
             case .row, .account, .cursor, .cursorsDropped, .quota, .entryStripped, .sendOrder, .sendOrderExpired: break
             }
@@ -141,13 +148,14 @@ final class ChangeJournal {
         store(JournalRow.Key(conversation))
     }
 
-    /// Records that all members can see other marks.
+    /// Records that a member's delivery or read mark has moved, which all members can see.
     func noteMarks(in conversation: ConversationID) {
         noteMarks(withEventIn: conversation)
         store(JournalRow.Key(conversation))
     }
 
-    /// Records other marks in a conversation to which the same entry adds an event.
+    /// Records moved marks in a conversation to which the same entry adds an event. The event's row makes a stored row
+    /// of the journal unnecessary.
     func noteMarks(withEventIn conversation: ConversationID) {
         update(Self.key(conversation)) {
             $0.shared = index
@@ -155,14 +163,16 @@ final class ChangeJournal {
         }
     }
 
-    /// Records that the sessions of these users need the whole conversation. Several users stand for all members.
+    /// Records that the sessions of the users need the whole conversation. If there are several users, the change is
+    /// recorded for all members.
     func noteDescription(of conversation: ConversationID, for users: [UserID]) {
         let key = users.count == 1 ? Self.key(conversation, users[0]) : Self.key(conversation)
         update(key) { $0.described = index }
         if users.count == 1 { store(JournalRow.Key(conversation, for: users[0])) }
     }
 
-    /// Records a change of a member's profile, which lean lists do not count as a change of the conversation.
+    /// Records a change of a member's profile. It is kept apart, because lean lists (which leave out the members of
+    /// named groups) do not count it as a change of the conversation.
     func noteProfile(in conversation: ConversationID) { note(conversation, for: .everybody) }
 
     /// Records a change that only this user can see.
@@ -180,21 +190,24 @@ final class ChangeJournal {
         record(in: &young[key, default: old[key] ?? Stamps()])
         latest = index
         guard young.count >= capacity else { return }
-        (old, young, floor, oldEnd) = (young, [:], max(floor, oldEnd), index)
+        old = young
+        young = [:]
+        floor = max(floor, oldEnd)
+        oldEnd = index
     }
 
-    // MARK: Asking
+    // MARK: Queries
 
-    /// The place of the entry that was applied last.
+    /// The position of the entry that was applied last.
     var mark: ListMark { ListMark(index: index, term: terms.last?.term ?? 0) }
 
-    /// Whether the mark is known to be a place in this log, however old it is.
+    /// Returns whether the mark is known to be a position in this log, however old it is.
     func contains(_ mark: ListMark) -> Bool {
         guard mark.index <= index, let run = terms.last(where: { $0.firstIndex <= mark.index }) else { return false }
         return ListMark(index: mark.index, term: run.term) == mark
     }
 
-    /// The remembered changes that the user can see after the index.
+    /// Returns the kinds of remembered changes after the index that the user can see.
     func changes(in conversation: ConversationID, for user: UserID, after index: UInt64) -> ListChangeKinds {
         guard hasAnyChange(in: conversation, after: index) else { return [] }
         var kinds: ListChangeKinds = hasSharedChange(in: conversation, after: index) ? .shared : []
@@ -203,7 +216,7 @@ final class ChangeJournal {
         return kinds
     }
 
-    /// Whether the mark is a place in this log, and every change after it is remembered.
+    /// Returns whether the mark is a position in this log, and every change after it is remembered.
     func covers(_ mark: ListMark) -> Bool {
         guard floor <= mark.index, mark.index <= index else { return false }
         // The term of the entry at which a replica has started is not known.
@@ -211,7 +224,7 @@ final class ChangeJournal {
             ?? true
     }
 
-    /// Whether anything has changed for any member after the index.
+    /// Returns whether anything has changed for any member after the index.
     func hasAnyChange(in conversation: ConversationID, after index: UInt64) -> Bool {
         stamps(Self.key(conversation), after: index).any > index
     }
@@ -224,7 +237,8 @@ final class ChangeJournal {
         hasOwnChange(of: .everybody, in: conversation, after: index)
     }
 
-    /// Whether the user's sessions were sent the whole conversation after the index. It says yes if that is forgotten.
+    /// Returns whether the user's sessions were sent the whole conversation after the index. It also returns true if
+    /// the journal no longer reaches back that far.
     func hasNewDescription(of conversation: ConversationID, for user: UserID, after index: UInt64) -> Bool {
         index < floor
             || [Self.key(conversation), Self.key(conversation, user)].contains {
@@ -232,7 +246,8 @@ final class ChangeJournal {
             }
     }
 
-    /// Whether a member's marks have moved after the index. It says yes if that is forgotten.
+    /// Returns whether a member's delivery or read mark has moved after the index. It also returns true if the journal
+    /// no longer reaches back that far.
     func hasNewMarks(in conversation: ConversationID, after index: UInt64) -> Bool {
         index < floor || stamps(Self.key(conversation), after: index).marks > index
     }
@@ -241,13 +256,14 @@ final class ChangeJournal {
         stamps(Self.key(conversation, user), after: index).any > index
     }
 
-    /// An index at or after the last change that the user can see. It never falls, not even at the next leader, whose
-    /// term begins above all that earlier leaders have answered.
+    /// Returns the conversation's revision for the user, which is an index at or after the last change that they can
+    /// see. A revision never falls, not even under the next leader, whose term begins above all revisions that earlier
+    /// leaders have returned.
     func revision(of conversation: ConversationID, for user: UserID, isMember: Bool) -> UInt64 {
         max(lastChange(of: conversation, for: user, isMember: isMember), terms.last?.firstIndex ?? 0)
     }
 
-    /// The index of the last change that the user can see, or a later one if that is forgotten.
+    /// Returns the index of the last change that the user can see, or a later index if that change is forgotten.
     func lastChange(of conversation: ConversationID, for user: UserID, isMember: Bool) -> UInt64 {
         let shared: UInt64 = isMember ? stamps(Self.key(conversation), after: 0).shared : 0
         let profile: UInt64 = isMember ? stamps(Self.key(conversation, .everybody), after: 0).any : 0

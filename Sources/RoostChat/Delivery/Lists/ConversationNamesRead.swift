@@ -1,7 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// A page of a user's conversations with only what they are found by: a name, or else the members. It counts nothing.
+/// Reads a page of a user's conversations with only what is needed to find one by name: its name, or its members if it
+/// has no name. Unread messages are not counted.
 package struct ConversationNamesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var list: ConversationListRead
     package init(_ list: ConversationListRead) { self.list = list }

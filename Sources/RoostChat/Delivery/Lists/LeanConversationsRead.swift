@@ -2,7 +2,9 @@ package import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// A `ConversationsRead` of lean rows. See docs/internals/decisions/0065-lean-answers.md.
+/// Reads several conversations as lean rows for a user's list. The lean row of a named group has no members but the
+/// viewer, and has a single receipt for the viewer's last message instead. See
+/// docs/internals/decisions/0065-lean-answers.md.
 package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var read: ConversationsRead
     package init(_ read: ConversationsRead) { self.read = read }
@@ -29,8 +31,10 @@ package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRec
         }
     }
 
-    /// The row also gets the members who hold its ticks back, and one who does not. Only the asking node knows which
-    /// of them are disabled, so it decides the receipt and then drops them.
+    /// Adds the receipt of the viewer's last message to a row. If some members have not read the message, the row also
+    /// gets those members, and one member who has read it. Disabled members do not count for a receipt, and only the
+    /// node that asked knows who is disabled. That node therefore makes the final receipt, and then drops the added
+    /// members.
     private func withReceipt(_ row: ConversationSnapshot, _ state: PartitionState) -> ConversationSnapshot {
         let viewer = read.viewer
         guard row.needsReceipt(for: viewer), let position = state.position(of: row.id) else { return row }
@@ -48,22 +52,22 @@ package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRec
     }
 }
 
-/// How far the viewer's own last message has come with all other members to whom it was sent.
+/// Whether all other recipients of the viewer's own last message have received it, or have read it.
 package enum LastReceipt: UInt64, Sendable {
     case delivered = 1
     case read = 2
 }
 
 extension ConversationState {
-    /// The row of any other conversation is drawn from the names of its members.
+    /// Whether this is a group or channel with a name. Clients show any other conversation by the names of its members.
     var isNamedGroup: Bool { name != nil && !isDirect }
 }
 
 extension ConversationSnapshot {
     private var isNamedGroup: Bool { name != nil && (type == .group || type == .channel) }
 
-    /// Returns the row without the members that it does not take to draw it.
-    /// - Parameter disabled: these members do not hold the ticks back.
+    /// Returns the row without the members that a client does not need for showing it.
+    /// - Parameter disabled: the disabled members, who do not count for the receipt.
     package func lean(for viewer: UserID, disabled: Set<UserID> = []) -> ConversationSnapshot {
         guard isNamedGroup, members.count > 1 else { return self }
         var row = self
@@ -77,21 +81,22 @@ extension ConversationSnapshot {
         isNamedGroup && memberCount <= ConversationState.membersShown && reading?.lastMessage?.sender == viewer
     }
 
-    /// Returns the members who have not read the viewer's last message, if a lean row has its ticks. The one who has
-    /// received the least comes first, so the others matter only if that one is disabled.
+    /// Returns the members who have not read the viewer's last message, if the lean row needs a receipt. The member who
+    /// has received the least comes first, so the others matter only if that member is disabled.
     package func laggards(for viewer: UserID) -> [MemberSnapshot] {
         guard needsReceipt(for: viewer), let seq = reading?.lastMessage?.seq else { return [] }
         return recipients(for: viewer).filter { $0.read < seq }.sorted { $0.delivered < $1.delivered }
     }
 
-    /// The other members to whom the last message was sent.
+    /// Returns the other members to whom the last message was sent.
     fileprivate func recipients(for viewer: UserID) -> [MemberSnapshot] {
         guard let seq = reading?.lastMessage?.seq else { return [] }
         let absent = reading?.details?.absences.filter { $0.missed.contains { $0.from <= seq && seq <= $0.to } } ?? []
         return members.filter { member in member.user != viewer && !absent.contains { $0.user == member.user } }
     }
 
-    /// If all recipients are disabled they count after all, or a message that nobody has got would show as read.
+    /// Returns the receipt of the last message, ignoring disabled recipients. If all recipients are disabled, they
+    /// count after all. Otherwise a message that nobody has received would show as read.
     fileprivate func receipt(for viewer: UserID, disabled: Set<UserID>) -> LastReceipt? {
         let all = recipients(for: viewer)
         let active = all.filter { !disabled.contains($0.user) }

@@ -2,14 +2,17 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// A `ConversationPageRead` of only those conversations that have changed for the user after a mark.
+/// Reads a page of a user's list of conversations, with only those that have changed for the user after a position in
+/// the partition's log. The replica's `ChangeJournal` remembers recent changes in memory, and older ones are looked up
+/// in the tables.
 package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     package var page: ConversationPageRead
-    /// With `.none`, every conversation counts as changed.
+    /// The position up to which the client's list is up to date. With `.none`, every conversation counts as changed.
     package var mark: ListMark
-    /// Whether the answer names the conversations that have left the list.
+    /// Whether the result names the conversations that have left the list.
     package var wantsRemoved: Bool
-    /// Whether the rows are lean, and a new profile changes none of them.
+    /// Whether the rows are lean, which means that they leave out the members of named groups. A member's new profile
+    /// then does not count as a change of a row.
     package var isLean: Bool
 
     package init(_ page: ConversationPageRead, after mark: ListMark, wantsRemoved: Bool, isLean: Bool = false) {
@@ -22,7 +25,7 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     static var tag: UInt8 { 181 }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ListChanges> {
-        let journal: ChangeJournal = replica.state.journal
+        let journal = replica.state.journal
         if journal.latest <= mark.index, journal.covers(mark) { return .answer(ListChanges(mark: replica.mark)) }
         return withMemberships(in: replica, changes)
     }
@@ -45,8 +48,8 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
         return changes(upTo: replica.mark, in: replica) { journal.changes(in: $0, for: user, after: mark.index) }
     }
 
-    /// Looks up in the tables what the journal has forgotten. The journal is asked first, because it may forget more
-    /// meanwhile.
+    /// Looks up in the tables the changes that the journal has forgotten. The journal is read first, because it may
+    /// forget more during the lookup.
     private func storedChanges(in replica: ReplicaView) -> ReadStep<ListChanges> {
         let user = page.list.user
         let journal = replica.state.journal
@@ -64,17 +67,19 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
         }
     }
 
-    /// - Parameter kinds: tells how a conversation has changed between the read's mark and `now`.
+    /// Builds the page of changed conversations.
+    /// - Parameter kinds: returns how a conversation has changed between the read's mark and `now`.
     private func changes(upTo now: ListMark, in replica: ReplicaView, kinds: (ConversationID) -> ListChangeKinds)
         -> ReadStep<ListChanges>
     {
         let list = page.list
-        var places: Lowest<ConversationPlace> = Lowest(list.pageSize)
+        var places = Lowest<ConversationPlace>(list.pageSize)
         var removed: [ConversationID] = []
         var withNewProfiles: [ConversationID] = []
         replica.state.forEachConversation(of: list.user, where: { !kinds($0).isEmpty }) { conversation in
             let changed = kinds(conversation.id)
-            // What others do in a conversation that has left the list is not this user's business.
+            // A conversation that has left the list is reported only for the user's own changes, so that the user does
+            // not learn what others do there.
             guard conversation.isListed(for: list.user, isPinned: list.isPinned) else {
                 if changed.contains(.own), wantsRemoved { removed.append(conversation.id) }
                 return
@@ -104,17 +109,19 @@ package struct ListChangesRead: Sendable, Equatable, DeclaredRead {
     }
 }
 
+/// The result of a `ListChangesRead`.
 package struct ListChanges: Sendable, Equatable {
-    /// A name counts as new for this long, which is much longer than a replica that is in step can lag.
+    /// How long a member's name counts as new. That is much longer than a healthy replica can lag behind its leader.
     package static let newNameMicroseconds: Int64 = 10_000_000
 
-    /// The mark to ask from next time. It is nil if the partition cannot tell what has changed since the given one.
+    /// The mark to pass to the next read. It is nil if the partition cannot tell what has changed since the given mark.
     package var mark: ListMark?
     package var listed: ListedConversations
     package var removed: [ConversationID]
-    /// A member's name may be so new that only its leader has it.
+    /// Whether a member's name may be so new that only the leader of their account's partition has it.
     package var hasNewNames: Bool
-    /// In a lean list, these are named by rows that have not changed, and may have new profiles.
+    /// The users who may have new profiles, and whose names appear in rows that have not changed. Only a lean list has
+    /// them.
     package var people: [UserID]?
 
     package init(
@@ -132,7 +139,7 @@ extension ReplicaView {
     fileprivate var mark: ListMark { state.journal.mark }
 }
 
-// Every list asks many partitions, so these codecs are written by hand.
+// These codecs are written by hand for speed, because every list is read from many partitions.
 
 extension ListChangesRead: WireValue {
     package func encode(into buffer: inout ByteBuffer) {
@@ -149,7 +156,8 @@ extension ListChangesRead: WireValue {
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         let list = try ConversationListRead(
             of: buffer.read(), after: buffer.read(), limit: buffer.read(), isPinned: buffer.read())
-        let (page, mark) = try (ConversationPageRead(list, describing: buffer.read()), buffer.read() as ListMark)
+        let page = try ConversationPageRead(list, describing: buffer.read())
+        let mark: ListMark = try buffer.read()
         let bits = try buffer.readBits("flag", below: 4)
         self.init(page, after: mark, wantsRemoved: bits & 1 != 0, isLean: bits & 2 != 0)
     }

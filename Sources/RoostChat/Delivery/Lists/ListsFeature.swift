@@ -1,5 +1,6 @@
 package import RoostCore
 
+/// Registers the commands and reads behind a user's list of conversations.
 enum ListsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [TouchConversationsCommand.self]
     static let reads: [any DeclaredRead.Type] = [
@@ -7,13 +8,14 @@ enum ListsFeature: Feature {
     ]
 }
 
+/// Deliberate bugs in lists, which the simulator must detect.
 extension PlantedFaults {
     /// A receipt does not count as a change of the conversation for the other members.
     package static let receiptsNotJournaled: Self = Self(bit: 121)
-    /// A list goes on from a state that is older than all that the leader remembers.
+    /// A client is sent only the remembered changes, although its list is older than all that the leader remembers.
     package static let oldStateTrusted: Self = Self(bit: 122)
-    /// A replica does not store the changes that its journal may forget.
+    /// A replica does not write to its tables the changes that its journal in memory may forget.
     package static let journalNotStored: Self = Self(bit: 92)
-    /// A member's remembered counts are used after their own marks or settings have changed.
+    /// A member's cached unread counts are still used after their own read marks or settings have changed.
     package static let oldReadingKept: Self = Self(bit: 93)
 }

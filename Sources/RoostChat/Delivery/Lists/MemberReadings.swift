@@ -1,11 +1,13 @@
 internal import RoostCore
 internal import RoostModel
 
-/// What lookups have found for single members of a conversation whose rows differ between members, as they do with
-/// threads, mentions and reactions. It is part of the conversation's summary, and ends with the next event that is
-/// no change of members.
+/// Caches the unread counts and the last message that were looked up for single members of a conversation. They differ
+/// between members if the conversation has threads, mentions or reactions.
+///
+/// The cache is part of the leader's `ConversationSummary`. Any event other than a change of members discards it.
 struct MemberReadings: Sendable, Equatable {
-    /// Beyond these limits nothing more is remembered, and the other members' rows are looked up each time.
+    /// The most members and distinct messages that are cached. Beyond these limits, the values of further members are
+    /// looked up each time.
     static let maxMembers = 1_024
     static let maxMessages = 32
 
@@ -15,15 +17,15 @@ struct MemberReadings: Sendable, Equatable {
         let unread: UInt64
         let mentions: UInt64
         let activeAt: Int64
-        /// Nil if all counts are zero, as they are for most members.
+        /// The unread counts in threads. It is nil if they are all zero, as they are for most members.
         @OutOfLine var threads: ThreadCounts?
         /// The position of the member's last message in `messages`.
         let message: UInt8?
     }
 
-    /// Sorted by user.
+    /// The members' cached values, sorted by user.
     private var entries: [Entry] = []
-    /// The different copies of last messages. Most members are shown the same one.
+    /// The distinct versions of the last message that members are shown. Most members share the same version.
     private var messages: [Message] = []
 
     var heapBytes: Int {
@@ -32,8 +34,8 @@ struct MemberReadings: Sendable, Equatable {
         }
     }
 
-    /// Returns `blank` with what was found for the user, if that has this version.
-    /// - Parameter version: a hash of all that a member's row depends on, apart from the conversation's events.
+    /// Returns `blank` filled in with the user's cached values, or nil if none were cached under `version`.
+    /// - Parameter version: a hash of everything that the values depend on, apart from the conversation's events.
     func completing(_ blank: ReadingState, for user: UserID, version: UInt64) -> ReadingState? {
         let position = entries.lowerBound { $0.user < user }
         guard position < entries.count, entries[position].user == user, entries[position].version == version else {
@@ -62,7 +64,8 @@ struct MemberReadings: Sendable, Equatable {
         if isKnown { entries[position] = entry } else { entries.insert(entry, at: position) }
     }
 
-    /// Returns the message's position, or nil if there is no room for it.
+    /// Adds the message to `messages` unless it is there already. Returns its position, or nil if there is no room for
+    /// it.
     private mutating func keep(_ message: Message) -> UInt8? {
         if let position = messages.firstIndex(of: message) { return UInt8(position) }
         guard messages.count < Self.maxMessages, let copy = ConversationSummary.compact(message) else { return nil }

@@ -15,11 +15,15 @@ package struct ListChangeKinds: OptionSet, Sendable {
     package init(rawValue: UInt8) { self.rawValue = rawValue }
 }
 
-/// A row of `list_changes`, the table in which a replica keeps what its `ChangeJournal` may forget. An event needs no
-/// such row, because its row in `messages` has its index. The table belongs to one replica, and is in no snapshot.
+/// A row of `list_changes`, the table that records which log entry last changed a conversation in users' lists. A
+/// replica looks there for changes that its `ChangeJournal` in memory has forgotten.
+///
+/// An event needs no such row, because its row in `messages` has its log index. The table belongs to one replica, and
+/// is not part of snapshots.
 package struct JournalRow: Sendable, Equatable {
     package struct Key: Sendable, Equatable {
-        /// The row with this key has the index above which the table has every change. Without it, the table is void.
+        /// The key of a special row, which has the log index above which the table has every change. Without that row,
+        /// the table must not be used.
         package static let start = Key(subject: 0, viewer: 0)
 
         /// A hash of the conversation.
@@ -29,7 +33,7 @@ package struct JournalRow: Sendable, Equatable {
     }
 
     package let key: Key
-    /// The log entry that made the last change.
+    /// The index of the log entry that made the last change.
     package let index: UInt64
 }
 
@@ -53,9 +57,9 @@ package protocol JournalStore {
 }
 
 extension PartitionState {
-    /// Makes the journal collect rows for the tables. From now on, every write of `appliedIndex` must include
-    /// `takeJournalRows`.
-    /// - Parameter terms: the terms of the log, in ascending order and without gaps.
+    /// Makes the journal collect rows for the tables. From now on, every write that stores `appliedIndex` must include
+    /// the result of `takeJournalRows`.
+    /// - Parameter terms: the Raft terms of the log, in ascending order and without gaps.
     package func storeJournal(terms: [RaftTermRun]) { journal.beginStoring(terms: terms) }
 
     /// Returns the rows that the journal has collected since the last call, or nil if there are none.

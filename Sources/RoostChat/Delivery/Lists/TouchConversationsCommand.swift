@@ -3,17 +3,19 @@ internal import RoostModel
 internal import RoostProtocol
 
 /// Tells a partition that its conversations look different because of a change in a member's account, which another
-/// partition holds. It changes nothing but the journals.
+/// partition holds. The command changes nothing but the journals, from which clients' lists and sessions learn what is
+/// out of date.
 package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, WireRecord {
     package enum Cause: UInt8, Sendable, CaseIterable, WireTag {
         /// The user has a new public profile, or hides or shows their receipts. All members see that.
         case profile = 1
         /// The user has blocked or unblocked somebody, which changes their own counts of mentions.
         case blocks = 2
-        /// The user was disabled or enabled, which changes whether they count for the others' ticks.
+        /// The user was disabled or enabled. That changes whether they count for the ticks which show others that a
+        /// message was delivered or read.
         case ticks = 3
 
-        /// Nil if no list shows the change.
+        /// Returns the cause for a change of an account, or nil if no list of conversations shows the change.
         package init?(_ change: AccountChange) {
             switch change {
             case .profile(let profile) where profile.isPublic: self = .profile
@@ -55,7 +57,8 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
 }
 
 extension PartitionState {
-    /// Returns the conversations that look different: to all members for a profile, and to the user for their blocks.
+    /// Records the change in the journal, and returns the user's conversations that look different. A change of blocks
+    /// shows only to the user, and the other causes show to all members.
     func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) -> [ConversationID] {
         var touched: [ConversationID] = []
         forEachConversation(of: user) { conversation in
