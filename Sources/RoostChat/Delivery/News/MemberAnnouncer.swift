@@ -1,37 +1,40 @@
 package import RoostModel
 
-/// Tells the members of conversations when one of them has a new profile or reveals their receipts. It lasts for one term,
-/// and works through the journal in order, a part at a time, because the conversations may have to be loaded first.
+/// Tells the members of conversations when one of them has a new profile or reveals their receipts. A leader keeps an
+/// announcer for one Raft term.
+///
+/// The announcer works in order through the changes that the partition's `NewsJournal` has recorded. It handles a few
+/// conversations in each step, because they may have to be loaded first.
 package struct MemberAnnouncer: Sendable {
-    /// Some conversations of one change.
+    /// A batch of the conversations in which one change must be announced.
     package struct Step: Sendable {
         package let conversations: [ConversationID]
         fileprivate let change: MemberChange
         package var user: UserID { change.user }
     }
 
-    /// After a step, the leader rests so many nanoseconds for each session that it has told. Changes of the same user
-    /// merge meanwhile, so nobody can keep the nodes busy by changing their name.
-    private static let restForSession: UInt64 = 10_000
+    /// How many nanoseconds the leader pauses after a step, for each session that it has notified. Changes of the same
+    /// user merge meanwhile, so nobody can keep the nodes busy by changing their name.
+    private static let pausePerSession: UInt64 = 10_000
 
-    /// Every change up to this index has been told, or is the current one.
+    /// The log index up to which every change has been announced, or is being announced.
     private var takenIndex: UInt64
     private var current: (change: MemberChange, conversations: ArraySlice<ConversationID>)?
-    /// A step waits for its conversations, or the leader rests.
+    /// Whether a step is waiting for its conversations to be loaded, or the leader is pausing after a step.
     private var isBusy = false
 
     package init(after index: UInt64) { takenIndex = index }
 
-    /// Returns the index up to which all changes have been told.
+    /// Returns the log index up to which all changes have been announced.
     package func toldIndex(_ state: PartitionState) -> UInt64 {
         if current != nil { return takenIndex - 1 }
         return state.news.members.latest > takenIndex ? takenIndex : state.appliedIndex
     }
 
-    /// Whether the journal has forgotten changes before they were told.
+    /// Returns whether the journal has forgotten changes before they were announced.
     package func hasFallenBehind(_ state: PartitionState) -> Bool { takenIndex < state.news.members.floor }
 
-    /// Returns the next step, if one is due. `resume` must follow it.
+    /// Returns the next step, if one is due. The caller must call `resume` afterwards.
     package mutating func nextStep(_ state: PartitionState) -> Step? {
         guard !isBusy else { return nil }
         if current == nil, let next = state.news.members.after(takenIndex).first {
@@ -44,7 +47,7 @@ package struct MemberAnnouncer: Sendable {
             conversations: Array(current.conversations.prefix(ReadLimits.conversations)), change: current.change)
     }
 
-    /// Takes a step whose conversations are cached. Returns the nanoseconds to rest.
+    /// Performs a step whose conversations are cached. Returns for how many nanoseconds the leader must pause.
     package mutating func take(_ step: Step, _ state: PartitionState, into output: inout StreamOutput) -> UInt64 {
         current?.conversations.removeFirst(step.conversations.count)
         if current?.conversations.isEmpty == true { current = nil }
@@ -66,16 +69,16 @@ package struct MemberAnnouncer: Sendable {
                 sessions += listeners.count
             }
         }
-        return UInt64(sessions) * Self.restForSession
+        return UInt64(sessions) * Self.pausePerSession
     }
 
-    /// The rest is over. A step that was not taken comes again.
+    /// Ends the pause. If the last step was not performed, `nextStep` returns it again.
     package mutating func resume() { isBusy = false }
 }
 
 extension ConversationState {
-    /// Whether a member whose history begins after the seq is told of the user's profile. Guests may see no more than this.
-    /// A user who never was a member has posted through a hook.
+    /// Returns whether a member whose history begins after `seq` is told of the user's profile. Guests may see no other
+    /// profiles. A user who never was a member has posted through an incoming webhook, and is shown too.
     func shows(_ user: UserID, after seq: UInt64) -> Bool {
         wasMember(user, after: seq) || !members.isCurrentOrFormer(user)
     }

@@ -3,9 +3,12 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// A leader keeps no news for later. When a session subscribes, the journals say what it may have missed.
+/// Works out the news that a session may have missed. News tells a session that something other than a message is out
+/// of date, such as a profile or receipts. A leader does not queue news. When a session subscribes, the leader derives
+/// the news from its journals, which record the log entries that last changed each conversation and profile.
 extension PartitionState {
-    /// - Parameter index: the session has had the news of all entries up to this one.
+    /// Returns the news that brings the session up to date.
+    /// - Parameter index: the log index up to which the session has had all news.
     func missedNews(of session: SubscribedSession, after index: UInt64) -> [SessionNews] {
         var missed: [SessionNews] = []
         var groups: [(id: ConversationID, isNamed: Bool)] = []
@@ -16,8 +19,9 @@ extension PartitionState {
                 groups.append((conversation.id, conversation.isNamedGroup))
             }
         }
-        // The journal has forgotten whose profiles have changed. A description makes up for that if it has all members.
-        // Otherwise only the client knows whom it shows, and it looks them up in a new session.
+        // If the journal has forgotten whose profiles have changed, sending a group's whole description makes up for
+        // that, provided that it lists all members. Otherwise only the client knows which people it shows, so it is
+        // told to start a new session and look them up.
         let incomplete = groups.first {
             session.isResumed && ($0.isNamed && session.isLean || hasUnlistedMembers($0.id))
         }
@@ -29,7 +33,8 @@ extension PartitionState {
         of session: SubscribedSession, in conversation: ConversationState, after index: UInt64
     ) -> [SessionNews.Kind] {
         let user = session.user
-        // A direct chat that was blocked before its first message is in no list, and a frame would put it there.
+        // A direct chat that was blocked before its first message is not in the user's list, and news of it would make
+        // the client add it.
         guard conversation.members.settings(of: user).hiddenAbove != 0 else { return [] }
         let wantsState = session.untoldMilliseconds != nil
         var kinds: [SessionNews.Kind] = []
@@ -71,20 +76,23 @@ extension PartitionState {
         }
     }
 
-    /// Whether members whose profiles are kept up to date may be missing from the conversation's description.
+    /// Returns whether the conversation's description may omit members whose changes of profile are announced to
+    /// sessions.
     private func hasUnlistedMembers(_ id: ConversationID) -> Bool {
         !loadIfLight(id) || memberCount(of: id) > ConversationState.membersShown && !isLarge(id)
     }
 }
 
 extension ConversationState {
-    /// Whether messages that the device may have stored have changed during a block. A former member finds that out
-    /// with an `UpdatingBacklogRead`.
+    /// Returns whether messages that the device may have stored can have changed while the user had blocked the other
+    /// member of a direct chat. Former members of a group are not covered here: they learn of such changes from an
+    /// `UpdatingBacklogRead`.
     fileprivate func hasWithheldChanges(from user: UserID, on device: DeviceID) -> Bool {
         guard isDirect else { return false }
         if let end = members.settings(of: user).hiddenAbove { return end > 0 && lastSeq > end }
-        // A block that has ended leaves a gap between two memberships.
-        let ranges: [SeqRange] = members.ranges(of: user)
+        // The time during which the user had blocked the other member is stored as a gap between two ranges of
+        // membership.
+        let ranges = members.ranges(of: user)
         return ranges.count > 1 && cursors.seq(user: user, device: device) ?? 0 <= ranges.last?.after ?? 0
     }
 }
@@ -92,10 +100,10 @@ extension ConversationState {
 /// Remembers how far a replica had applied its log at recent times. Times are nanoseconds of the node's clock.
 package struct AppliedTimes: Sendable {
     private static let grain: UInt64 = 250_000_000
-    /// That covers at least a minute.
+    /// The most batches that are remembered. At four a second, they cover at least a minute.
     private static let capacity: Int = 256
 
-    /// The last batch of each quarter of a second in which there was one.
+    /// The time and the last index of the final batch of entries in each quarter of a second in which any were applied.
     private var batches: Deque<(time: UInt64, index: UInt64)> = []
 
     package init() {}
@@ -106,7 +114,7 @@ package struct AppliedTimes: Sendable {
         if batches.count > Self.capacity { batches.removeFirst() }
     }
 
-    /// An index that was applied so many milliseconds ago. It is 0 if that is too long ago to know.
+    /// Returns a log index that had been applied `milliseconds` before `now`, or 0 if that is too long ago to know.
     package func index(milliseconds: UInt64, before now: UInt64) -> UInt64 {
         guard milliseconds <= now / 1_000_000 else { return 0 }
         return batches.last { $0.time <= now - milliseconds * 1_000_000 }?.index ?? 0

@@ -1,11 +1,13 @@
 package import RoostCore
 
-/// The news that a leader has for one node. It takes a position in their stream as deliveries do, so its loss shows.
+/// The news that a partition's leader has for one node. News says that something other than a message is out of date,
+/// such as a profile or receipts. The batch takes a position in the leader's numbered stream to the node, as deliveries
+/// do, so its loss shows as a gap.
 package struct NewsBatch: FrameItem, Sendable, Equatable, WireRecord {
     package var partition: PartitionID
     package var term: UInt64
     package var position: UInt64
-    /// With this batch, the stream has carried the news of all entries up to this one.
+    /// The log index up to which the stream has carried all news, including this batch.
     package var toldIndex: UInt64
     package var sessions: [SessionNews]
     package var accounts: [AccountNews]
@@ -31,11 +33,13 @@ package struct NewsBatch: FrameItem, Sendable, Equatable, WireRecord {
     }
 }
 
-/// Says which news a node has had before it opens streams again, so that their leader can repeat the rest.
+/// Says which news a node has already received when it opens streams again, so that their leader can repeat the rest.
 package struct Resumption: Sendable, Equatable, WireRecord {
-    /// The last `NewsBatch.toldIndex` without a gap before it, for each partition of the request. It is 0 if there was none.
+    /// The last `NewsBatch.toldIndex` that the node has received without a gap before it, for each partition that it
+    /// opens. It is 0 if there was no such batch.
     package var toldIndexes: [UInt64]
-    /// The node needs no account news that is older than so many milliseconds, because its sessions have begun since.
+    /// The age in milliseconds of the oldest news about accounts that the node needs. All its sessions have begun since
+    /// then.
     package var neededMilliseconds: UInt64
 
     package init(toldIndexes: [UInt64], neededMilliseconds: UInt64) {

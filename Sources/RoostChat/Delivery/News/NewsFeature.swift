@@ -1,7 +1,8 @@
-/// News tells a session that something which is no numbered event is out of date: a profile, a conversation's description,
-/// receipts, an account or the team. See docs/internals/decisions/0072-news-is-never-lost.md.
+/// News tells a session that something other than a conversation's numbered events is out of date: a profile, a
+/// conversation's description, receipts, an account or the team. See
+/// docs/internals/decisions/0072-news-is-never-lost.md.
 package enum News {
-    /// The version of the peer protocol from which on news is numbered, and repeated after a loss.
+    /// The first version of the peer protocol in which news is numbered, and is repeated after a loss.
     package static let since: UInt16 = 6
 }
 

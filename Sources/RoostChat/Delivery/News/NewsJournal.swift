@@ -6,7 +6,8 @@ import RoostModel
 package enum AccountNews: Sendable, Hashable {
     /// The account looks different to its own user.
     case account(UserID)
-    /// Those who watch the user are shown another quiet time or last-seen time.
+    /// The user's quiet hours or the visibility of their last-seen time have changed, which those who watch their
+    /// presence see.
     case presence(UserID)
     /// One user has blocked or unblocked another.
     case block(by: UserID, of: UserID)
@@ -27,14 +28,15 @@ struct MemberChange: Sendable, Hashable {
     var part: Part
 }
 
-/// Remembers the recent changes of accounts, as `ChangeJournal` does those of conversations. Every replica keeps one in
-/// memory, so that a new leader can tell what the former one may not have told. No entry's outcome depends on it.
+/// Remembers which log entries have recently changed accounts and members' profiles. Every replica keeps such a journal
+/// in memory, so that a new leader can send sessions the news that the former leader may not have sent. Applying an
+/// entry never depends on the journal.
 struct NewsJournal: Sendable {
     /// The journal holds at least this many changes, however little memory the caches get.
     private static let minCapacity: Int = 256
 
     private(set) var accounts: RecentChanges<AccountNews, Void>
-    /// Each change has the conversations of this partition in which it shows, sorted.
+    /// The changes of members, each with the sorted ids of this partition's conversations in which it shows.
     private(set) var members: RecentChanges<MemberChange, [ConversationID]>
 
     init(after index: UInt64, capacity: Int) {
@@ -59,7 +61,8 @@ extension PartitionState {
         return index < news.accounts.floor ? [.unknown] : news.accounts.after(index).map(\.key)
     }
 
-    /// Stores an account. Every change of one passes here, so that no session misses it.
+    /// Stores an account, and records the news of its change. Every change of an account goes through this method, so
+    /// that no session misses it.
     mutating func write(_ account: AccountRecord, into output: inout ApplyOutput) {
         for change in self[user: account.user].record?.news(becoming: account) ?? [] {
             news.note(change, at: appliedIndex)
@@ -70,7 +73,8 @@ extension PartitionState {
 }
 
 extension AccountRecord {
-    /// The account without what its user's devices do not show. A new field counts as shown unless it is removed here.
+    /// The account without the fields that its user's devices do not show. A field that is added to `AccountRecord`
+    /// counts as shown unless it is cleared here.
     private var shownToOwner: AccountRecord {
         var shown = self
         shown.passwordHash = passwordHash.isEmpty ? "" : "set"

@@ -1,12 +1,15 @@
 package import RoostCore
 import RoostModel
 
-/// Records that the partitions of a user's conversations may not have heard of a change in their account. The change
-/// itself writes the row, so no crash can come between the two. `ListToucher` tells the partitions and removes it.
+/// Records that the partitions of a user's conversations may not have heard of a change in the user's account. Telling
+/// them is called a *touch*.
+///
+/// The log entry that changes the account also writes this row, so no crash can come between the two. `ListToucher`
+/// then sends each partition a `TouchConversationsCommand`, and removes the row.
 package struct OwedTouch: Sendable, Hashable, WireRecord {
     package var user: UserID
     var cause: TouchConversationsCommand.Cause
-    /// The entry that made the latest such change.
+    /// The index of the log entry that last changed the account for this cause.
     var index: UInt64
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.cause, $0.index) }, Self.init) }
@@ -30,7 +33,7 @@ extension OwedTouch: SortedRow {
 }
 
 extension PartitionState {
-    /// They are sorted by user.
+    /// All touches that this partition's accounts owe, sorted by user.
     package var owedTouches: [OwedTouch] { resident[OwedTouch.self].rows }
 
     func owedTouches(of user: UserID) -> [OwedTouch] {
@@ -43,7 +46,8 @@ extension PartitionState {
     }
 }
 
-/// Returns the touches that a user's account owes, with the footprint that they must reach.
+/// Returns the touches that a user's account owes, together with the partitions that they must reach (the user's
+/// footprint).
 package struct OwedTouchesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
 

@@ -7,7 +7,7 @@ import RoostProtocol
 package struct ViewedFrame: Sendable, Equatable, WireRecord {
     package var text: ByteBuffer
     package var viewers: [UserID]
-    /// The frame is only for sessions that show its conversation.
+    /// Whether the frame goes only to sessions that have its conversation on screen.
     package var needsFocus: Bool
 
     package init(_ text: ByteBuffer, for viewers: [UserID], needsFocus: Bool = false) {
@@ -21,7 +21,8 @@ package struct ViewedFrame: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Returns the `receipts` frames that bring some members' sessions up to date, whichever ones they have missed.
+/// Returns the `receipts` frames that bring some members' sessions up to date, no matter which receipts they have
+/// missed.
 package struct ReceiptFramesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewers: [UserID]
@@ -50,7 +51,8 @@ package struct ReceiptFramesRead: Sendable, Equatable, DeclaredRead, WireRecord 
 }
 
 extension PartitionState {
-    /// Returns the frames that tell the viewers of these members' marks. The conversation must not be large.
+    /// Returns the frames that tell the viewers how far the members in `moved` have received and read. The conversation
+    /// must not have more members than `StateLimits.largeConversation`.
     func receiptFrames(of moved: [UserID], in id: ConversationID, for viewers: [UserID]) -> [ViewedFrame] {
         let hasTotals = memberCount(of: id) > LeaderStreams.receiptMembers
         func frame(for viewers: [UserID], as viewer: UserID?) -> ViewedFrame {

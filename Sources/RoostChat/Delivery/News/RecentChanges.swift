@@ -1,6 +1,7 @@
 import OrderedCollections
 
-/// Remembers which log entry last changed each key. It forgets the oldest changes first, and knows what it has forgotten.
+/// Remembers which log entry last changed each key. It forgets the oldest changes first, and `floor` says how far back
+/// it is complete.
 struct RecentChanges<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     struct Change: Sendable {
         var index: UInt64
@@ -9,13 +10,14 @@ struct RecentChanges<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         fileprivate var weight: Int
     }
 
-    /// The changes may weigh this much together. The latest one is kept whatever it weighs.
+    /// The limit for the total weight of the changes, where a weight stands for the memory that a change takes. The
+    /// latest change is kept whatever its weight is.
     private let capacity: Int
     private var changes: OrderedDictionary<Key, Change> = [:]
     private var weight = 0
-    /// Every change above this index is remembered.
+    /// The log index above which every change is remembered.
     private(set) var floor: UInt64
-    /// No change is above this index.
+    /// The log index of the latest change, or the starting index if there has been none.
     private(set) var latest: UInt64
 
     init(after index: UInt64, capacity: Int) {
@@ -31,7 +33,7 @@ struct RecentChanges<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         changes[key] = Change(index: index, key: key, value: value, weight: added)
         latest = index
         guard weight > capacity else { return }
-        // Removing from the front moves all the rest, so a quarter goes at once.
+        // Removing from the front shifts all other changes, so a quarter of the capacity is freed at once.
         var count = 0
         for change in changes.values.dropLast() where weight > capacity - capacity / 4 {
             weight -= change.weight

@@ -1,6 +1,7 @@
 internal import RoostCore
 
-// The engine's messages as frames of the peer protocol.
+// These extensions make the messages of `RoostCore`, such as those of Raft and SWIM, frames of the protocol between
+// nodes.
 
 extension SwimMessage: FrameBody {
     static var tag: UInt8 { 0x10 }

@@ -1,6 +1,7 @@
 package import RoostCore
 
-/// Asks the other node for a sign of life on one lane, or gives it. See `LinkWatch`.
+/// A frame that asks the other node for a sign of life, or gives that sign. It checks one lane, which is one of the two
+/// connections between a pair of nodes. `LinkWatch` sends these frames to detect links that have stopped working.
 package struct LinkCheck: FrameBody, Sendable, Equatable, WireRecord {
     package var lane: PeerLane
     package var isAnswer: Bool
@@ -15,7 +16,7 @@ package struct LinkCheck: FrameBody, Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.lane, $0.isAnswer) }, Self.init) }
 }
 
-/// Comes through a relay, and says that the sender distrusts its link to the receiver.
+/// A frame that says that the sender distrusts its direct link to the receiver. A third node relays it.
 struct DetourRequest: FrameBody, WireEmpty {
     static var tag: UInt8 { 0x1b }
     static var mayBeRelayed: Bool { true }

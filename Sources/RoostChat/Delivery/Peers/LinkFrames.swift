@@ -1,7 +1,7 @@
 package import NIOCore
 package import RoostCore
 
-/// Measures the round trip.
+/// A frame that measures the round-trip time of the link between two nodes.
 package struct LinkPing: FrameBody, Sendable, Equatable, WireRecord {
     package var token: UInt64
     package init(_ token: UInt64) { self.token = token }
@@ -11,7 +11,7 @@ package struct LinkPing: FrameBody, Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ WireWord($0.token) }) { Self($0.value) } }
 }
 
-/// Returns the token of a `LinkPing`.
+/// The reply to a `LinkPing`, with the same token.
 package struct LinkPong: FrameBody, Sendable, Equatable, WireRecord {
     package var token: UInt64
     package init(_ token: UInt64) { self.token = token }
@@ -21,7 +21,7 @@ package struct LinkPong: FrameBody, Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ WireWord($0.token) }) { Self($0.value) } }
 }
 
-/// What the sender's wall clock shows, counted from 1970.
+/// A frame with the time on the sending node's wall clock, in microseconds since 1970.
 package struct WallClock: FrameBody, Sendable, Equatable, WireRecord {
     package var microseconds: Int64
     package init(_ microseconds: Int64) { self.microseconds = microseconds }
@@ -31,7 +31,7 @@ package struct WallClock: FrameBody, Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.microseconds }, Self.init) }
 }
 
-/// The nodes that the sender can relay to. Sent whenever its links change.
+/// A frame that lists the nodes to which the sender can relay frames. A node sends it whenever its links change.
 package struct Reach: FrameBody, Sendable, Equatable, WireRecord {
     package var nodes: [NodeID]
     package init(_ nodes: [NodeID]) { self.nodes = nodes }
@@ -41,7 +41,8 @@ package struct Reach: FrameBody, Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.nodes }, Self.init) }
 }
 
-/// These users' sessions must end with 4401.
+/// A frame that tells a node to close the listed users' sessions with the WebSocket code 4401, which makes clients log
+/// in again.
 package struct RevokedUsers: FrameBody, Sendable, Equatable, WireRecord {
     package var users: [UserID]
     package init(_ users: [UserID]) { self.users = users }
@@ -52,24 +53,25 @@ package struct RevokedUsers: FrameBody, Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
-/// The sender takes no leadership until this link ends.
+/// A frame that says that the sender is draining, so that it takes no leadership of partitions until this link ends.
 struct Draining: FrameBody, WireEmpty {
     static var tag: UInt8 { 0x16 }
     var frame: PeerFrame { .draining }
 }
 
-/// A frame from a future version. See `LaterCommand`.
+/// Stands for a frame of a future protocol version. Simulations use it to test that no node is sent a frame which it
+/// cannot read.
 struct LaterFrame: FrameBody, WireEmpty {
     static var tag: UInt8 { 0xff }
     var since: UInt16 { PeerFrameCodec.later }
     var frame: PeerFrame { .later }
 }
 
-/// A frame between two nodes that have lost their link, by way of one that has links with both.
+/// A frame between two nodes that have lost their link. It is forwarded by a third node that has links with both.
 package struct RelayedFrame: Sendable, Equatable {
     package var origin: NodeID
     package var target: NodeID
-    /// Type and body of the frame, without its length.
+    /// The type and body of the inner frame, without its length.
     package var payload: ByteBuffer
     package init(origin: NodeID, target: NodeID, payload: ByteBuffer) {
         self.origin = origin
@@ -85,7 +87,8 @@ extension RelayedFrame: FrameBody {
     package func encode(into buffer: inout ByteBuffer) { buffer.write(origin, target, payload) }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        // Decoded or passed on before the turn ends.
+        // The payload may share the socket's buffer, because it is decoded or forwarded in the same turn of the event
+        // loop.
         self.init(origin: try buffer.readNode(), target: try buffer.readNode(), payload: try buffer.readSharedBlob())
     }
 }

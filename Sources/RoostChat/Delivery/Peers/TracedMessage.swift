@@ -3,7 +3,8 @@ public import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// Asks a node to log what it does with a message. It travels beside the message, so that nothing of it is stored.
+/// A frame that asks a node to log what it does with a message, for distributed tracing. It is separate from the
+/// message, so that the trace's ids are never stored.
 package struct TracedMessage: FrameBody, Sendable, Equatable, WireRecord {
     package var parent: TraceParent
     package var sender: UserID

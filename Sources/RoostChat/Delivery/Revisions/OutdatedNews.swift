@@ -3,7 +3,8 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// A session finds out by itself what the events that it gets have changed. The leader tells it of all other changes.
+/// Tells sessions which of their copies of messages and unread counts are out of date. A session works that out by
+/// itself for the events that it receives, so the leader reports only the changes that reach it without an event.
 extension StreamOutput {
     mutating func tellOutdated(after applied: ApplyOutput, _ state: PartitionState) {
         for (conversation, user) in applied.threadNews {
@@ -18,7 +19,7 @@ extension StreamOutput {
         for place in applied.changes.indices {
             guard case .stripped(let id, let range) = applied.changes[place], let position = state.position(of: id)
             else { continue }
-            let conversation: ConversationState = state.conversations[position]
+            let conversation = state.conversations[position]
             guard let end = range.through, end == conversation.retention.floor, !conversation.members.isLarge else {
                 continue
             }
@@ -30,10 +31,12 @@ extension StreamOutput {
         }
     }
 
-    /// No event reaches a user who has blocked the other member, or who has left, not even a deletion of their own.
+    /// Tells users about a change of a message that they can read, if they do not receive the change's event. No event
+    /// reaches a user who has left or has blocked the other member, not even if they have deleted the message
+    /// themselves.
     private mutating func tellWithheld(_ event: Message, _ state: PartitionState) {
         guard let change = event.change, let position = state.position(of: event.conversation) else { return }
-        let conversation: ConversationState = state.conversations[position]
+        let conversation = state.conversations[position]
         let candidates: [UserID] =
             if change.kind == .hide {
                 [event.sender]

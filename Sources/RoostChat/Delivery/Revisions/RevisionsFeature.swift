@@ -3,20 +3,23 @@ package import RoostCore
 internal import RoostModel
 package import RoostProtocol
 
-/// Conversations, messages and people have revisions, and sessions with `features=state` are sent the new copy of
-/// whatever changes. See docs/internals/decisions/0058-the-node-tells.md.
+/// Registers the reads that keep clients' copies up to date. Conversations, messages and people have revision numbers,
+/// and a session that has asked for `features=state` is sent the new copy of whatever changes. See
+/// docs/internals/decisions/0058-the-node-tells.md.
 enum RevisionsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         UpdatesRead.self, LeftConversationRead.self, BlockersRead.self, UpdatingBacklogRead.self,
     ]
 }
 
-/// What a leader tells a session with `features=state` is out of date, where no event reaches that session.
+/// The part of a conversation that is out of date at a session with `features=state`. The leader sends this when no
+/// event tells the session of the change.
 package enum Outdated: Sendable, Equatable, WireValue {
+    /// The unread counts are out of date.
     case counts
-    /// One message, and the root of its thread unless that is 0.
+    /// One message is out of date, and so is the first message of its thread unless `root` is 0.
     case message(seq: UInt64, root: UInt64)
-    /// Any of the conversation's messages.
+    /// Any of the conversation's messages may be out of date.
     case messages
 
     private enum Tag: UInt8, WireTag {
@@ -43,13 +46,14 @@ package enum Outdated: Sendable, Equatable, WireValue {
 }
 
 extension ReplicaView {
-    /// See `ReadingDetails.revision`.
+    /// Returns the conversation's revision for the user: a log index at or after the last change that they can see.
     func revision(of conversation: ConversationState, for user: UserID) -> UInt64 {
         state.journal.revision(of: conversation.id, for: user, isMember: conversation.members.isCurrent(user))
     }
 }
 
-/// A `FormerMemberRead` whose answer has a revision.
+/// Reads a former member's own settings for a conversation, together with the conversation's revision for them. The
+/// result is nil for a current member, and for a stranger.
 package struct LeftConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package struct Left: Sendable, Equatable, WireRecord {
         package var settings: MemberSettings
@@ -72,12 +76,12 @@ package struct LeftConversationRead: Sendable, Equatable, DeclaredRead, WireReco
     package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Left?> {
-        let revision: UInt64 = replica.state.journal.revision(of: read.conversation, for: read.user, isMember: false)
+        let revision = replica.state.journal.revision(of: read.conversation, for: read.user, isMember: false)
         return read.answer(in: replica).then { .answer($0.map { Left(settings: $0, revision: revision) }) }
     }
 }
 
-/// Picks those among some users of the partition who have blocked anybody.
+/// Returns those of the given users who have blocked anybody. Their accounts must be in the partition that is read.
 package struct BlockersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(among users: [UserID]) { self.users = users }

@@ -3,52 +3,58 @@ internal import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// These lookups tell which readers of a conversation need copies of their own.
+/// The database lookups that tell which readers of a conversation cannot share a copy of a message or an unread count
+/// with other readers.
 package protocol RevisionStore {
     /// Returns the readers who have reacted to the message or voted in it.
     func choosers(for seq: UInt64, among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
-    /// Returns the readers who are mentioned, take part in a thread or have an agent that wrote. Their counts depend on
-    /// more than a read mark.
+    /// Returns the readers who are mentioned, take part in a thread, or have an agent that has written for them. Their
+    /// unread counts depend on more than their read mark.
     func usersWithOwnCounts(among readers: [ConversationReader]) throws(StoreError) -> Set<UserID>
-    /// Returns the first events of a range that have changed a message of a former member.
+    /// Returns the first events in a range of seqs that have changed a message which a former member can read.
     func changes(withheldFrom reader: ConversationReader, after: UInt64, through: UInt64, limit: Int)
         throws(StoreError) -> [WithheldChange]
 }
 
-/// An `UpdateRequest` with what the state says about its user.
+/// One session's request for new copies of messages and of their conversation, together with what the partition's state
+/// in memory says about its user. A *reading* is the user's read mark, unread counts and last message.
 struct UpdateLookup: Sendable {
     let request: UpdateRequest
     let reading: ReadingLookup
-    /// The reading, if the conversation's summary tells it or remembers it from an earlier lookup.
+    /// The reading, if it follows from the leader's cached summary of the conversation, or was cached by an earlier
+    /// lookup.
     let known: ReadingState?
     let isMember: Bool
 
     var reader: ConversationReader { reading.reader }
 
     init(_ request: UpdateRequest, of state: ConversationState, in replica: ReplicaView) {
-        let snapshot: ConversationSnapshot = state.snapshot([], for: request.user)
+        let snapshot = state.snapshot([], for: request.user)
         self.request = request
         isMember = state.members.isCurrent(request.user)
         reading = ReadingLookup(snapshot, of: state, for: request.user, in: replica)
         known = reading.reading(in: state) ?? reading.remembered(in: state)
     }
 
-    /// The reading, if it is known and nothing else is asked for.
+    /// The reading, if it is already known and the request asks for nothing else. The tables are then not needed.
     var answer: ReadingState? { request.messages.isEmpty && request.needsConversation && isMember ? known : nil }
 
-    /// Whether the reading is to be kept. After a change of a message it is not, because more changes tend to follow.
+    /// Whether to cache the reading once it is looked up. It is not cached if only a change of a message has caused the
+    /// request, because more changes tend to follow.
     var isWorthRemembering: Bool { known == nil && request.needsConversation && isMember && reading.seesAllChanges }
 }
 
-/// Answers an `UpdatesRead`, and looks up only once what several users are shown alike.
+/// Builds the result of an `UpdatesRead`, which has the new copies of messages and the unread counts that several
+/// sessions need. Whatever is the same for several users is looked up only once.
 struct UpdatesBuilder {
-    /// Readers who have not chosen anything for a message, and for whom these are equal, are shown it alike.
+    /// The key under which readers share a copy of a message: its seq, and the last change that they may see. Readers
+    /// who have reacted to the message or voted in it share no copy.
     private struct Viewpoint: Hashable {
         var seq: UInt64
         var changesEnd: UInt64
     }
 
-    /// No revision that a former member is shown is this far above the seq at which they left.
+    /// A bound on how far the revisions that a former member is shown rise above the seq at which they left.
     private static let maxStepsAfterLeaving: UInt64 = 16_384
 
     private let lookups: [UpdateLookup]
@@ -58,11 +64,11 @@ struct UpdatesBuilder {
     private var places: [Viewpoint: UInt32?] = [:]
     private var choosers: [UInt64: Set<UserID>] = [:]
     private var participants: [UInt64: [UserID: Attention.ThreadPart]] = [:]
-    /// The readings of members without counts of their own, by their read marks.
+    /// The readings that members can share because they depend only on a read mark, by that read mark.
     private var readings: [UInt64: ReadingState] = [:]
     private var usersWithOwnCounts: Set<UserID>?
 
-    /// Nil unless all that is asked for are counts, and the summary has them.
+    /// Builds the result from memory. Returns nil unless every request asks only for a reading that is already known.
     static func withoutTables(_ lookups: [UpdateLookup]) -> Updates? {
         var updates = Updates()
         for lookup in lookups {
@@ -86,7 +92,7 @@ struct UpdatesBuilder {
         self.store = store
     }
 
-    private var unansweredReaders: [ConversationReader] { lookups.filter { $0.answer == nil }.map(\.reader) }
+    private var readersToLookUp: [ConversationReader] { lookups.filter { $0.answer == nil }.map(\.reader) }
 
     private mutating func item(for lookup: UpdateLookup) throws -> Updates.Item {
         if let reading = lookup.answer {
@@ -101,10 +107,11 @@ struct UpdatesBuilder {
         item.hasLeft = !lookup.isMember && lookup.request.needsConversation
         let touches: [UpdateRequest.Touch] = try lookup.request.touches.filter { try concerns($0, lookup.reader) }
         guard lookup.isMember, lookup.request.needsConversation || !touches.isEmpty else { return item }
-        let reading: ReadingState = try reading(for: lookup)
+        let reading = try reading(for: lookup)
         let last: UInt64 = reading.lastMessage?.seq ?? 0
-        // A message that was read already matters only if it is the last one, or was until now.
-        let hasChanged: Bool = touches.contains { $0.root > 0 || $0.seq > reading.readSeq || $0.seq >= last }
+        // A change of a message that is already read matters only if that message is the last one, or was the last
+        // until now.
+        let hasChanged = touches.contains { $0.root > 0 || $0.seq > reading.readSeq || $0.seq >= last }
         guard hasChanged || lookup.request.needsConversation else { return item }
         item.describe(lookup, reading, lastMessage: last > 0 ? try copy(of: last, for: lookup) : nil)
         bytes += 128 + (item.conversation?.textBytes ?? 0)
@@ -124,22 +131,24 @@ struct UpdatesBuilder {
 
     // MARK: Messages
 
-    /// The place of the user's copy in the answer. Nil if they cannot read the message.
+    /// Adds the user's copy of a message to the result, unless a shared copy is there already. Returns the copy's
+    /// index, or nil if the user cannot read the message.
     private mutating func copy(of seq: UInt64, for lookup: UpdateLookup) throws -> UInt32? {
-        let reader: ConversationReader = lookup.reader
+        let reader = lookup.reader
         guard !reader.hidden.contains(seq) else {
             let revision: UInt64 =
                 lookup.isMember ? lookup.reading.conversation.lastSeq : reader.changesEnd + Self.maxStepsAfterLeaving
             return add(.hidden(reader.conversation, seq: seq, revision: revision), bytes: 32)
         }
-        // A reader of the last range can read all of a root's replies.
+        // A copy can be shared if the message lies in the user's latest range of history. They can then read all
+        // replies to it.
         let isOrdinary: Bool =
             try lookups.count > 1 && lookup.isMember && reader.hidden.last ?? 0 < seq
             && reader.history.last?.contains(seq) == true && !hasChosen(reader.user, for: seq)
         let viewpoint = Viewpoint(seq: seq, changesEnd: reader.changesEnd)
         if isOrdinary, let place = places[viewpoint] { return place }
         let message: Message? = try store.message(seq, for: reader)
-        // Some withheld events change nothing for a former member, such as the end of an answer.
+        // Some events after a former member has left change nothing for them, such as the end of a streamed answer.
         guard lookup.isMember || message?.revision ?? 0 > reader.changesEnd else { return nil }
         let place: UInt32? = message.map { add(.shown($0), bytes: 256 + $0.payloadBytes) }
         if isOrdinary { places[viewpoint] = place }
@@ -147,7 +156,7 @@ struct UpdatesBuilder {
     }
 
     private mutating func hasChosen(_ user: UserID, for seq: UInt64) throws -> Bool {
-        let users: Set<UserID> = try choosers[seq] ?? store.choosers(for: seq, among: unansweredReaders)
+        let users: Set<UserID> = try choosers[seq] ?? store.choosers(for: seq, among: readersToLookUp)
         choosers[seq] = users
         return users.contains(user)
     }
@@ -162,10 +171,10 @@ struct UpdatesBuilder {
 
     private mutating func reading(for lookup: UpdateLookup) throws -> ReadingState {
         if let known = lookup.known { return known }
-        let reader: ConversationReader = lookup.reader
+        let reader = lookup.reader
         let isOrdinary =
             try lookups.count > 1 && !reader.isDirect && reader.hidden.isEmpty && !hasOwnCounts(reader.user)
-        // It is the same for those who can read its last message.
+        // A reading can be shared only among users who can read its last message.
         func fits(_ reading: ReadingState) -> Bool {
             isOrdinary && reader.history.last?.contains(reading.lastMessage?.seq ?? 0) == true
         }
@@ -174,20 +183,21 @@ struct UpdatesBuilder {
             shared.details?.scheduled = lookup.reading.details?.scheduled ?? ScheduledCounts()
             return shared
         }
-        let reading: ReadingState = try lookup.reading.reading(from: store, blocked: []).reading
+        let reading = try lookup.reading.reading(from: store, blocked: []).reading
         if fits(reading) { readings[reader.read] = reading }
         return reading
     }
 
     private mutating func hasOwnCounts(_ user: UserID) throws -> Bool {
-        let users: Set<UserID> = try usersWithOwnCounts ?? store.usersWithOwnCounts(among: unansweredReaders)
+        let users: Set<UserID> = try usersWithOwnCounts ?? store.usersWithOwnCounts(among: readersToLookUp)
         usersWithOwnCounts = users
         return users.contains(user)
     }
 }
 
 extension Updates {
-    /// Returns the item for a reading from the summary, which holds only a few small messages for all members.
+    /// Returns the item for a reading that is known from the conversation's summary. Searching `copies` is cheap here,
+    /// because a summary holds only a few small messages for all members.
     fileprivate mutating func item(for lookup: UpdateLookup, knowing reading: ReadingState) -> Item {
         var place: Int?
         if let last = reading.lastMessage {
@@ -202,7 +212,8 @@ extension Updates {
 
 extension Updates.Item {
     fileprivate mutating func describe(_ lookup: UpdateLookup, _ reading: ReadingState, lastMessage place: UInt32?) {
-        (conversation, lastMessage) = (lookup.reading.conversation, place)
+        conversation = lookup.reading.conversation
+        lastMessage = place
         conversation?.reading = reading
         conversation?.reading?.lastMessage = nil
     }

@@ -3,12 +3,12 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// What one session lacks of a conversation.
+/// One session's request for new copies of the parts of a conversation that have changed.
 package struct UpdateRequest: Sendable, Equatable, WireRecord {
-    /// A message that has come, changed or gone in a way that may change the counts or the last message.
+    /// A message that was added, changed or removed in a way that may change the unread counts or the last message.
     package struct Touch: Sendable, Hashable, WireRecord {
         package var seq: UInt64
-        /// The root of its thread, or 0.
+        /// The seq of the first message of the message's thread, or 0 if it is in no thread.
         package var root: UInt64
         package var isInMainLine: Bool
 
@@ -18,11 +18,11 @@ package struct UpdateRequest: Sendable, Equatable, WireRecord {
     }
 
     package var user: UserID
-    /// The seqs of the messages whose new copies it needs.
+    /// The seqs of the messages whose new copies the session needs.
     package var messages: [UInt64] = []
-    /// It needs the conversation if one of these concerns the user.
+    /// The session needs a new copy of the conversation if any of these messages concerns its user.
     package var touches: [Touch] = []
-    /// Whether it needs the conversation in any case.
+    /// Whether the session needs a new copy of the conversation in any case.
     package var needsConversation: Bool = false
 
     package static var fields: some WireFields<Self> {
@@ -30,16 +30,17 @@ package struct UpdateRequest: Sendable, Equatable, WireRecord {
     }
 }
 
-/// The answer to an `UpdatesRead`.
+/// The result of an `UpdatesRead`.
 package struct Updates: Sendable, Equatable, WireRecord {
+    /// The result of one session's request.
     package struct Item: Sendable, Equatable, WireRecord {
-        /// Places in `copies`. A message that the user cannot read has none.
+        /// The indexes of the session's messages in `Updates.copies`. A message that the user cannot read is left out.
         package var copies: [UInt32] = []
-        /// It has no members, and no last message.
+        /// The new copy of the conversation, without its members and its last message.
         var conversation: ConversationSnapshot?
-        /// The place of its last message in `copies`.
+        /// The index of the conversation's last message in `Updates.copies`.
         var lastMessage: UInt32?
-        /// The conversation is needed, but the user is no member any more.
+        /// Whether the conversation was requested, but the user is no longer a member.
         package var hasLeft: Bool = false
 
         package var hasMentions: Bool { conversation?.hasMentions ?? false }
@@ -49,16 +50,16 @@ package struct Updates: Sendable, Equatable, WireRecord {
         }
     }
 
-    /// Users who are shown a message alike share its copy.
+    /// The new copies of messages. Users to whom a message looks the same share one copy.
     package var copies: [MessageUpdate] = []
-    /// They answer the first of the requests, in their order. The others did not fit, and must be asked again.
+    /// The results of the first requests, in the same order. The other requests did not fit, and must be sent again.
     package var items: [Item] = []
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.copies, $0.items) }, Self.init) }
 
-    /// The item's conversation with its last message.
+    /// Returns the item's conversation with its last message filled in.
     package func conversation(of item: Item) -> ConversationSnapshot? {
-        var conversation: ConversationSnapshot? = item.conversation
+        var conversation = item.conversation
         if let place = item.lastMessage, case .shown(let message)? = copies.dropFirst(Int(place)).first {
             conversation?.reading?.lastMessage = message
         }
@@ -66,11 +67,11 @@ package struct Updates: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Reads what many sessions of one node lack of a conversation. Most members are shown the same, so it costs little more
-/// than a read for one.
+/// Reads the new copies that many sessions of one node need for one conversation. Most members are shown the same, so
+/// this costs little more than a read for one session.
 package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let maxRequests: Int = 512
-    /// The most messages of one request.
+    /// The most messages that one request may ask for.
     package static let maxMessages: Int = 16
 
     package var conversation: ConversationID
@@ -90,7 +91,7 @@ package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard let position = replica.state.position(of: conversation) else {
             return .answer(Updates(items: requests.map { _ in Updates.Item() }))
         }
-        let state: ConversationState = replica.state.conversations[position]
+        let state = replica.state.conversations[position]
         let lookups: [UpdateLookup] = requests.prefix(Self.maxRequests).map { UpdateLookup($0, of: state, in: replica) }
         if let known = UpdatesBuilder.withoutTables(lookups) { return .answer(known) }
         let index = replica.state.appliedIndex
@@ -112,7 +113,8 @@ package struct UpdatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// Keeps the counts that were looked up, so that the next change of members needs no lookup.
     private static func remember(_ updates: Updates, of lookups: [UpdateLookup], in state: PartitionState) {
         for (lookup, item) in zip(lookups, updates.items) where lookup.isWorthRemembering {
-            // While the disk is full, a lookup does not wait for the rows of the member's own changes.
+            // While the disk is full, a lookup does not wait until the member's own changes are in the tables. Its
+            // counts may then be stale, and must not be kept.
             guard lookup.reading.lastOwnChange <= state.durableIndex,
                 let reading = updates.conversation(of: item)?.reading
             else { continue }

@@ -5,7 +5,7 @@ internal import RoostModel
 package struct WithheldChange: Sendable, Equatable, WireRecord {
     package var seq: UInt64
     package var target: UInt64
-    /// The root of the target's thread, or 0.
+    /// The seq of the first message of the changed message's thread, or 0 if it is in no thread.
     package var root: UInt64
 
     package init(seq: UInt64, target: UInt64, root: UInt64) {
@@ -17,8 +17,11 @@ package struct WithheldChange: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.seq, $0.target, $0.root) }, Self.init) }
 }
 
-/// The `BacklogRead` of a session with `features=state`. The cursor of a former member passes the events after their
-/// leaving, so this read also names those for which the session needs new copies.
+/// Reads the next events that a device has not received, for a session that is sent new copies of changed messages
+/// (`features=state`).
+///
+/// A former member's cursor skips the events after they have left. So this read also returns those of the skipped
+/// events that have changed a message which the user can read, and for which the session needs a new copy.
 package struct UpdatingBacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package struct Page: Sendable, Equatable, WireRecord {
         package var backlog: Backlog
@@ -60,11 +63,11 @@ package struct UpdatingBacklogRead: Sendable, Equatable, DeclaredRead, WireRecor
     private func addWithheld(to backlog: Backlog, for reader: ConversationReader, from store: any ChatStore) throws
         -> Page
     {
-        let start: UInt64 = try store.lastSeq(
+        let start = try store.lastSeq(
             partition: reader.partition, conversation: read.conversation, sentBefore: read.since)
-        let after: UInt64 = min(max(read.after, reader.changesEnd, start), backlog.through)
-        let through: UInt64 = after + min(backlog.through - after, Self.maxEvents)
-        let found: [WithheldChange] = try store.changes(
+        let after = min(max(read.after, reader.changesEnd, start), backlog.through)
+        let through = after + min(backlog.through - after, Self.maxEvents)
+        let found = try store.changes(
             withheldFrom: reader, after: after, through: through, limit: Int(read.limit))
         var page = Page(backlog, withheld: found)
         page.backlog.through = found.count < read.limit ? through : found.last?.seq ?? through
