@@ -1,12 +1,12 @@
 import RoostModel
 import RoostProtocol
 
-/// A signal on its way through the members of a large conversation. The newest state wins, so a conversation has at
-/// most one broadcast of each kind, however many members type or read.
+/// Sends a signal, such as who is typing, to the members of a large conversation in several steps. Only the newest
+/// state matters, so a conversation has at most one broadcast of each kind, however many members type or read.
 struct Broadcast: Sendable {
     enum Kind: Hashable, Sendable {
         case typing, receipts
-        /// The whole text so far.
+        /// The whole text so far of a streamed answer, which is a bot's message that arrives in pieces.
         case answer(seq: UInt64)
     }
 
@@ -18,16 +18,17 @@ struct Broadcast: Sendable {
     private enum Stage: Sendable {
         case typing
         case answer(seq: UInt64)
-        /// Receipts are counted only if somebody listens.
+        /// The broadcast looks for a connected member first, because receipts are counted only if somebody would get
+        /// them.
         case seekingListener
         case counting(ReceiptTally)
         case receipts(ReceiptCount)
     }
 
     private var stage: Stage
-    /// The stage has covered the members up to this one.
+    /// The last member whom the current stage has covered.
     private var last: UserID?
-    /// Something has changed since it began, so another one follows.
+    /// Whether the state has changed since this broadcast began, so that another broadcast must follow.
     var isStale = false
 
     init(_ kind: Kind) {
@@ -40,7 +41,7 @@ struct Broadcast: Sendable {
 
     private var isCounting: Bool { if case .counting = stage { true } else { false } }
 
-    /// False once the broadcast is finished.
+    /// Takes the next step. Returns false once the broadcast is finished.
     mutating func step(
         in conversation: ConversationID, _ state: PartitionState, typists: @autoclosure () -> [UserID],
         answers: AnswerRelay, into output: inout StreamOutput

@@ -1,22 +1,24 @@
 import RoostModel
 
-/// Events of one conversation that have more receivers than one step can serve. Most events need only one step.
+/// Sends the events of one conversation to its members' sessions in several steps, if there are more receivers than one
+/// step can serve. Most events need only one step.
 ///
-/// `LeaderStreams` runs this for each applied event. `Partition+Streams.swift` then sends each node its part of the output as a
-/// `DeliverBatch`, with the next position of that node's stream.
+/// `LeaderStreams` runs this for each applied event. `Partition+Streams.swift` then sends each node its part of the
+/// output as a `DeliverBatch`, with the next position of that node's stream.
 struct FanOut: Sendable {
     private static let eventsAPass = 16
     private static let bytesAPass = 32_768
 
-    /// These go to the members together, so that a socket is written once for all of them.
+    /// The events of the current pass over the members. They are sent together, so that each socket is written once for
+    /// all of them.
     private var current: [CommittedMessage]
-    /// They have gone to the members up to this one.
+    /// The last member to whom the current events have been sent.
     private var last: UserID?
     private var waiting: [CommittedMessage] = []
 
     var waitingCount: Int { waiting.count }
 
-    /// Takes the first step. Nil if that was all.
+    /// Takes the first step. Returns nil if that step has reached all members.
     init?(
         _ events: ArraySlice<CommittedMessage>, _ state: PartitionState, _ cursors: inout PendingCursors,
         into output: inout StreamOutput
@@ -39,7 +41,7 @@ struct FanOut: Sendable {
         waiting.append(event)
     }
 
-    /// False once all events have gone to all members.
+    /// Takes the next step. Returns false once all events have gone to all members.
     mutating func step(_ state: PartitionState, _ cursors: inout PendingCursors, into output: inout StreamOutput)
         -> Bool
     {
@@ -56,7 +58,8 @@ struct FanOut: Sendable {
         return !current.isEmpty
     }
 
-    /// Addresses events of one conversation to its next members. Returns the last of those, or nil if no more follow.
+    /// Adds deliveries of one conversation's events for the members after `after`, as many as fit in one step. Returns
+    /// the last member covered, or nil if no more follow.
     private static func address(
         _ events: ArraySlice<CommittedMessage>, after: UserID?, _ state: PartitionState,
         _ cursors: inout PendingCursors, into output: inout StreamOutput
@@ -71,10 +74,11 @@ struct FanOut: Sendable {
             if !found.isEmpty { connected.append((user, found)) }
             return size.add(sessions: found.count)
         }
-        let committed: CursorTable = state.conversations[position].cursors
+        let committed = state.conversations[position].cursors
         for event in events {
-            // A change reveals something about its message, so it goes only to those who may read that. A deletion for
-            // one user goes to all, and the others step over it: a gap would cost each of them a read.
+            // A change reveals something about its message, so it goes only to users who may read that message. A
+            // deletion for one user (`hide`) goes to all sessions, and those of other users skip it. Leaving it out
+            // would make a gap, which would cost each of them a read.
             let revealed = event.message.change.flatMap { $0.kind == .hide ? nil : $0.target }
             for (user, sessions) in connected where state.isDelivered(event.message.seq, of: conversation, to: user) {
                 if let revealed, !state.canRead(user, conversation, revealed) { continue }

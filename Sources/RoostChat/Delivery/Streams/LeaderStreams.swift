@@ -2,21 +2,22 @@ import OrderedCollections
 package import RoostModel
 package import RoostProtocol
 
-/// What a leader sends to the sessions that subscribe to its partition: events, and signals such as typing and
-/// receipts. It lasts for one term.
+/// Decides what a leader sends to the sessions that subscribe to its partition: events such as messages, and signals
+/// such as typing and receipts. A leader keeps this state for one Raft term.
 ///
 /// Large conversations are served in steps, with pauses in which other conversations' messages pass. The leader sets
 /// the pace for the receiving nodes too, where writing to sockets is most of the work. Signals go at a tenth of the
-/// pace of events, in a lane of their own, so that no event waits for one. Times are in nanoseconds.
+/// pace of events, in a queue of their own, so that no event waits for a signal. Times are in nanoseconds.
 package struct LeaderStreams: Sendable {
-    /// With so many events waiting, changes of members, name or avatar wait, which leaves room for messages.
+    /// When this many events of a conversation wait to be sent, changes of its members, name or avatar are postponed.
+    /// That leaves room for messages.
     private static let busyAnnouncements = 64
-    /// With so many, sends to the conversation are refused.
+    /// When this many events of a conversation wait to be sent, new messages to it are refused.
     private static let busyEvents = 256
-    /// With so many, there are no more pauses.
+    /// When more than this many events of a conversation wait, they are sent without pauses.
     private static let maxEvents = 1_024
     private static let broadcastPause: UInt64 = 5_000_000
-    /// Groups up to this size get receipts per member. Larger ones get counts.
+    /// The largest group whose receipts name each member. Larger groups get only counts.
     static let receiptMembers = 100
 
     private var fanOuts = StepQueue<ConversationID, FanOut>()
@@ -24,7 +25,7 @@ package struct LeaderStreams: Sendable {
     private var typing = TypingTable()
     private var senders: SendersMarks?
     var answers = AnswerRelay()
-    /// In bytes: the longest that an answer may grow.
+    /// The most bytes to which a streamed answer may grow.
     let maxContent: Int
 
     package init(maxContent: Int = .max) { self.maxContent = maxContent }
@@ -50,7 +51,8 @@ package struct LeaderStreams: Sendable {
         deliver(applied.committed, state, &cursors, into: &output)
         if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
         for (conversation, user) in applied.readBySending {
-            // A heavy conversation may be evicted before the next step, and loading it again would block the node.
+            // A heavy conversation (one with very many rows) may be evicted from the cache before the next step, and
+            // loading it again would block the node. So its receipts are sent at once.
             guard !state.isHeavy(conversation) else {
                 tellReceipts(of: [conversation: [user]], state, into: &output)
                 continue
@@ -63,12 +65,12 @@ package struct LeaderStreams: Sendable {
         pause(now: now, after: output)
     }
 
-    /// The receipts of all entries up to this one have been told.
+    /// The log index up to which the receipts of all entries have been sent.
     package var toldIndex: UInt64 { senders.map { $0.firstIndex - 1 } ?? .max }
 
     // MARK: Steps
 
-    /// When `step` is to be called.
+    /// The time at which `step` must be called next, or nil if nothing is waiting.
     package var nextStep: UInt64? {
         let due = min(fanOuts.due ?? .max, broadcasts.due ?? .max, answers.due ?? .max, senders?.due ?? .max)
         return due == .max ? nil : due
@@ -135,7 +137,9 @@ package struct LeaderStreams: Sendable {
 
     // MARK: Signals
 
-    /// - Parameter time: the cluster's time in microseconds since 1970, by which silences end.
+    /// Handles a signal from a client, such as typing or a piece of a streamed answer.
+    /// - Parameter time: the cluster's time in microseconds since 1970, which decides whether the user is still
+    ///   silenced.
     package mutating func signal(
         _ signal: ClientSignal, from user: UserID, _ state: PartitionState, now: UInt64, time: Int64,
         charge: StreamOutput.Charge, into output: inout StreamOutput
@@ -160,7 +164,8 @@ package struct LeaderStreams: Sendable {
     ) {
         let isLarge = state.isLarge(conversation)
         let listeners = output.listeners(isLarge ? [] : state.receivers(of: conversation))
-        // A charge for every member of a large one would leave nothing for the message that is being typed.
+        // In a large conversation, charging the user's rate limit for every member would leave nothing for the message
+        // that is being typed. So the cost is fixed there.
         let cost = isLarge ? StateLimits.largeConversation : listeners.count
         guard !isLarge || state.mayPost(user, in: conversation), charge(user, cost),
             let users = typing.note(user, isTyping: isTyping, in: conversation, now: now)
@@ -178,7 +183,7 @@ package struct LeaderStreams: Sendable {
         }
     }
 
-    /// For cursors that advanced. Cursors are committed at most once a second.
+    /// Sends receipts for the cursors that have advanced. Cursors are committed at most once a second.
     private mutating func tellReceipts(
         _ changes: [StateChange], _ state: PartitionState, into output: inout StreamOutput
     ) {
@@ -218,8 +223,9 @@ package struct LeaderStreams: Sendable {
         }
     }
 
-    /// What was read on one device changes the counts on the others. Without `features=state`, users with a single device
-    /// are spared the read.
+    /// Tells a user's sessions that their unread counts have changed, because the user has read on one device. A
+    /// session without `features=state` must read the whole conversation again for that, which is skipped if the user
+    /// has only one device.
     private func tellOwnDevices(of mark: CursorAdvance, _ state: PartitionState, into output: inout StreamOutput) {
         output.tell([mark.user], that: .counts, in: mark.conversation)
         let connected = output.subscriptions.subscribers(of: mark.user)
@@ -231,7 +237,8 @@ package struct LeaderStreams: Sendable {
     }
 }
 
-/// The read marks that have moved by sending. They wait for a second, so that a lively chat costs no frame for each message.
+/// The read marks that have moved because their users sent a message. Their receipts wait for a second, so that a
+/// lively chat does not cost an extra frame for each message.
 private struct SendersMarks: Sendable {
     let firstIndex: UInt64
     let due: UInt64
@@ -244,7 +251,8 @@ private struct SendersMarks: Sendable {
 }
 
 extension PartitionState {
-    /// A user who has blocked the other does not reveal what they are doing.
+    /// Returns whether the user may send signals such as typing. They must be a member who is not silenced. A user who
+    /// has blocked the other member of a direct chat does not reveal what they are doing.
     func maySignal(_ user: UserID, in conversation: ConversationID, at time: Int64) -> Bool {
         isMember(user, of: conversation) && changesEnd(for: user, in: conversation) == .max
             && !isSilenced(user, in: conversation, at: time)

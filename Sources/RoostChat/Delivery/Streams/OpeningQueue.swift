@@ -2,27 +2,34 @@ import DequeModule
 package import RoostCore
 package import RoostModel
 
-/// Open requests that a leader answers, with a claim or after it has proven its leadership. It does so in slices, so
-/// that a node with many sessions blocks nothing else. Later slices reflect a later index. That is safe: a session gets
-/// earlier entries in its answer and later ones from the stream.
+/// A leader's queue of `open` calls, with which nodes subscribe their sessions to the partition. The reply tells each
+/// session which conversations have unread events. The leader either has proven that it still leads, or replies with a
+/// *claim* of leadership, which the calling node verifies with another replica.
+///
+/// The leader replies in slices, so that a node with many sessions blocks nothing else. Later slices reflect a later
+/// log index. That is safe, because a session learns of earlier entries from its reply, and gets later entries from the
+/// stream of deliveries.
 package struct OpeningQueue: Sendable {
     /// The outcome of one slice.
     package struct Output {
-        /// The news that the sessions may have missed. It must go before the frames.
+        /// The news, such as changed profiles and receipts, that the sessions may have missed. It must be sent before
+        /// `frames`.
         package fileprivate(set) var news: [(node: NodeID, news: [SessionNews])] = []
         package fileprivate(set) var frames: [(frame: PeerFrame, node: NodeID)] = []
-        /// Users whose conversations are to be loaded on a reader thread. `loaded` must follow for each.
+        /// The users whose conversations must be loaded on a reader thread. The caller must then call `loaded` for
+        /// each.
         package fileprivate(set) var coldUsers: [UserID] = []
-        /// Answered users whose home this is. Their footprints must follow the frames.
+        /// The users in this slice whose accounts are in this partition. Their footprints (the partitions in which they
+        /// have conversations) must be sent after `frames`.
         package fileprivate(set) var residents: [UserID] = []
         fileprivate var budget = conversationsATurn
     }
 
-    /// The entries up to which the sessions of a request have had the news.
+    /// The log indexes up to which the sessions of a call have had all news.
     package struct ToldIndexes: Sendable {
-        /// This holds for the sessions that are resumed.
+        /// The index for sessions that were subscribed before.
         package var resumed: UInt64 = 0
-        /// This holds for the other sessions with `features=state`.
+        /// The index for new sessions that have asked for `features=state`.
         package var new: UInt64 = 0
 
         package init() {}
@@ -30,27 +37,28 @@ package struct OpeningQueue: Sendable {
 
     private struct Opening {
         var request: UInt64
-        /// Those not answered yet.
+        /// The sessions that have had no reply yet.
         var sessions: ArraySlice<SubscribedSession>
         var origin: NodeID
-        /// Nil if the leader has proven its leadership by itself.
+        /// The claim to send with the reply. It is nil if the leader has proven its leadership by itself.
         var claim: RaftTestimony?
         var told: ToldIndexes
-        /// A reader thread has already been asked for their conversations.
+        /// Whether a reader thread has already been asked to load the conversations of the sessions' user.
         var hasWaited = false
     }
 
-    /// Conversations looked at before other events have their turn.
+    /// How many conversations one slice looks at before the node's other work has its turn.
     private static let conversationsATurn = 4_096
-    /// Reading a row takes about as long as looking at this many.
+    /// The cost of reading one row from the database, which takes about as long as looking at this many conversations.
     private static let conversationsARow = 4
-    /// Conversations in one part of an answer: some 32 bytes each.
+    /// The most conversations in one part of a reply. Each takes about 32 bytes.
     private static let replyUnread = 32_768
-    /// Sessions in one part of an answer.
+    /// The most sessions in one part of a reply.
     private static let replySessions = 1_024
 
     private var openings: Deque<Opening> = []
-    /// Sessions that wait for their user's conversations to be loaded, so that the others need not.
+    /// The sessions that wait for their user's conversations to be loaded. They are set aside so that other sessions
+    /// need not wait.
     private var cold: [UserID: [Opening]] = [:]
 
     package init() {}
@@ -65,25 +73,27 @@ package struct OpeningQueue: Sendable {
             Opening(request: request, sessions: sessions[...], origin: origin, claim: claim, told: told))
     }
 
-    /// Also after a failure, because an unanswered session would close its whole node's stream.
+    /// Queues the user's waiting sessions again. Call this even if loading has failed, because a session without a
+    /// reply would close the stream to its whole node.
     package mutating func loaded(_ user: UserID) { openings.prepend(contentsOf: cold.removeValue(forKey: user) ?? []) }
 
-    /// - Parameter position: of the stream to a node. Nil if there is none any more.
+    /// Replies for as many sessions as fit in one slice.
+    /// - Parameter position: returns the position of the stream to a node, or nil if that stream no longer exists.
     package mutating func answerSlice(
         _ state: PartitionState, _ cursors: PendingCursors, term: UInt64, position: (NodeID) -> UInt64?
     ) -> Output {
         var output = Output()
         while output.budget > 0, var opening = openings.popFirst() {
             guard let position = position(opening.origin) else { continue }
-            answer(&opening, state, cursors, term: term, position: position, into: &output)
+            addReply(to: &opening, state, cursors, term: term, position: position, into: &output)
             if !opening.sessions.isEmpty { openings.prepend(opening) }
         }
         return output
     }
 
-    /// Answers for some of the sessions, and leaves the others.
-    private mutating func answer(
-        _ opening: inout Opening, _ state: PartitionState, _ cursors: PendingCursors, term: UInt64, position: UInt64,
+    /// Replies for as many of the call's sessions as fit, and leaves the others in `opening`.
+    private mutating func addReply(
+        to opening: inout Opening, _ state: PartitionState, _ cursors: PendingCursors, term: UInt64, position: UInt64,
         into output: inout Output
     ) {
         let hasSessions = !opening.sessions.isEmpty
@@ -107,7 +117,8 @@ package struct OpeningQueue: Sendable {
                 continue
             }
             slots.append(session.slot)
-            // Repeat revocations: the first notice may have been lost with a link, or have arrived before the session.
+            // Revocations are repeated here, because the first notice may have been lost with a link, or may have
+            // arrived before the session began.
             if PartitionID(of: user.uuid, count: state.limits.partitions) == state.partition,
                 let account = state.account(user)
             {
@@ -137,8 +148,9 @@ package struct OpeningQueue: Sendable {
 }
 
 extension PartitionState {
-    /// Where a device without a cursor starts: after the last message sent before `startAt`. Nil if that needs the
-    /// database; the device then starts at 0, and its backlog read skips the earlier messages.
+    /// Returns where a device without a cursor starts, which is after the last message sent before `startAt`. Returns
+    /// nil if that needs the database. The device then starts at 0, and the read of its backlog skips the earlier
+    /// messages.
     package func initialCursor(of conversation: ConversationID, for user: UserID, startAt: Int64) -> UInt64? {
         startAt > 0 ? lastSeq(of: conversation, sentBefore: startAt, for: user) : 0
     }
@@ -155,7 +167,8 @@ extension PartitionState {
         return found.compactMap { found in
             let cursor = max(found.cursor, pending[session.user, session.device, found.conversation] ?? 0)
             guard cursor < found.head else { return nil }
-            // If the device's start is unknown, its backlog read reports the loss instead.
+            // `lost` has the unread events that were removed before the device got them. If the device's start is
+            // unknown, the read of its backlog reports that loss instead.
             var lost = unsure.contains(found.conversation) ? nil : found.lost
             if let range = lost {
                 lost = range.upperBound > cursor ? max(range.lowerBound, cursor + 1)...range.upperBound : nil

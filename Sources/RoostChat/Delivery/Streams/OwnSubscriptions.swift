@@ -1,15 +1,17 @@
 internal import OrderedCollections
 package import RoostCore
 
-/// Where the sessions of this node subscribe. `SubscriptionTable` is the leaders' side of it.
+/// Records the partitions to which each session of this node subscribes. A session is identified by its *slot*, a
+/// number that is unique on this node. Leaders keep the other side of this in `SubscriptionTable`.
 package struct OwnSubscriptions: Sendable {
-    /// These sessions subscribe to all these partitions, and so can share a request.
+    /// Sessions that all subscribe to the same partitions, and that can therefore share one call to a leader.
     package typealias Group = (partitions: [PartitionID], sessions: [SubscribedSession])
 
     private var bySlot: [UInt32: PartitionSet] = [:]
-    /// By partition.
+    /// For each partition, the current and recent digests of the sessions that subscribe to it. Comparing a digest with
+    /// the leader's shows whether both sides agree.
     private var digests: [DigestHistory]
-    /// What was added since the last `takeJoining`, by slot.
+    /// The subscriptions that were added since the last `takeJoining`, by slot.
     private var joining: [UInt32: (session: SubscribedSession, partitions: PartitionSet)] = [:]
 
     package init(partitions: Int) { digests = Array(repeating: DigestHistory(), count: partitions) }
@@ -18,21 +20,23 @@ package struct OwnSubscriptions: Sendable {
 
     package func partitions(of slot: UInt32) -> PartitionSet { bySlot[slot] ?? PartitionSet() }
 
-    /// Returns those that are new to the session.
+    /// Subscribes the session to the partitions. Returns the partitions to which it did not subscribe before.
     package mutating func add(_ session: SubscribedSession, to wanted: PartitionSet, now: UInt64) -> [PartitionID] {
         var own = partitions(of: session.slot)
         let new = wanted.all.filter { !own[$0] && Int($0.value) < digests.count }
         guard !new.isEmpty else { return [] }
         var waiting = joining[session.slot]?.partitions ?? PartitionSet()
         for partition in new {
-            (own[partition], waiting[partition]) = (true, true)
+            own[partition] = true
+            waiting[partition] = true
             digests[Int(partition.value)].toggle(session.digest, now: now)
         }
-        (bySlot[session.slot], joining[session.slot]) = (own, (session, waiting))
+        bySlot[session.slot] = own
+        joining[session.slot] = (session, waiting)
         return new
     }
 
-    /// Returns where it subscribed.
+    /// Removes the session, and returns the partitions to which it subscribed.
     package mutating func remove(_ session: SubscribedSession, now: UInt64) -> [PartitionID] {
         joining[session.slot] = nil
         let former = bySlot.removeValue(forKey: session.slot)?.all ?? []
@@ -40,24 +44,25 @@ package struct OwnSubscriptions: Sendable {
         return former
     }
 
-    /// Whether a leader's digest is of the sessions that subscribe to its partition, or did a moment ago.
+    /// Returns whether a leader's digest matches the sessions that subscribe to its partition, or that did so a moment
+    /// ago.
     package mutating func matches(_ status: StreamStatus, now: UInt64) -> Bool {
         digests[Int(status.partition.value)].matches(status.digest, now: now)
     }
 
-    /// The new subscribers of each partition, by slot.
+    /// Returns the sessions that have subscribed to each partition since the last call, sorted by slot.
     package mutating func takeJoining() -> [PartitionID: [SubscribedSession]] {
         Self.byPartition(exchange(&joining, with: [:]).values.sorted { $0.session.slot < $1.session.slot })
     }
 
-    /// Those of `sessions` that subscribe to each of these partitions.
+    /// Returns, for each wanted partition, those of `sessions` that subscribe to it.
     package func subscribers(
         of wanted: [PartitionID], among sessions: [SubscribedSession]
     ) -> [PartitionID: [SubscribedSession]] {
         Self.byPartition(sessions.map { ($0, partitions(of: $0.slot)) }, among: PartitionSet(wanted))
     }
 
-    /// Puts partitions with the same subscribers together.
+    /// Groups the partitions that have the same subscribers.
     package static func groups(of partitions: [PartitionID], _ sessions: [PartitionID: [SubscribedSession]]) -> [Group]
     {
         OrderedDictionary(grouping: partitions) { sessions[$0]?.map(\.slot) ?? [] }.values.map {

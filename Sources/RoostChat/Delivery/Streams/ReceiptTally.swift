@@ -1,10 +1,11 @@
 import RoostModel
 import RoostProtocol
 
-/// Makes the `ReceiptCount` of a large conversation in steps.
+/// Counts, in several steps, how many members of a large conversation have received and read the newest message that
+/// anybody has read.
 ///
-/// Only members who have received the newest message that anybody has read count. So the tally passes over the cursors
-/// twice: it first finds that message, and then looks up the marks of the users whose cursors reach it.
+/// Only members whose cursors reach that message count. So the tally passes over the cursors twice: it first finds the
+/// message, and then looks up the delivery and read marks of the users whose cursors reach it.
 struct ReceiptTally: Sendable {
     /// The most cursors that a step passes over. That costs only a comparison for each.
     private static let cursorsPerStep = 16_384
@@ -14,7 +15,7 @@ struct ReceiptTally: Sendable {
     /// The highest read mark that the first pass has found.
     private var floor: UInt64 = 0
     private var isSecondPass = false
-    /// The pass has covered the users up to this one.
+    /// The last user whom the current pass has covered.
     private var last: UserID?
     /// The highest read mark of the second pass. Marks move between steps, so it may differ from `floor`.
     private var newest: UInt64 = 0
@@ -22,7 +23,7 @@ struct ReceiptTally: Sendable {
     /// How many members have received up to each seq.
     private var received: [UInt64: UInt64] = [:]
 
-    /// Returns the count once it is complete.
+    /// Takes the next step. Returns the count once it is complete, and nil until then.
     mutating func step(in conversation: ConversationID, _ state: PartitionState) -> ReceiptCount? {
         guard let position = state.position(of: conversation) else { return count }
         let members = state.conversations[position].members
@@ -40,12 +41,13 @@ struct ReceiptTally: Sendable {
             return nil
         }
         if newest >= floor { return count }
-        // The foremost readers have left or hidden their receipts meanwhile, so the skipped cursors may count after all.
+        // The members who had read furthest have left or hidden their receipts meanwhile. The skipped cursors may count
+        // after all, so the tally starts again.
         self = ReceiptTally()
         return nil
     }
 
-    /// Goes on through the cursors, and returns the users whose marks can matter to this pass.
+    /// Continues through the cursors, and returns the users whose marks can matter to this pass.
     private mutating func nextUsers(in cursors: CursorTable) -> [UserID] {
         let slots = cursors.slots
         let start = last.map { last in slots.lowerBound { $0.user <= last } } ?? slots.startIndex

@@ -1,11 +1,11 @@
 import OrderedCollections
 
-/// What one step has visited of a conversation's members.
+/// Counts the members and sessions that one step of sending to a large conversation has covered, and limits them.
 struct StepSize {
     private var members = 0
     private(set) var sessions = 0
 
-    /// Counts a member with so many sessions. False once the step is full.
+    /// Counts a member who has `count` sessions. Returns false once the step is full.
     mutating func add(sessions count: Int) -> Bool {
         members += 1
         sessions += count
@@ -19,18 +19,19 @@ struct StepQueue<Key: Hashable & Sendable, Job: Sendable>: Sendable {
     /// When the next step is due, on the node's clock.
     private(set) var due: UInt64?
 
-    /// A new job goes to the end of the line.
+    /// Accesses the job with the key. A new job goes to the end of the queue.
     subscript(key: Key) -> Job? {
         get { jobs[key] }
         _modify { yield &jobs[key] }
     }
 
-    /// Call after adding jobs and after each step. A pause that has begun is not changed.
+    /// Starts the pause before the next step, unless a pause has begun already. Call this after adding jobs and after
+    /// each step.
     mutating func pause(until time: @autoclosure () -> UInt64) {
         if due == nil, !jobs.isEmpty { due = time() }
     }
 
-    /// Whose turn it is, if the pause is over.
+    /// Returns the key of the job whose turn it is, if the pause is over.
     mutating func next(now: UInt64) -> Key? {
         guard let time = due, time <= now else { return nil }
         due = nil

@@ -1,9 +1,11 @@
 internal import NIOCore
 internal import RoostModel
 
-/// Sessions with `features=lean` are spared the news that changes nothing in what they show.
+/// Sends news so that lean sessions are spared whatever changes nothing on their screens. A lean session has asked for
+/// `features=lean`, and its list of conversations leaves out the members of named groups.
 extension StreamOutput {
-    /// The event itself tells a lean session of a change among the other members of a named group.
+    /// Tells sessions that conversations have changed. If members of a named group have changed, a lean session is told
+    /// only if its own user is among them, because the event itself is enough otherwise.
     mutating func tellChanged(after applied: ApplyOutput, _ state: PartitionState) {
         guard !applied.news.isEmpty else { return }
         var concerned: [ConversationID: Set<UserID>] = [:]
@@ -17,7 +19,8 @@ extension StreamOutput {
         }
     }
 
-    /// A lean session gets the receipts of a group only while it shows the chat, or if the last message is its user's.
+    /// Sends a frame of receipts. A lean session gets the receipts of a named group only while it has the group on
+    /// screen, or if its user has sent the last message.
     mutating func tell(_ users: [UserID], receipts: ByteBuffer, in id: ConversationID, _ state: PartitionState) {
         let sender: UserID? = state.viewing(id, as: nil) { $0.isNamedGroup ? $0.summary?.lastSender : nil }
         guard let sender else { return tell(users, .text(receipts), in: id) }

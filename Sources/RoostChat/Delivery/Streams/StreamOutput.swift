@@ -1,36 +1,42 @@
 package import RoostModel
 package import RoostProtocol
 
-/// What a leader has for its subscribers after one event, by node. Do not keep it: see `SubscriptionTable.View`.
+/// Collects the deliveries and news that a leader has for its subscribers, by node, while it handles one event.
+///
+/// Do not keep this value. It shares storage with the table of subscriptions, which would then be copied at its next
+/// change.
 package struct StreamOutput {
-    /// The sessions that want signals, by node.
+    /// Sessions that have asked for signals such as typing and receipts, by node.
     struct Listeners {
         fileprivate var slots: [NodeID: [UInt32]] = [:]
         var count: Int { slots.values.reduce(0) { $0 + $1.count } }
     }
 
-    /// Charges a user for a signal to so many sessions. False if they are over their rate.
+    /// Charges a user's rate limit for a signal to the given number of sessions. Returns false if the user is over the
+    /// limit.
     package typealias Charge = (UserID, Int) -> Bool
 
-    /// The approximate size of a `DeliverTarget`.
+    /// The approximate size in bytes of a `DeliverTarget`, which names one receiving session.
     private static let targetBytes = 16
 
-    /// Each is one `deliver` frame.
+    /// The events to deliver. Each element becomes one `deliver` frame to a node.
     package private(set) var deliveries: [(node: NodeID, items: [DeliverItem])] = []
-    /// Never acknowledged or retried.
+    /// The signals and other news for sessions. They are never acknowledged or retried one by one.
     package private(set) var news: [(node: NodeID, news: SessionNews)] = []
-    /// Edits to propose, each of which ends a silent answer.
+    /// The edits to propose, each of which ends a streamed answer whose sender has gone silent or may not continue.
     package var interruptions: [SendCommand] = []
     let subscriptions: SubscriptionTable.View
-    /// The deliveries from here on take more, and have so many bytes.
+    /// The index of the first element of `deliveries` that can still take more events.
     private var firstOpen = 0
+    /// The total size of the deliveries from `firstOpen` on.
     private var bytes = 0
 
     package init(to subscriptions: SubscriptionTable.View) { self.subscriptions = subscriptions }
 
     // MARK: Events
 
-    /// In nanoseconds: a few times what the busiest node needs for its sockets, and for the frames in them.
+    /// How many nanoseconds the leader pauses after this output. That is a few times as long as the busiest receiving
+    /// node needs for its sockets, and for the frames that it writes to them.
     var pause: UInt64 {
         let work = deliveries[firstOpen...].map { _, items in
             let targets = items.map(\.targets.count)
@@ -52,15 +58,21 @@ package struct StreamOutput {
         bytes += Self.targetBytes
     }
 
-    /// The event has all its targets. The frames end here if they are full.
+    /// Call this once all targets of the event have been added. If the open frames are full, later events start new
+    /// frames.
     mutating func end(_ event: CommittedMessage) {
         bytes += event.message.payloadBytes
-        if bytes >= ReadLimits.bytes { (firstOpen, bytes) = (deliveries.count, 0) }
+        if bytes >= ReadLimits.bytes {
+            firstOpen = deliveries.count
+            bytes = 0
+        }
     }
 
     // MARK: Signals
 
-    /// - Parameter wantingState: if it is set, only the sessions that have `features=state` count, or only the others.
+    /// Returns those of the users' sessions that want signals.
+    /// - Parameter wantingState: true selects only the sessions with `features=state`, false only the others, and nil
+    ///   all.
     func listeners(_ users: [UserID], wantingState: Bool? = nil) -> Listeners {
         listeners(users) { _, session in session.wantsState == wantingState ?? session.wantsState }
     }
@@ -86,21 +98,24 @@ package struct StreamOutput {
         tell(listeners(users), kind, in: conversation)
     }
 
-    /// Only sessions with `features=state` are told.
+    /// Tells the users' sessions that a part of the conversation is out of date. Only sessions with `features=state`,
+    /// which are sent new copies of whatever changes, are told.
     mutating func tell(_ users: [UserID], that what: Outdated, in conversation: ConversationID) {
         tell(listeners(users, wantingState: true), .outdated(what), in: conversation)
     }
 
-    /// Sessions without `features=state` learn of new counts only from a whole description.
+    /// Makes the users' sessions without `features=state` look up the whole conversation again, which is the only way
+    /// in which they learn of new unread counts.
     package mutating func describe(_ conversation: ConversationID, toStatelessSessionsOf users: [UserID]) {
         tell(listeners(users, wantingState: false), .changed, in: conversation)
     }
 
-    /// Of a new name or avatar.
+    /// Tells the users' sessions of a person's new name or avatar.
     package mutating func tell(_ users: [UserID], of person: Person, charge: Charge) {
         let listeners = listeners(users)
         guard charge(person.user, listeners.count) else { return }
-        // No session looks at the conversation of a text that needs no focus.
+        // News needs a conversation id, but sessions ignore it unless the frame is only for conversations on screen. So
+        // any id will do.
         tell(listeners, .text(UserFrame(person).text), in: ConversationID(direct: person.user, person.user))
     }
 }
