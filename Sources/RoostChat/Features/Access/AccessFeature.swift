@@ -1,4 +1,5 @@
-/// Who gets into a group or channel, and who may write there: invites, the directory, bans, silence and slow mode.
+/// Registers the commands, reads and tables that decide who gets into a group or channel, and who may write there:
+/// invites, the directory of open groups, bans, silences and slow mode.
 enum AccessFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeInvitesCommand.self, JoinCommand.self, UseSignUpInviteCommand.self, RestrictCommand.self,

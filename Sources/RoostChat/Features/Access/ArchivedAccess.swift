@@ -1,8 +1,9 @@
 package import RoostCore
 package import RoostModel
 
-/// A conversation's rules, invites and restrictions, as they are exported. Proposing it imports them, but only into a
-/// conversation that has no members yet: a second import must not bring back a revoked invite.
+/// A conversation's rules, invites and restrictions, as they are exported. This is also the command that imports them.
+/// It changes only a conversation that has never had members, because a second import must not bring back a revoked
+/// invite.
 package struct ArchivedAccess: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var rules: ConversationRules
@@ -37,6 +38,7 @@ package struct ArchivedAccess: Sendable, Equatable, StoredCommand, WireRecord {
     }
 }
 
+/// Reads a conversation's rules, invites and restrictions for an export.
 package struct ArchivedAccessRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
 

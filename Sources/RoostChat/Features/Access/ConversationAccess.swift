@@ -4,19 +4,19 @@ package import RoostModel
 /// The part of a conversation that decides who gets in and who may write.
 struct ConversationAccess: Sendable {
     var rules = ConversationRules()
-    /// In no order.
+    /// The invites to the conversation, in no particular order.
     var invites: [Invite] = []
     var restraints: [UserID: Restraint] = [:]
 
     var rowCount: Int { invites.count + restraints.count }
     var heapBytes: Int { rowCount * 96 }
 
-    /// Of users who are banned, or were silenced at some time; sorted.
+    /// The restraints of the users who are banned, or were silenced at some time, sorted by user.
     var restrictions: [Restraint] { restraints.values.filter(\.isRestriction).sorted { $0.user < $1.user } }
 
     subscript(user: UserID) -> Restraint { restraints[user] ?? Restraint(of: user) }
 
-    /// In a fixed order.
+    /// Returns the table rows that store this state, in a fixed order.
     func rows(of id: ConversationID) -> [any GroupRow] {
         let own: [any GroupRow] = rules == ConversationRules() ? [] : [RulesRow(conversation: id, rules: rules)]
         return own + invites.sorted { $0.precedes($1) }.map { GroupInvite(conversation: id, invite: $0) }
@@ -42,35 +42,36 @@ extension RulesRow {
 }
 
 extension PartitionState {
-    /// Changes a cached conversation and its table alike.
+    /// Writes a row both to the cached conversation and to its table.
     mutating func write(_ row: some GroupRow, at position: Int, into output: inout ApplyOutput) {
         row.restore(into: &conversations[position])
         output.changes.append(.write(row))
     }
 
-    /// Call after a change of members.
+    /// Updates invites, silences and the directory of open groups. Call this after a change of members.
     mutating func adjustAccess(
         to change: MembersChange, by actor: UserID, at position: Int, into output: inout ApplyOutput
     ) {
-        // An admin who is removed or demoted must not keep a way in.
+        // An admin who is removed or demoted loses their invites, so that they cannot use them to get back in.
         let deposed = Set(change.removed + change.roles.filter { $0.role == .member }.map(\.user)).subtracting([actor])
         let id = conversations[position].id
         for invite in invites(to: id) where invite.creator.map(deposed.contains) == true {
             delete(invite, to: id, into: &output)
         }
-        // No member could lift an owner's silence.
+        // A new owner's silence is lifted now, because no member would be allowed to lift it later.
         for heir in change.roles where heir.role == .owner {
             write(Restraint(of: heir.user), at: position, into: &output)
         }
         relist(at: position, into: &output)
     }
 
-    /// Whether a user who cannot manage the conversation may still make invites, and see and revoke their own.
+    /// Returns whether a user who cannot manage the conversation may still make invites, and see and revoke their own.
     func mayInvite(_ user: UserID, to id: ConversationID) -> Bool {
         position(of: id).map { conversations[$0].access.rules.membersAdd } == true && isMember(user, of: id)
     }
 
-    /// Why somebody may not manage a group or channel; nil for its owner, an admin and an operator.
+    /// Returns why the user may not manage a group or channel, or nil if they are its owner, one of its admins, or the
+    /// cluster's operator.
     func refusal(ofManaging id: ConversationID, by user: UserID) -> Rejection? {
         guard let position = position(of: id) else { return .noConversation(id) }
         guard let role = conversations[position].role(ofActor: user) else { return .notMember }
@@ -79,7 +80,7 @@ extension PartitionState {
 }
 
 extension ConversationState {
-    /// An operator may do what the owner may.
+    /// Returns the role with which a user acts in the conversation. The cluster's operator may do what the owner may.
     func role(ofActor user: UserID) -> MemberRole? {
         user == ChangeMembersCommand.theOperator ? .owner : members.role(of: user)
     }
@@ -96,7 +97,7 @@ extension ConversationRules: WireRecord, BinaryCodable {
 extension ConversationRules.Visibility: WireTag {}
 extension ConversationRules.History: WireTag {}
 
-/// A nil field is kept.
+/// A change of a conversation's rules. A field that is nil leaves its rule as it is.
 package struct RulesChange: Sendable, Equatable, WireRecord {
     package var visibility: ConversationRules.Visibility?
     package var history: ConversationRules.History?

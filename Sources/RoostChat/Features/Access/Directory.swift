@@ -1,14 +1,16 @@
 package import RoostCore
 package import RoostModel
 
-/// What strangers are shown of a conversation. Each open one has such a row, so that the directory loads none of them.
+/// What non-members are shown of a conversation in the directory of open groups. Each open conversation has such a row,
+/// so that the directory can be read without loading any conversation.
 package struct Listing: Sendable, Equatable, WireRecord {
     package var id: ConversationID
     package var type: ConversationType
     package var name: String?
     package var avatar: String?
     package var memberCount: UInt32
-    /// It is no column of this row, but comes from the conversation's `DescriptionRow`.
+    /// The conversation's description. It is not a column of this row, but is read from the conversation's
+    /// `DescriptionRow`.
     package var description: String?
 
     package var place: DirectoryPlace { DirectoryPlace(memberCount: memberCount, id: id) }
@@ -45,7 +47,7 @@ extension Listing: PartitionRow {
     }
 }
 
-/// The directory is sorted by size, largest first.
+/// A position in the directory, which is sorted by the number of members, largest first.
 package struct DirectoryPlace: Sendable, Equatable, Comparable, WireRecord, BinaryCodable {
     package var memberCount: UInt32
     package var id: ConversationID
@@ -56,12 +58,13 @@ package struct DirectoryPlace: Sendable, Equatable, Comparable, WireRecord, Bina
 
 extension ConversationState {
     var isOpen: Bool { access.rules.visibility == .open }
-    /// One that everybody has left has nobody to look after it.
+    /// Whether people can join. A group that everybody has left cannot be joined, because nobody would look after it.
     var canBeJoined: Bool { !isDirect && members.count > 0 }
 }
 
 extension PartitionState {
-    /// Call after a change of name, avatar, rules or members.
+    /// Writes or removes the conversation's row in the directory. Call this after a change of its name, avatar, rules
+    /// or members.
     func relist(at position: Int, wasOpen: Bool = false, into output: inout ApplyOutput) {
         let conversation = conversations[position]
         guard conversation.isOpen || wasOpen && !limits.planted.contains(.closedStaysListed) else { return }
@@ -71,12 +74,13 @@ extension PartitionState {
 }
 
 package protocol DirectoryStore {
-    /// In the order of their places. Every word of `text` must begin a word of the name.
+    /// Returns a page of listings in the directory's order. Every word of `text` must be the beginning of a word of the
+    /// name.
     func listings(partition: PartitionID, named text: String, after: DirectoryPlace?, limit: Int) throws(StoreError)
         -> [Listing]
 }
 
-/// The partition's open conversations.
+/// Reads a page of the partition's open conversations.
 package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var text: String
     package var viewer: UserID
@@ -104,7 +108,8 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// What strangers are shown of one conversation. The answer is nil unless it is open.
+/// Reads what non-members are shown of one conversation. The result is nil unless the conversation is open and can be
+/// joined.
 package struct ListingRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID

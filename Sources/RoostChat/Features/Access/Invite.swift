@@ -5,14 +5,14 @@ package enum InviteKind {}
 /// The hash of an invite's code. The code itself is stored nowhere.
 package typealias InviteID = Identifier<InviteKind>
 
-/// A link into a conversation, or one that lets people sign up. Times are microseconds since 1970.
+/// A link with which people join a conversation, or sign up for an account. Times are microseconds since 1970.
 package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     package static let maxOfConversation = 100
     package static let maxSignUps = 1_000
     package static let maxGroups: Int = 50
     private static let maxLatest = 16
 
-    /// What somebody becomes who signs up with it, if not a plain user.
+    /// The role that people get by signing up with the invite, if they do not become plain users.
     package enum Grant: UInt8, Sendable, WireTag {
         case guest = 1
         case admin = 2
@@ -24,13 +24,15 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     package var expiresAt: Int64?
     package var maxUses: UInt32?
     package var uses: UInt32
-    /// Who signed up with it last. Their accounts are in other partitions, so they may have to try again.
+    /// The users who have most recently signed up with the invite. Their accounts are made in other partitions, which
+    /// can fail, so these users may try again without taking another use.
     var latest: [UserID] = []
-    /// The groups and channels that those join who sign up with it. They need version 3 of the peer protocol.
+    /// The groups and channels that people join when they sign up with the invite. This field needs version 3 of the
+    /// peer protocol.
     package var groups: [ConversationID] = []
     package var grant: Grant?
 
-    /// The user who has made it. It is nil for an operator's.
+    /// The user who has made the invite. It is nil if the cluster's operator has made it.
     package var sponsor: UserID? { creator == ChangeMembersCommand.theOperator ? nil : creator }
 
     package init(
@@ -55,12 +57,15 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
             },
             {
                 var invite = Self(id: $0, creator: $1, createdAt: $2, expiresAt: $3.first, maxUses: $4.first, uses: $5)
-                (invite.latest, invite.groups, invite.grant) = ($6, $4.second ?? [], $3.second)
+                invite.latest = $6
+                invite.groups = $4.second ?? []
+                invite.grant = $3.second
                 return invite
             })
     }
 
-    /// A revoked invite to sign up keeps its row, as one that expired in 1970, so that no import brings it back.
+    /// The row that replaces a sign-up invite when it is revoked. It looks like an invite that expired in 1970, and
+    /// keeps an import from bringing the invite back.
     var revoked: Self { Self(id: id, createdAt: createdAt, expiresAt: 0) }
     var isRevoked: Bool { expiresAt == 0 }
     package var isUsedUp: Bool { uses >= maxUses ?? .max }
@@ -77,7 +82,7 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     }
 }
 
-/// Those for signing up are in partition 0.
+/// Sign-up invites are rows of partition 0.
 extension Invite: SortedRow {
     package static let table = CheckedTable(45, "sign_up_invites", key: ["partition", "id"], values: ["invite"])
 
@@ -87,6 +92,7 @@ extension Invite: SortedRow {
     package func precedes(_ other: Self) -> Bool { id < other.id }
 }
 
+/// The row that stores an invite to a conversation.
 struct GroupInvite: GroupRow {
     var conversation: ConversationID
     var invite: Invite
@@ -107,9 +113,9 @@ extension GroupInvite {
     }
 }
 
-/// A nil conversation stands for signing up.
+/// In these methods, a `conversation` of nil selects the sign-up invites.
 extension PartitionState {
-    /// The oldest first.
+    /// Returns the invites, oldest first.
     package func invites(to conversation: ConversationID?) -> [Invite] {
         let all = conversation.map { position(of: $0).map { conversations[$0].access.invites } ?? [] }
         return (all ?? resident[Invite.self].rows).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
@@ -122,15 +128,15 @@ extension PartitionState {
         return resident[Invite.self].row(id, by: \.id).flatMap { $0.isRevoked ? nil : $0 }
     }
 
-    /// Whether its creator is banned. Such an invite counts as revoked. It is stored only if the ban is older than
-    /// version 3 of the protocol.
+    /// Returns whether the invite's creator is banned from the conversation, in which case the invite counts as
+    /// revoked. A ban usually deletes such invites, but not if it was made before version 3 of the peer protocol.
     func isCreatorBanned(of invite: Invite, to conversation: ConversationID?) -> Bool {
         guard let position = conversation.flatMap(position), let creator = invite.creator else { return false }
         return conversations[position].access[creator].isBanned
     }
 
     mutating func deleteInvitesOfBannedUsers(at position: Int, into output: inout ApplyOutput) {
-        let id: ConversationID = conversations[position].id
+        let id = conversations[position].id
         for invite in invites(to: id) where isCreatorBanned(of: invite, to: id) {
             delete(invite, to: id, into: &output)
         }

@@ -2,13 +2,15 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
+/// Creates or revokes an invite to a conversation, or a sign-up invite.
 package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package enum Step: Sendable, Equatable {
         case create(Invite)
         case revoke(InviteID)
     }
 
-    /// Nil for the invites to sign up, whose routes check who may change them.
+    /// The conversation that the invite leads to. It is nil for sign-up invites, whose HTTP routes check who may change
+    /// them.
     package var conversation: ConversationID?
     package var actor: UserID
     package var step: Step
@@ -39,7 +41,8 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
         case .create(let invite):
             let all = state.invites(to: conversation)
             if all.contains(where: { $0.id == invite.id }) { return .rejected(.conflict) }
-            // Those that have ended stay until their room is needed, so that they can be told from wrong codes.
+            // Expired and used-up invites stay until their room is needed, so that their codes can be told from wrong
+            // codes.
             if all.count >= (conversation == nil ? Invite.maxSignUps : Invite.maxOfConversation) {
                 guard let ended = all.first(where: { !$0.admits(nil, at: state.time(at: stamp)) }) else {
                     return .rejected(.limitExceeded)
@@ -80,13 +83,15 @@ extension ChangeInvitesCommand.Step: WireValue {
     }
 }
 
-/// A user comes in by themselves. Uses are counted when it is applied, so `maxUses` is exact. A member uses up nothing.
+/// Lets a user join a conversation by themselves. An invite's uses are counted when the command is applied, so
+/// `maxUses` is exact. A user who is already a member takes no use.
 package struct JoinCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
-    /// Without one, the conversation must be open.
+    /// The invite with which the user joins. Without an invite, the conversation must be open.
     package var invite: InviteID?
-    /// From revision 3 on, a banned user's invite admits nobody, and an expired one still works for a member.
+    /// The version of the rules by which the command is applied. From revision 3 on, a banned user's invite admits
+    /// nobody, and an expired invite still succeeds for a user who is already a member.
     package var revision: UInt16 = 3
 
     package init(_ conversation: ConversationID, as user: UserID, by invite: InviteID? = nil) {
@@ -113,7 +118,7 @@ package struct JoinCommand: Sendable, Equatable, RevisedCommand, WireRecord {
         guard let position = state.position(of: conversation), state.conversations[position].canBeJoined,
             invite == nil || used != nil
         else { return .rejected(unknown) }
-        let isMember: Bool = state.conversations[position].members.isCurrent(user)
+        let isMember = state.conversations[position].members.isCurrent(user)
         if revision >= 3 {
             if let used, state.isCreatorBanned(of: used, to: conversation) { return .rejected(unknown) }
             if isMember { return .done }
@@ -137,7 +142,8 @@ package struct JoinCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     }
 }
 
-/// Comes before the account is made. Repeating it for the same user uses up nothing more.
+/// Takes one use of a sign-up invite, before the account is made. Repeating the command for the same user takes no
+/// further use.
 package struct UseSignUpInviteCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var invite: InviteID
     package var user: UserID

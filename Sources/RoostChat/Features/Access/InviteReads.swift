@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// The invites that are in force or used up, oldest first. A nil conversation asks for those to sign up.
+/// Reads the invites that are valid or used up, oldest first. A `conversation` of nil selects the sign-up invites.
 package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID?
     package var viewer: UserID
@@ -12,7 +12,8 @@ package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 140 }
-    /// For those to sign up. Of a conversation it tells no more than `ArchivedAccessRead`.
+    /// Exports may use this read, because they need the sign-up invites. About a conversation, it reveals no more than
+    /// `ArchivedAccessRead`, which they use too.
     static var isExport: Bool { true }
     var home: HomePartition { conversation.map { .of($0) } ?? .first }
     var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: viewer) }
@@ -31,11 +32,13 @@ package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Where a valid invite leads; nil if it is one to sign up. It uses nothing up.
+/// Checks an invite without taking one of its uses. The result describes the conversation that the invite leads to, and
+/// is nil for a sign-up invite.
 package struct InviteRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var invite: InviteID
     package var conversation: ConversationID?
-    /// Who asks. They may have taken the last use already, or be a member of the conversation.
+    /// The user who asks. A used-up invite still passes if this user has taken one of its last uses, or is a member of
+    /// the conversation.
     package var user: UserID?
 
     package init(_ invite: InviteID, to conversation: ConversationID?, for user: UserID? = nil) {

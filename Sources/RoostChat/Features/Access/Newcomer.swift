@@ -1,16 +1,20 @@
 package import RoostCore
 package import RoostModel
 
-/// Somebody who signs up with an invite, and has yet to join its groups. Account and groups are in different
-/// partitions, so this is stored in the account's partition before the account is. Whatever then happens to the node
-/// that took the sign-up, `NewcomerDuty` finishes it. Proposing a newcomer stores it.
+/// A user who signs up with an invite, and has yet to join the invite's groups. This is both a row and the command that
+/// stores it.
+///
+/// The account and the groups are in different partitions, so the row is stored in the account's partition before the
+/// account is. If the node that handles the sign-up then fails, the leader's `NewcomerDuty` adds the user to the
+/// groups.
 package struct Newcomer: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
-    /// The most that a partition holds.
+    /// The most newcomers that a partition holds.
     static let capacity: Int = 10_000
 
     package struct Key: Sendable, Hashable, Comparable, WireRecord {
         package var user: UserID
-        /// When the account was made. This tells it apart from one that somebody else has made with the same name.
+        /// When the account was made. The time distinguishes it from an account that somebody else has made with the
+        /// same name.
         package var createdAt: Int64
 
         package static func < (a: Self, b: Self) -> Bool { (a.user, a.createdAt) < (b.user, b.createdAt) }
@@ -55,8 +59,8 @@ extension PartitionState {
     package var newcomers: [Newcomer] { resident[Newcomer.self].rows }
 }
 
-/// Makes a newcomer a member. It changes nothing for somebody who has been one, so a late repetition does not bring
-/// back a user who has left or was removed.
+/// Makes a newcomer a member of one group. It changes nothing for somebody who has been a member before, so a late
+/// repetition does not bring back a user who has left or was removed.
 package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var conversation: ConversationID
@@ -66,7 +70,8 @@ package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRec
         self.conversation = conversation
     }
 
-    /// Whether the group has decided. One that is gone or full, or has banned the user, is not asked again.
+    /// Returns whether the result is final, so that the command is not repeated. That is so after a success, and if the
+    /// group is gone, is full, or has banned the user.
     package static func isFinal(_ result: CommandResult) -> Bool {
         guard case .rejected(let rejection) = result else { return true }
         return [.unknownConversation, .limitExceeded, .banned].contains(rejection)
@@ -86,7 +91,7 @@ package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRec
 }
 
 extension PartitionState {
-    /// Lets a user join a group by the team's right.
+    /// Adds a user to a group on behalf of the team, with the rights of a group's admin.
     /// - Parameter evenAgain: whether a former member joins too.
     mutating func admit(
         _ user: UserID, to id: ConversationID, evenAgain: Bool, stamp: Int64, into output: inout ApplyOutput
@@ -104,7 +109,7 @@ extension PartitionState {
     }
 }
 
-/// Removes a newcomer when all groups have decided, or when their sign-up has failed.
+/// Removes a newcomer's row once every group has admitted or refused them, or when their sign-up has failed.
 package struct ForgetNewcomerCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var key: Newcomer.Key
 

@@ -1,17 +1,18 @@
 internal import RoostModel
 
-/// Brings newcomers into their groups if the node that took their sign-up has not, because it died or a group had no
+/// A leader's background job that adds newcomers to their groups. A newcomer is a user who has signed up with an
+/// invite. The node that handles the sign-up usually adds them itself, but it may have died, or a group may have had no
 /// leader. Every step can be repeated, so a new leader simply starts over.
 package struct NewcomerDuty: Duty {
     package enum Answer: Sendable {
         case decided(Newcomer.Key, CommandResult)
     }
 
-    /// Times are in nanoseconds on the node's clock.
+    /// The progress for one newcomer. Times are in nanoseconds on the node's clock.
     private struct Job {
         let noticedAt: UInt64
         var triedAt: UInt64
-        var unanswered: Int = 0
+        var pendingResults: Int = 0
         var mustRetry: Bool = false
     }
 
@@ -31,34 +32,36 @@ package struct NewcomerDuty: Duty {
                 resume(newcomer, state, now: now.monotonic, into: &effects)
             }
         case .answered(.decided(let key, let result)):
-            jobs[key]?.unanswered -= 1
+            jobs[key]?.pendingResults -= 1
             if !AdmitNewcomerCommand.isFinal(result) { jobs[key]?.mustRetry = true }
-            if let job = jobs[key], job.unanswered == 0, !job.mustRetry { forget(key, into: &effects) }
+            if let job = jobs[key], job.pendingResults == 0, !job.mustRetry { forget(key, into: &effects) }
         }
     }
 
-    /// Returns those who have waited longest. One who is seen for the first time is left to their sign-up until the
-    /// next tick.
+    /// Returns the newcomers to work on now, beginning with those who have waited longest. A newcomer who is seen for
+    /// the first time is skipped until the next tick, because their sign-up is probably still adding them.
     private mutating func takeTurns(_ state: PartitionState, now: UInt64) -> [Newcomer] {
-        let newcomers: [Newcomer] = state.newcomers
+        let newcomers = state.newcomers
         guard !newcomers.isEmpty || !jobs.isEmpty else { return [] }
-        jobs = jobs.filter { $0.value.unanswered > 0 || state.resident[Newcomer.self].row($0.key, by: \.key) != nil }
+        jobs = jobs.filter {
+            $0.value.pendingResults > 0 || state.resident[Newcomer.self].row($0.key, by: \.key) != nil
+        }
         var waiting: [(triedAt: UInt64, newcomer: Newcomer)] = []
         for newcomer in newcomers {
             if let job = jobs[newcomer.key] {
-                if job.unanswered == 0 { waiting.append((job.triedAt, newcomer)) }
+                if job.pendingResults == 0 { waiting.append((job.triedAt, newcomer)) }
             } else {
                 jobs[newcomer.key] = Job(noticedAt: now, triedAt: now)
             }
         }
-        let room: Int = max(0, Self.concurrentJobs - jobs.values.count { $0.unanswered > 0 })
+        let room = max(0, Self.concurrentJobs - jobs.values.count { $0.pendingResults > 0 })
         return waiting.sorted { $0.triedAt < $1.triedAt }.prefix(room).map(\.newcomer)
     }
 
     private mutating func resume(
         _ newcomer: Newcomer, _ state: PartitionState, now: UInt64, into effects: inout Effects
     ) {
-        let key: Newcomer.Key = newcomer.key
+        let key = newcomer.key
         jobs[key]?.triedAt = now
         guard let account = state.account(key.user) else {
             if let job = jobs[key], now >= job.noticedAt + Self.signUpNanoseconds { forget(key, into: &effects) }
@@ -68,7 +71,7 @@ package struct NewcomerDuty: Duty {
         else {
             return forget(key, into: &effects)
         }
-        jobs[key]?.unanswered = newcomer.groups.count
+        jobs[key]?.pendingResults = newcomer.groups.count
         jobs[key]?.mustRetry = false
         effects += newcomer.admissions.map { .decide(Command($0)) { .decided(key, $0) } }
     }

@@ -1,5 +1,6 @@
 package import RoostCore
 
+/// Deliberate bugs in invites, bans and slow mode, which the simulator must detect.
 extension PlantedFaults {
     /// An invite admits more people than its `maxUses`.
     package static let usesUncounted = Self(bit: 104)
@@ -11,11 +12,11 @@ extension PlantedFaults {
     package static let silenceIgnored = Self(bit: 107)
     /// Slow mode does not note when a member has written.
     package static let slowModeIgnored = Self(bit: 108)
-    /// Newcomers' devices are sent the history from before they joined.
+    /// New members' devices are sent the history from before they joined.
     package static let historyReplayed = Self(bit: 109)
-    /// Signing up uses up nothing of an invite.
+    /// Signing up does not count as a use of the invite.
     package static let signUpsUncounted = Self(bit: 110)
-    /// A revoked invite to sign up leaves no row, so it can be imported again.
+    /// A revoked sign-up invite leaves no row, so it can be imported again.
     package static let revokedSignUpForgotten = Self(bit: 111)
     /// Anybody can join a private group.
     package static let privateJoined = Self(bit: 112)

@@ -1,17 +1,18 @@
 package import RoostCore
 internal import RoostModel
 
-/// What holds one user back in a conversation. It outlasts their membership. Times are microseconds since 1970.
+/// What keeps one user from joining or writing in a conversation: a ban, a silence, or the pause of slow mode. It
+/// outlasts their membership. Times are microseconds since 1970.
 package struct Restraint: Sendable, Equatable, WireRecord, BinaryCodable {
-    /// The year 2100: a silence that lasts until it is lifted.
+    /// The end of a silence that lasts until it is lifted. The value is in the year 2100.
     package static let indefinitely: Int64 = 4_102_444_800_000_000
-    /// Banned and silenced users of one conversation.
+    /// The most users that can be banned or silenced in one conversation.
     package static let maxRestrictions = 10_000
 
     package var user: UserID
     package var isBanned: Bool
     package var silencedUntil: Int64?
-    /// When they last wrote in slow mode.
+    /// When the user last wrote in slow mode.
     package var wroteAt: Int64?
 
     package init(of user: UserID, isBanned: Bool = false, silencedUntil: Int64? = nil, wroteAt: Int64? = nil) {
@@ -61,20 +62,20 @@ extension PartitionState {
         position(of: conversation).map { conversations[$0].access[user].isSilenced(at: time) } ?? false
     }
 
-    /// Why a member may not send a message now.
+    /// Returns the refusal if a silence or slow mode keeps the member from sending a message now, and nil otherwise.
     func holdUp(of sender: UserID, in conversation: ConversationState, at now: Int64) -> CommandResult? {
         guard !conversation.access.restraints.isEmpty else { return nil }
         let restraint = conversation.access[sender]
         if restraint.isSilenced(at: now), !limits.planted.contains(.silenceIgnored) { return .rejected(.silenced) }
         guard conversation.slowsDown(sender), let last = restraint.wroteAt else { return nil }
-        // A pause that a wrong clock has dated in the future is over.
+        // If a wrong clock has dated the last message in the future, the pause after it counts as over.
         if now < lastStamp, last > now { return nil }
         let pause = Int64(conversation.access.rules.slowSeconds) * 1_000_000
         let left = min(pause, last &+ pause &- now)
         return left > 0 ? .tooSoon(milliseconds: UInt32(clamping: (left + 999) / 1_000)) : nil
     }
 
-    /// Starts the sender's pause, if there is one.
+    /// Starts the sender's pause after a message, if slow mode applies to them.
     mutating func notePause(of sender: UserID, at position: Int, into output: inout ApplyOutput) {
         guard conversations[position].slowsDown(sender), !limits.planted.contains(.slowModeIgnored) else { return }
         var restraint = conversations[position].access[sender]

@@ -1,16 +1,17 @@
 public import RoostCore
 package import RoostModel
 
-/// All or nothing. An admin may restrict plain members and strangers, and the owner anybody else.
+/// Bans, unbans or silences users in a conversation. It applies to all of the users or to none. An admin may restrict
+/// plain members and non-members, and the owner may restrict anybody but themselves.
 package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
     package var users: [UserID]
     package var restriction: Restriction
-    /// When a silence ends, in microseconds since 1970. A past time lifts it.
+    /// When a silence ends, in microseconds since 1970. A time in the past lifts the silence.
     package var until: Int64
-    /// A ban removes members by the same revision of `ChangeMembersCommand`. From revision 3 on, it also ends the
-    /// invites of those who had left already.
+    /// The version of the rules by which the command is applied. A ban removes members with the same revision of
+    /// `ChangeMembersCommand`. From revision 3 on, it also deletes the invites of banned users who had already left.
     package var revision: UInt16 = 3
 
     package init(
@@ -64,13 +65,16 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
         var restraint = restraint
         switch restriction {
         case .ban: restraint.isBanned = true
-        case .unban: (restraint.isBanned, restraint.silencedUntil) = (false, nil)
+        case .unban:
+            restraint.isBanned = false
+            restraint.silencedUntil = nil
         case .silence: restraint.silencedUntil = until > now ? until : nil
         }
         return restraint
     }
 
-    /// Near the limit, drops the silences that have ended.
+    /// Returns whether the changed restraints fit within the conversation's limit. Near the limit, it drops the
+    /// silences that have ended.
     private func makeRoom(
         for changed: [Restraint], in state: inout PartitionState, at position: Int, now: Int64,
         into output: inout ApplyOutput
@@ -92,7 +96,7 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
 
 extension Restriction: WireTag {}
 
-/// A page of those who are banned or silenced now, by user. For the owner and admins.
+/// Reads a page of the users who are banned or silenced now, sorted by user. Only the owner and admins may read it.
 package struct RestrictionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID

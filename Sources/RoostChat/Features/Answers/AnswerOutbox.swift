@@ -1,17 +1,18 @@
 package import RoostModel
 import RoostProtocol
 
-/// The answers that a node's sessions write, on their way to the leaders. Every method returns what is to be sent now.
-/// Times are in nanoseconds.
+/// Holds the streamed answers that a node's sessions write, on their way to the partitions' leaders. A streamed answer
+/// is a bot's message that arrives in pieces. The methods return the signals that must be sent now. Times are in
+/// nanoseconds.
 ///
-/// It keeps the texts, so that a leader that lacks some need not ask the client. Pieces leave in rounds, and share a
-/// packet. When rounds begin late, the node is short of time. It then reads its senders less often and joins their
-/// pieces, which leaves room for messages.
+/// The outbox keeps the texts, so that a leader that lacks a part need not ask the client. Pieces leave in timed
+/// rounds, so that they share a packet. When rounds begin late, the node is overloaded. It then reads the senders'
+/// sockets less often and joins their pieces, which leaves time for ordinary messages.
 package struct AnswerOutbox: Sendable {
     private struct Draft: Sendable {
-        /// From the first piece that came here.
+        /// The text so far, beginning with the first piece that reached this node.
         var text: TextPiece
-        /// The offset from which it waits for the next round.
+        /// The offset at which the text that waits for the next round begins, or nil if none waits.
         var unsent: UInt32?
         var heardAt: UInt64
 
@@ -23,23 +24,26 @@ package struct AnswerOutbox: Sendable {
 
     private static let interval: UInt64 = 5_000_000
     private static let lateness: UInt64 = 400_000
-    /// What a late round adds to the pause, and a punctual one takes off.
-    private static let (stepUp, stepDown): (UInt64, UInt64) = (8_000_000, 1_000_000)
+    /// How much a late round adds to `pause`, and how much a punctual round takes off.
+    private static let stepUp: UInt64 = 8_000_000
+    private static let stepDown: UInt64 = 1_000_000
     private static let maxPause: UInt64 = 250_000_000
-    /// The pieces of so few answers are never joined.
+    /// With at most this many streamed answers, pieces are never joined.
     private static let fewAnswers = 32
-    /// Beyond these, pieces go at once and are not kept.
-    private static let (maxAnswers, maxBytes) = (16_384, 16 << 20)
+    /// The most streamed answers, and the most bytes of text, that are kept. Beyond these limits, pieces are sent at
+    /// once and are not kept.
+    private static let maxAnswers = 16_384
+    private static let maxBytes = 16 << 20
 
     private var drafts: [OpenAnswer: Draft] = [:]
     private var bytes = 0
-    /// For the next round, as they came.
+    /// The pieces that the next round sends just as they came.
     private var ready: [UserSignal] = []
-    /// For the next round, as one piece each.
+    /// The streamed answers whose unsent text the next round sends as one joined piece each.
     private var waiting: [OpenAnswer] = []
-    /// How long a session that has written a piece is not read.
+    /// For how long a session's socket is not read after the session has written a piece.
     package private(set) var pause: UInt64 = 0
-    /// When `round` is to be called.
+    /// The time at which `round` must be called next.
     package private(set) var due: UInt64?
 
     package init() {}
@@ -66,7 +70,7 @@ package struct AnswerOutbox: Sendable {
         return []
     }
 
-    /// False if the piece leaves a gap, or there is no room.
+    /// Appends a piece to the text that is kept. Returns false if the piece would leave a gap, or there is no room.
     private mutating func extend(_ answer: OpenAnswer, by piece: TextPiece, now: UInt64) -> Bool {
         guard let place = drafts.index(forKey: answer), let more = piece.text(after: drafts.values[place].text.end),
             bytes + more.utf8.count <= Self.maxBytes
@@ -92,12 +96,14 @@ package struct AnswerOutbox: Sendable {
         return [answer.signal(piece)]
     }
 
-    /// For a leader that has only so many bytes. Nil if the client must be asked.
+    /// Returns the text from `offset` on, for a leader that lacks it. Returns nil if that text is not kept here, so
+    /// that the client must be asked.
     package func rest(of answer: OpenAnswer, from offset: UInt32) -> UserSignal? {
         drafts[answer]?.piece(from: offset).flatMap { $0.text.isEmpty ? nil : answer.signal($0) }
     }
 
-    /// Call before the edit is proposed: a piece that came after it would be refused.
+    /// Forgets a streamed answer, and returns the pieces that must still be sent. Call this before proposing the edit
+    /// that ends the message, because a piece that arrived after the edit would be refused.
     package mutating func end(_ answer: OpenAnswer) -> [UserSignal] {
         guard drafts[answer] != nil else { return [] }
         let signals = exchange(&ready, with: []) + takeUnsent(of: answer)
@@ -105,7 +111,7 @@ package struct AnswerOutbox: Sendable {
         return signals
     }
 
-    /// Forgets the answers that their leaders have ended as silent.
+    /// Forgets the streamed answers whose senders have been silent for so long that the leaders have ended them.
     package mutating func prune(now: UInt64) {
         for (answer, draft) in drafts where draft.heardAt + AnswerRelay.patience < now { forget(answer) }
     }

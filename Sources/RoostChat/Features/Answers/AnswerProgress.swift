@@ -2,13 +2,15 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// How much of each open answer a session has been sent, so that its pieces have no gaps, and which of them its user
-/// wants stopped. Times are in nanoseconds.
+/// Tracks how much of each unfinished streamed answer a session has been sent, so that the session's pieces have no
+/// gaps. It also tracks which of them the user has asked to stop. A streamed answer is a bot's message that arrives in
+/// pieces. Times are in nanoseconds.
 package struct AnswerProgress: Sendable {
+    /// What the session must do after a piece has arrived.
     package enum Step: Sendable, Equatable {
         case nothing
         case write(TextPiece)
-        /// Ask the leader for the text from here on.
+        /// The session must ask the leader for the text from `offset` on.
         case fetch(offset: UInt32)
     }
 
@@ -21,18 +23,22 @@ package struct AnswerProgress: Sendable {
         var hasEnded: Bool = false
     }
 
-    /// Further answers appear when they have ended.
+    /// The most streamed answers that are tracked. The client sees any further ones only when they have ended.
     private static let limit = 1_024
     private static let fetchInterval: UInt64 = 250_000_000
-    private static let (stopInterval, stopRepeats): (UInt64, UInt8) = (1_000_000_000, 5)
-    /// The leader speaks of each open answer once a second.
+    private static let stopInterval: UInt64 = 1_000_000_000
+    private static let stopRepeats: UInt8 = 5
+    /// How long an entry is kept without news of its streamed answer. The leader reports on each unfinished one once a
+    /// second.
     private static let lifetime: UInt64 = 10_000_000_000
 
     private var entries: [AnswerID: Entry] = [:]
 
     package init() {}
 
-    /// - Parameter hasRoom: in the socket. If not, the session catches up with a later piece.
+    /// Decides what the session does with a piece from the leader.
+    /// - Parameter hasRoom: whether the session's socket can take more. If not, the session catches up with a later
+    ///   piece.
     package mutating func take(
         _ piece: TextPiece, in conversation: ConversationID, hasRoom: Bool, now: UInt64, planted: PlantedFaults = []
     ) -> Step {
@@ -49,7 +55,7 @@ package struct AnswerProgress: Sendable {
         return .fetch(offset: entry.length)
     }
 
-    /// The client has so much of the text. One that writes it has `.max`.
+    /// Records how many bytes of the text the client has. Pass `.max` for the client that is writing the text.
     package mutating func note(_ length: UInt32, of id: AnswerID, now: UInt64) {
         guard var entry = entry(id, now: now) else { return }
         entry.length = length
@@ -58,19 +64,23 @@ package struct AnswerProgress: Sendable {
 
     package mutating func noteStop(of id: AnswerID, now: UInt64) {
         guard var entry = entry(id, now: now) else { return }
-        (entry.stopAgainAt, entry.stopsLeft) = (now + Self.stopInterval, Self.stopRepeats)
+        entry.stopAgainAt = now + Self.stopInterval
+        entry.stopsLeft = Self.stopRepeats
         entries[id] = entry
     }
 
-    /// Call for each piece. An answer that goes on may have lost its stop in a change of leader or of connection.
+    /// Returns whether the user's request to stop must be sent again. Call this for each piece: if a streamed answer
+    /// goes on, the request may have been lost in a change of leader or of connection.
     package mutating func repeatsStop(of id: AnswerID, now: UInt64) -> Bool {
         guard var entry = entries[id], entry.stopsLeft > 0, now >= entry.stopAgainAt else { return false }
-        (entry.stopAgainAt, entry.stopsLeft) = (now + Self.stopInterval, entry.stopsLeft - 1)
+        entry.stopAgainAt = now + Self.stopInterval
+        entry.stopsLeft -= 1
         entries[id] = entry
         return true
     }
 
-    /// The end is remembered, because a piece may still be on its way and would start the text again.
+    /// Records that a streamed answer has ended. A piece may still be on its way, and would otherwise start the text
+    /// again.
     package mutating func noteEnd(of id: AnswerID, now: UInt64) {
         if entry(id, now: now) != nil { entries[id] = Entry(heardAt: now, hasEnded: true) }
     }

@@ -3,36 +3,42 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// The texts of a partition's open answers, as far as this leader has heard them. Any piece may be lost on its way, so
-/// the leader says once a second how long each text is, and whoever has less asks for the rest. Times are in nanoseconds.
+/// Holds the texts of a partition's unfinished streamed answers, as far as this leader has received them. A streamed
+/// answer is a bot's message that arrives in pieces.
+///
+/// Any piece may be lost on its way, so the leader reports once a second how long each text is, and whoever has less
+/// asks for the rest. Times are in nanoseconds.
 struct AnswerRelay: Sendable {
     private struct Draft: Sendable {
         var text = ""
-        /// Of the text as a JSON string.
+        /// The size of the text as a JSON string, including its quotes.
         var storedBytes = 2
-        /// Bytes that were passed on to the readers.
+        /// How many bytes of the text have been passed on to the readers.
         var told: UInt32 = 0
-        /// When it is to be ended.
+        /// When the leader ends the streamed answer, unless another piece arrives first.
         var deadline: UInt64
-        /// The sender has more than this.
+        /// Whether the sender may have written more than `text`, so that the leader must ask for the rest.
         var isBehind = false
         var askAgainAt: UInt64 = 0
-        /// Its interruption has been proposed, and is repeated at the deadline.
+        /// Whether the leader has proposed the edit that interrupts the streamed answer. The proposal is repeated at
+        /// the deadline.
         var isEnding: Bool = false
 
         var length: UInt32 { UInt32(clamping: text.utf8.count) }
     }
 
+    /// How long a sender may be silent before the leader ends their streamed answer.
     static let patience: UInt64 = 60_000_000_000
     private static let beatInterval: UInt64 = 1_000_000_000
-    /// Before a request for text, or an interruption, is repeated.
+    /// How long the leader waits before it asks for missing text again. An interruption is repeated after ten times as
+    /// long.
     private static let retryInterval: UInt64 = 500_000_000
-    /// Of all texts together.
+    /// The most bytes that all texts may take together.
     private static let maxBytes = 16 << 20
 
     private var drafts: [AnswerID: Draft] = [:]
     private var bytes = 0
-    /// When `beat` is to be called.
+    /// The time at which `beat` must be called next.
     private(set) var due: UInt64?
 
     mutating func applied(_ applied: ApplyOutput, _ state: PartitionState, now: UInt64) {
@@ -42,21 +48,22 @@ struct AnswerRelay: Sendable {
             drafts[AnswerID(event.message.conversation, event.message.seq)] = Draft(deadline: now + Self.patience)
         }
         guard !applied.news.isEmpty else { return }
-        let changed: Set<ConversationID> = Set(applied.news.map(\.conversation))
-        let isCutOff: Bool = state.openAnswers.contains {
+        let changed = Set(applied.news.map(\.conversation))
+        let isCutOff = state.openAnswers.contains {
             changed.contains($0.id.conversation) && Self.isCutOff($0, drafts[$0.id], state)
         }
         if isCutOff { due = now }
     }
 
-    /// Whether the answer must be ended now. That is not worth loading a conversation, since the deadline ends it too.
+    /// Returns whether a streamed answer must be ended now, because its sender may no longer write. Only cached
+    /// conversations are checked. Loading one is not worth it, since the deadline ends the streamed answer too.
     private static func isCutOff(_ answer: OpenAnswer, _ draft: Draft?, _ state: PartitionState) -> Bool {
         draft?.isEnding != true && state.isCached(answer.id.conversation) && !answer.mayContinue(in: state)
     }
 
     // MARK: The sender
 
-    /// Returns whether the text has grown.
+    /// Appends a piece from the sender. Returns whether the text has grown.
     mutating func append(
         _ piece: TextPiece, to answer: OpenAnswer, maxContent: Int, now: UInt64, into output: inout StreamOutput
     ) -> Bool {
@@ -95,7 +102,8 @@ struct AnswerRelay: Sendable {
 
     // MARK: The readers
 
-    /// Nil if the text is shorter, or `offset` is within a character.
+    /// Returns the text from `offset` on. Returns nil if the text is shorter than that, or `offset` is within a
+    /// character.
     func text(of id: AnswerID, from offset: UInt32) -> TextPiece? {
         guard let draft = drafts[id], offset <= draft.length else { return nil }
         return TextPiece(seq: id.seq, offset: 0, text: draft.text).text(after: offset).map {
@@ -103,7 +111,8 @@ struct AnswerRelay: Sendable {
         }
     }
 
-    /// What was not passed on yet. If that is nothing, it still tells the length.
+    /// Returns the text that has not been passed on to the readers yet. If there is none, the piece is empty, and its
+    /// offset still tells readers the length.
     mutating func takeNews(of id: AnswerID) -> TextPiece? {
         guard let piece = drafts[id].flatMap({ text(of: id, from: $0.told) }) else { return nil }
         drafts[id]?.told = piece.end
@@ -112,11 +121,12 @@ struct AnswerRelay: Sendable {
 
     // MARK: Once a second
 
-    /// Forgets the answers that have ended, and ends those whose sender is silent or may not go on. Returns those that
-    /// have any text.
+    /// Forgets the streamed answers that have ended, and interrupts those whose sender is silent or may not continue.
+    /// Returns the ids of the unfinished ones that have any text.
     mutating func beat(_ state: PartitionState, now: UInt64, into output: inout StreamOutput) -> [AnswerID] {
         let former = exchange(&drafts, with: [:])
-        (bytes, due) = (0, state.openAnswers.isEmpty ? nil : now + Self.beatInterval)
+        bytes = 0
+        due = state.openAnswers.isEmpty ? nil : now + Self.beatInterval
         for answer in state.openAnswers {
             if former[answer.id] == nil, state.limits.planted.contains(.answersNotResumed) { continue }
             var draft = former[answer.id] ?? Draft(deadline: now + Self.patience, isBehind: true)

@@ -1,7 +1,7 @@
 import RoostModel
 import RoostProtocol
 
-/// Who may write, read and stop a streamed answer.
+/// Decides who may write, read and stop a streamed answer, which is a bot's message that arrives in pieces.
 extension LeaderStreams {
     mutating func append(
         _ piece: TextPiece, in conversation: ConversationID, from user: UserID, _ state: PartitionState, now: UInt64,
@@ -15,7 +15,7 @@ extension LeaderStreams {
             return output.refuse(answer, .notAllowed, "you may not write in this conversation any more")
         }
         guard answers.append(piece, to: answer, maxContent: maxContent, now: now, into: &output) else { return }
-        // What the sender's rate holds back goes with a later piece.
+        // If the sender's rate limit holds this text back, it is passed on together with a later piece.
         passOn(answer.id, state, if: { charge(user, $0) }, into: &output)
     }
 
@@ -51,22 +51,25 @@ extension LeaderStreams {
 }
 
 extension OpenAnswer {
-    /// False once its sender may not write there any more, or a block has come between them and its reader.
+    /// Returns false once the sender may no longer write in the conversation, or one member of a direct chat has
+    /// blocked the other.
     func mayContinue(in state: PartitionState) -> Bool {
-        // A silence that had ended when the answer began has also ended by the time of the last entry.
+        // The time of the last log entry is recent enough: if the sender's silence had ended when the streamed answer
+        // began, it has also ended by that time.
         guard let position = state.position(of: id.conversation),
             state.maySignal(sender, in: id.conversation, at: state.time),
             state.mayPost(sender, in: id.conversation)
         else { return false }
         guard state.conversations[position].isDirect else { return true }
-        let members: MemberTable = state.conversations[position].members
-        // An answer that began during a block goes on unseen, so that the block stays secret.
+        let members = state.conversations[position].members
+        // A streamed answer that began during a block goes on unseen, so that the sender does not learn of the block.
         return !members.settings(of: sender).isGone && !members.isShown(id.seq, toWhoBlocked: sender)
     }
 }
 
 extension AnswerID {
-    /// Whether the user will be told of the answer's end.
+    /// Returns whether the user gets the pieces of this streamed answer. They do only if they will also be told of its
+    /// end.
     func isFollowed(by user: UserID, in state: PartitionState) -> Bool {
         state.changesEnd(for: user, in: conversation) == .max && state.canRead(user, conversation, seq)
     }

@@ -1,6 +1,7 @@
 package import RoostCore
 package import RoostModel
 
+/// Identifies a streamed answer, which is a bot's message that arrives in pieces.
 package struct AnswerID: Sendable, Hashable, Comparable {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -12,10 +13,11 @@ package struct AnswerID: Sendable, Hashable, Comparable {
     package static func < (a: Self, b: Self) -> Bool { (a.conversation, a.seq) < (b.conversation, b.seq) }
 }
 
-/// A streamed message that has not ended. The row tells a new leader whom to wait for.
+/// A streamed answer that has not ended. Its row tells a new leader from which sender to expect more pieces.
 package struct OpenAnswer: Sendable, Hashable {
-    /// Per partition.
+    /// The most unfinished streamed answers in one partition.
     fileprivate static let limit = 1_024
+    /// The most unfinished streamed answers of one sender in one partition.
     fileprivate static let limitOfUser = 512
 
     package var id: AnswerID
@@ -46,6 +48,7 @@ extension PartitionState {
     func openAnswer(_ id: AnswerID) -> OpenAnswer? { resident[OpenAnswer.self].row(id, by: \.id) }
 }
 
+/// Keeps the `OpenAnswer` rows up to date as messages are sent, edited and deleted.
 enum AnswersExtension: MessageExtension {
     static func hasRoom(for send: SendCommand, in state: PartitionState) -> Bool {
         guard send.details?.stream == .open else { return true }
@@ -70,7 +73,7 @@ enum AnswersExtension: MessageExtension {
         change.isInterruption && message.details?.stream != .open ? .unknownMessage : nil
     }
 
-    /// The first edit of a streamed message ends it, and a later one makes it an ordinary message.
+    /// The first edit of a streamed answer ends it, and a later edit makes it an ordinary message.
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
         if change.isInterruption { change.type = message.type }
         details.stream = details.stream == .open ? change.details?.stream ?? .done : nil
@@ -82,16 +85,18 @@ enum AnswersExtension: MessageExtension {
 }
 
 extension SendCommand {
-    /// The message that it ends, if that is a streamed one.
+    /// The message that this command edits or deletes. If that message is an unfinished streamed answer, the command
+    /// ends it.
     package var endedAnswer: AnswerID? {
         change.flatMap { $0.kind == .edit || $0.kind == .delete ? AnswerID(conversation, $0.target) : nil }
     }
 
-    /// The leader ends a streamed message whose sender is silent, or may not go on.
+    /// Whether this is the edit with which the leader ends a streamed answer whose sender is silent, or may not
+    /// continue.
     package var isInterruption: Bool { device == .reader && change?.kind == .edit && details?.stream == .interrupted }
 }
 
-/// For an answer that no edit can end, because its message has expired or was removed.
+/// Removes the row of a streamed answer that no edit can end, because its message has expired or was removed.
 package struct ForgetAnswerCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
