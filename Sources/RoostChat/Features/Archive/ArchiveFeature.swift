@@ -1,3 +1,4 @@
+/// Registers the commands and reads that backups, exports and imports use.
 enum ArchiveFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ArchivedConversation.self, RestrictImportCommand.self, HandOverImportCommand.self,

@@ -2,7 +2,8 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Committed entries of a log that is not compacted, as a backup of format 1 has them. `invalid` if it ends before `after`.
+/// Reads committed entries of a log that is not compacted, as a backup of format 1 has them. The read is refused as
+/// `invalid` if the log ends before `after`.
 package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64
     package init(after: UInt64) { self.after = after }
@@ -20,7 +21,8 @@ package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
             var last = after
             var room = archivePageBytes
             while room > 0 {
-                // Looked up again after each read, because entries applied meanwhile may have stripped what was read.
+                // The end is looked up again after each read. Entries that were applied meanwhile may have stripped
+                // (erased the content of) entries that were just read, and the backup must then include them too.
                 let end = max(proven, try store.appliedIndex(partition))
                 page.isLast = last >= end
                 if page.isLast { break }
@@ -38,7 +40,8 @@ package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
 /// Consecutive entries of a log. Backups of format 1 are stored in this form.
 package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package var entries: [RaftEntry]
-    /// The log may be cut after this page: for every entry that was stripped so far, it has the one that stripped it.
+    /// Whether the backup may end after this page. If so, then for every entry whose content has been erased so far,
+    /// the pages include the entry that erased it.
     package var isLast: Bool
     package init(entries: [RaftEntry] = [], isLast: Bool = false) {
         self.entries = entries
@@ -48,7 +51,7 @@ package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> { FieldList({ ($0.entries, $0.isLast) }, Self.init) }
 }
 
-/// The next ids of the partition's conversations, in order. There are none after the last.
+/// Reads the next ids of the partition's conversations, in ascending order. The result is empty after the last id.
 package struct ConversationIDsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: ConversationID?
     package init(after: ConversationID?) { self.after = after }
@@ -69,7 +72,8 @@ package struct ConversationIDsRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 }
 
-/// Up to `limit` conversations in which a user can read something, including those they have left. Sorted by id.
+/// Reads up to `limit` conversations in which a user can read something, including those that the user has left. They
+/// are sorted by id.
 package struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var first: ConversationID?
@@ -89,7 +93,7 @@ package struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, Wir
     }
 }
 
-/// A conversation with up to `limit` of its current and former members, sorted by user.
+/// Reads a conversation with up to `limit` of its current and former members, sorted by user.
 package struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var after: UserID?
@@ -110,7 +114,8 @@ package struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, Wire
     }
 }
 
-/// Tells an import how old a message may be that it adds to a conversation.
+/// Reads when a conversation's last event and last message happened. That tells an import how old a message may be that
+/// it adds to the conversation.
 package struct ConversationEndRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package init(of conversation: ConversationID) { self.conversation = conversation }
@@ -139,10 +144,10 @@ package struct ConversationEnd: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.lastEvent, $0.lastMessage) }, Self.init) }
 }
 
-/// The next messages of a conversation as they are now. The answer is empty at the end.
+/// Reads the next messages of a conversation in their current form, with edits applied. The result is empty at the end.
 package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
-    /// If set, only what this user can read.
+    /// If this is set, the result has only what this user can read.
     package var reader: UserID?
     package var after: UInt64
     package init(of conversation: ConversationID, for reader: UserID?, after: UInt64) {
@@ -171,7 +176,8 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
                 maxBytes: archivePageBytes,
                 changesEnd: reader.map { state.changesEnd(for: $0, in: conversation) } ?? .max,
                 hidden: reader.map { state.hidden(by: $0, in: conversation) } ?? [])
-            // An import learns from the revision whether an edit was made before somebody left.
+            // A full export keeps the real revisions, from which an import learns whether an edit was made before
+            // somebody left.
             if reader == nil { query.maxRevision = .max }
             return query
         }
@@ -181,7 +187,7 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
             for query in queries where found.isEmpty {
                 for message in try store.page(query).messages.map(\.message) where room > 0 {
                     var item = ArchivedMessage(message, reactions: [])
-                    // Former members must not learn who is still active.
+                    // The reactions are not listed for a former member, who must not learn who is still active.
                     if message.state?.reactions.isEmpty == false, query.changesEnd == .max {
                         item.reactions = try store.reactions(
                             partition: query.partition, conversation: conversation, target: message.seq)
@@ -209,12 +215,13 @@ package struct ArchivedMessage: Sendable, Equatable, WireRecord {
 private let archivePageBytes = 256 << 10
 
 extension ReadStep {
-    /// At the database, backups and exports take their turns like one more user.
+    /// Runs a database lookup for a backup or an export. Users take turns at the database, and all backups and exports
+    /// together count as one more user.
     static func fromArchive(
         _ freshness: Freshness, _ job: @escaping @Sendable (any ChatStore) throws -> Answer?
     ) -> Self {
         .lookUp(for: .everybody, freshness, job) { found, replica in
-            // The tables of a retired replica may have been cleared under the read.
+            // If the replica was removed from this node meanwhile, its tables may have been cleared during the read.
             guard let found, !replica.isGone else { return .refuse(.unavailable) }
             return .answer(found)
         }
@@ -222,8 +229,10 @@ extension ReadStep {
 }
 
 extension RaftEntry {
-    /// The entry as another cluster needs it. That has nodes of its own, and must refuse this one's tokens: it does not
-    /// know which of them were revoked after the backup. An empty entry keeps the place, for readers who count entries.
+    /// The entry as it is written to a backup, from which another cluster may be restored. Entries about nodes and
+    /// signing keys are emptied. The other cluster has nodes of its own, and must refuse this cluster's tokens, because
+    /// it does not know which of them were revoked after the backup. An empty entry keeps the place, for readers who
+    /// count entries.
     fileprivate var portable: RaftEntry {
         switch (kind, stamped?.command) {
         case (.configuration, _), (_, .other(is Ring)), (_, .other(is RingChange)), (_, .other(is SigningKey)),

@@ -1,8 +1,9 @@
 package import RoostCore
 package import RoostModel
 
-/// Makes an imported group private and removes members, because a newer export says so. Like the members that an import
-/// adds, this is no event: an event would have today's time, and no older message could be imported after it.
+/// Makes an imported group private and removes members, because a newer export from another product says so. As when an
+/// import adds members, the change makes no event in the conversation. An event would have today's time, and no older
+/// message could be imported after it.
 package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var removed: [UserID]
@@ -46,7 +47,8 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
         rules.visibility = .private
         rules.history = .joined
         state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
-        // Strangers may have come in. Only writing to them from now on makes them contacts.
+        // Strangers may have joined while the group was open. So what members have written so far no longer makes
+        // anybody their contact, and only messages from now on do.
         for user in state.conversations[position].members.forgetWriting() {
             state.memberChanged(user, at: position, into: &output)
         }
@@ -54,7 +56,8 @@ package struct RestrictImportCommand: Sendable, Equatable, StoredCommand, WireRe
     }
 }
 
-/// A restriction that removes the owner of a group with guests. None of those inherits it, even if nobody else is left.
+/// A `RestrictImportCommand` that removes the owner of a group with guests. No guest becomes the new owner, even if
+/// nobody else is left.
 package struct HandOverImportCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var restriction: RestrictImportCommand
     package var guests: [UserID]

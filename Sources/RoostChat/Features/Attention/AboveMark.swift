@@ -1,8 +1,9 @@
 internal import RoostCore
 package import RoostModel
 
-/// Sending a message usually moves its sender's read mark up to it. A message stays above the mark if its sender has not
-/// seen all that came before: they wrote it offline or scheduled it, an agent sent it, or it records a call. See
+/// Registers what is needed for messages that stay above their sender's read mark. Sending a message usually moves the
+/// sender's read mark up to it. That does not happen if the sender has not seen everything before the message: they
+/// wrote it offline or scheduled it, an agent sent it, or it records a voice call. See
 /// docs/internals/decisions/0064-what-was-done-offline.md.
 enum AboveMarkFeature: Feature {
     static let tables: [CheckedTable] = [AboveMarkRow.table]
@@ -14,8 +15,8 @@ private enum AboveMarkExtension: MessageExtension {
     static var tables: [(table: CheckedTable, column: String)] { [(AboveMarkRow.table, "seq")] }
 }
 
-/// Tells the sender's sessions that a message which looks plain has not moved the mark. It is added when the message is
-/// delivered, and clients are not shown it.
+/// A flag that tells the sender's sessions that an otherwise ordinary message has not moved the read mark. The flag is
+/// added when the message is delivered, and is not passed on to clients.
 package struct AboveMark: ExtensionValue, WireEmpty {
     package init() {}
 
@@ -23,7 +24,7 @@ package struct AboveMark: ExtensionValue, WireEmpty {
     package var asSent: Self? { nil }
     package var movesReadMark: Bool { false }
 
-    /// Adds it to a message's details, unless they say as much already.
+    /// Adds the flag to a message's details, unless they already say that the message does not move the read mark.
     package static func add(to details: inout MessageDetails?) {
         guard details?.movesReadMark != false else { return }
         details = details ?? MessageDetails()
@@ -31,7 +32,8 @@ package struct AboveMark: ExtensionValue, WireEmpty {
     }
 }
 
-/// Keeps such a message of the main line out of its sender's unread count.
+/// Records a message outside threads that lies above its sender's read mark, so that it does not count as unread for
+/// the sender.
 package struct AboveMarkRow: TableRow {
     package static let table = CheckedTable(
         61, "messages_above_marks", key: ["conversation", "seq"], values: ["sender", "counts_for_others"])
@@ -40,16 +42,16 @@ package struct AboveMarkRow: TableRow {
     package let valueCells: [Cell]
 
     init(_ send: SendCommand, seq: UInt64) {
-        // The record of a call is unread only for somebody who has missed the call.
-        let countsForOthers: Bool = send.details?.call?.isMissed ?? true
+        // The record of a voice call counts as unread only for somebody who has missed the voice call.
+        let countsForOthers = send.details?.call?.isMissed ?? true
         keyCells = [.id(send.conversation), .bits(seq)]
         valueCells = [.id(send.sender), .integer(countsForOthers ? 1 : 0)]
     }
 }
 
 extension SendCommand {
-    /// How far this message shows its sender to have read, once it has got `seq`.
-    /// - Parameter mark: how far they had read already.
+    /// Returns how far the sender has read, judging by this message, once it has been given `seq`.
+    /// - Parameter mark: how far the sender had read already.
     func readMark(at seq: UInt64, from mark: @autoclosure () -> UInt64) -> UInt64 {
         guard details?.movesReadMark != false else { return 0 }
         guard let readSeq, readSeq < seq &- 1, mark() < seq &- 1 else { return seq }

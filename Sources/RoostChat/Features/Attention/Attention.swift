@@ -1,21 +1,24 @@
 package import RoostModel
 
-/// How much a message asks of one member. Counts, badges, pushes and the list all decide by `init(to:of:)`. Muting and
-/// archiving play no part in it: they change only whether something is pushed. See
-/// docs/internals/decisions/0058-the-node-tells.md.
+/// Whether a message is unread for one member, and whether it mentions them. Unread counts, badges, push notifications
+/// and the list of conversations all decide that with `init(to:of:)`. Muting and archiving play no part here, because
+/// they change only whether something is pushed. See docs/internals/decisions/0058-the-node-tells.md.
+///
+/// The *main line* is the conversation outside its threads.
 package enum Attention: Sendable, Comparable {
     case nothing
     case unread
-    /// It is unread, and mentions the member or everybody.
+    /// The message is unread, and mentions the member or everybody.
     case mention
 
-    /// What matters about a message.
+    /// The facts about a message that decide its attention.
     package struct Subject: Sendable, Equatable {
         package var seq: UInt64
         package var sender: UserID
         package var isInMainLine: Bool = true
         package var mentionsMember: Bool = false
-        /// It is deleted or has expired, or it only records a call that nobody has missed.
+        /// Whether the message counts for nobody. It is deleted or has expired, or it only records a voice call that
+        /// nobody has missed.
         package var isVoid: Bool = false
         package var isReminder: Bool = false
 
@@ -33,13 +36,13 @@ package enum Attention: Sendable, Comparable {
         }
     }
 
-    /// A member's part in the thread of a reply. They come to follow it when a reply mentions them or everybody, and by
-    /// any reply in a direct conversation.
+    /// A member's state in the thread of a reply. A member starts to follow a thread when a reply mentions them or
+    /// everybody, and with any reply in a direct conversation.
     package struct ThreadPart: Sendable, Equatable {
         package var isFollowing: Bool
-        /// The replies up to here are read, or are from before the member followed.
+        /// The seq up to which replies are read, or are from before the member followed the thread.
         package var read: UInt64
-        /// The member has really seen the replies up to here.
+        /// The seq up to which the member has really seen the replies.
         package var seen: UInt64
 
         package init(isFollowing: Bool = false, read: UInt64 = 0, seen: UInt64 = 0) {
@@ -48,21 +51,22 @@ package enum Attention: Sendable, Comparable {
             self.seen = seen
         }
 
-        /// Whether the thread's own count has this reply, if it asks for attention at all.
+        /// Returns whether the thread's own unread count includes the reply at `seq`, provided that the reply asks for
+        /// attention at all.
         package func counts(_ seq: UInt64) -> Bool { isFollowing && seq > read }
     }
 
-    /// What matters about a member.
+    /// The facts about a member that decide a message's attention.
     package struct Member: Sendable {
         package var user: UserID
-        /// The messages up to here never reached them, or they have cleared them.
+        /// The seq up to which messages never reached the member, or were cleared by them.
         package var start: UInt64 = 0
-        /// Their read mark in the main line.
+        /// The member's read mark in the main line.
         package var read: UInt64 = 0
-        /// The messages that they have deleted for themselves.
+        /// The messages that the member has deleted for themselves.
         package var hidden: [UInt64] = []
         package var blocked: [UserID] = []
-        /// It is about the thread of the message in question.
+        /// The member's state in the thread of the message that is being judged.
         package var thread = ThreadPart()
 
         package init(_ user: UserID) { self.user = user }
@@ -75,14 +79,15 @@ package enum Attention: Sendable, Comparable {
             self.blocked = blocked
         }
 
-        /// Whether such a message can be the conversation's line in their list, and lifts it there.
+        /// Returns whether a message can be shown as the conversation's last message in the member's list, and moves
+        /// the conversation up there.
         package func isConcerned(byMessageInMainLine isInMainLine: Bool) -> Bool { isInMainLine || thread.isFollowing }
     }
 
     package init(to message: Subject, of member: Member) {
-        let seq: UInt64 = message.seq
+        let seq = message.seq
         // A reply that is also in the main line is one message: reading it in either place reads it in both.
-        let mark: UInt64 = max(
+        let mark = max(
             member.start, member.thread.seen, message.isInMainLine ? member.read : member.thread.read)
         guard member.isConcerned(byMessageInMainLine: message.isInMainLine), seq > mark, !message.isVoid,
             message.sender != member.user || message.isReminder, !member.hidden.contains(seq)
@@ -110,27 +115,29 @@ package struct UnreadCount: Sendable, Equatable {
 /// The unread replies in the threads that a member follows.
 package struct ThreadCounts: Sendable, Equatable {
     package var unread = UnreadCount()
-    /// So many of them are in the main line too, and are counted there as well.
+    /// How many of the unread replies are in the main line too, and are counted there as well.
     package var alsoInMain: UInt64 = 0
-    /// So many of those are mentions.
+    /// How many of the replies in `alsoInMain` are mentions.
     package var mentionsAlsoInMain: UInt64 = 0
 
     package init() {}
 
-    /// How many of them no other count has.
+    /// How many of the unread replies are not counted in the main line.
     package var onlyInThreads: UInt64 { unread.messages - min(unread.messages, alsoInMain) }
 
-    /// What counts under `NotifyLevel.mentions`: these replies and the main line's mentions, each once.
+    /// Returns the unread count under `NotifyLevel.mentions`: the unread replies and the main line's mentions, with
+    /// each message counted once.
     func priorityUnread(besideMentions mentions: UInt64) -> UInt64 {
         unread.messages + mentions - min(mentions, mentionsAlsoInMain)
     }
 }
 
 extension ConversationState {
-    /// It is false if a member certainly has nothing unread.
+    /// Returns false if the member certainly has nothing unread.
     func mayHaveUnread(for user: UserID) -> Bool { readMark(of: user) < lastSeq || lastReplySeq > 0 }
 
-    /// Call it before the user's mark in the main line moves, because that may pass a reply which a thread counts too.
+    /// Notes that the user's unread counts in threads may change. Call this before their read mark in the main line
+    /// moves, because the mark may pass a reply which a thread counts too.
     func announceThreadCounts(to user: UserID, into output: inout ApplyOutput) {
         if lastReplySeq > 0, lastReplySeq > readMark(of: user) { output.threadNews.append((id, user)) }
     }

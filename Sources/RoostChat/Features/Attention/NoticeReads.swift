@@ -7,7 +7,7 @@ package struct NotifyPreferences: Sendable, Equatable, WireRecord {
     package static let standard: Self = Self(level: .all, blocked: [])
 
     var level: NotifyLevel
-    /// The people whom the user has blocked. For notices, it lists only the senders of the messages.
+    /// The people whom the user has blocked. `NotifyPreferencesRead` lists only those who are among its `senders`.
     var blocked: [UserID]
     var isQuiet: Bool
 
@@ -20,7 +20,7 @@ package struct NotifyPreferences: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.level, $0.blocked, $0.isQuiet) }, Self.init) }
 }
 
-/// The preferences of some users of one partition, in their order.
+/// Reads the notification preferences of some users of one partition. The results are in the order of `users`.
 package struct NotifyPreferencesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     var senders: [UserID]
@@ -46,7 +46,7 @@ package struct NotifyPreferencesRead: Sendable, Equatable, DeclaredRead, WireRec
     }
 }
 
-/// The messages that one session has got, and that may notify its user.
+/// The messages that one open session has received, and that may notify its user.
 package struct NoticeRequest: Sendable, Equatable, WireRecord {
     private static let maxCandidates: Int = 32
 
@@ -65,7 +65,8 @@ package struct NoticeRequest: Sendable, Equatable, WireRecord {
         FieldList({ ($0.user, $0.preferences, $0.candidates) }, Self.init)
     }
 
-    /// When it is full, the oldest ordinary message is dropped, or else the oldest reply, or else the oldest mention.
+    /// Adds a message. If the list is full, the oldest ordinary message is dropped, or else the oldest reply, or else
+    /// the oldest mention.
     package mutating func add(_ candidate: NotificationCandidate) {
         if candidates.count >= Self.maxCandidates {
             let others = candidates.indices.filter { !candidates[$0].subject.mentionsMember }
@@ -75,7 +76,8 @@ package struct NoticeRequest: Sendable, Equatable, WireRecord {
     }
 }
 
-/// For each request, the seqs of the messages that notify. Only replies in threads need the tables.
+/// Decides which messages notify the users of open sessions. The result has the seqs of those messages for each
+/// request. Only replies in threads need a lookup in the tables.
 package struct NoticesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     private typealias Threads = [UInt64: [UserID: Attention.ThreadPart]]
 
@@ -108,7 +110,7 @@ package struct NoticesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
-    /// Nil if nothing notifies the user.
+    /// Returns the rule for the request's user, or nil if nothing in this conversation notifies them now.
     private func rule(for request: NoticeRequest, in replica: ReplicaView) -> NotificationRule? {
         let user = request.user
         let preferences = request.preferences

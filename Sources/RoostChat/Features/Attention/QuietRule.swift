@@ -8,12 +8,12 @@ enum QuietFeature: Feature {
 /// Returns the seconds by which a time zone is ahead of UTC at a moment, which is given in UNIX seconds.
 package typealias ZoneOffset = @Sendable (_ zone: String, _ seconds: Int64) -> Int64
 
-/// When a user is not disturbed. No timer changes it: it is evaluated whenever something is due.
+/// A user's do-not-disturb settings. No timer switches them on or off: the rule is evaluated whenever it is needed.
 package struct QuietRule: Sendable, Equatable, WireRecord {
-    /// The end of a pause, in UNIX seconds.
+    /// The time until which the user has paused notifications, in UNIX seconds.
     package var until: Int64?
     package var hours: QuietHours?
-    /// It holds in the conversations for which the user has chosen no level.
+    /// The notification level of the conversations for which the user has chosen none.
     package var level: NotifyLevel
 
     package init(until: Int64? = nil, hours: QuietHours? = nil, level: NotifyLevel = .all) {
@@ -28,26 +28,28 @@ package struct QuietRule: Sendable, Equatable, WireRecord {
         }
     }
 
-    /// - Parameter time: microseconds since 1970.
+    /// Returns whether the user's notifications are paused, or within their quiet hours.
+    /// - Parameter time: the moment in question, in microseconds since 1970.
     package func isQuiet(at time: Int64, offset: ZoneOffset) -> Bool {
-        let now: Int64 = time / 1_000_000
+        let now = time / 1_000_000
         return now < until ?? 0 || hours.map { $0.contain(localSeconds: now + offset($0.zone, now)) } ?? false
     }
 
-    /// The microseconds after which `isQuiet` may give another answer, or nil if it never does.
+    /// Returns the microseconds after which `isQuiet` may give another result, or nil if it never will.
     func lifetime(at time: Int64) -> Int64? {
-        let now: Int64 = time / 1_000_000
+        let now = time / 1_000_000
         if let until, now < until { return min(until - now, 86_400) * 1_000_000 - time % 1_000_000 }
         return hours.map { _ in 60_000_000 - time % 60_000_000 }
     }
 }
 
-/// Which of these users of one partition are quiet now. Those who never will be are left out.
+/// Reads which of some users of one partition are not to be disturbed now. Users who have neither a running pause nor
+/// quiet hours are left out.
 package struct QuietRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package struct Found: Sendable, Equatable, WireRecord {
         package var user: UserID
         package var isQuiet: Bool
-        /// The microseconds for which that holds, unless the user changes it.
+        /// For how many microseconds `isQuiet` stays valid, unless the user changes their settings.
         package var lifetime: Int64
 
         public static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isQuiet, $0.lifetime) }, Self.init) }

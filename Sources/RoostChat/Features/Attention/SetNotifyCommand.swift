@@ -7,7 +7,7 @@ enum NotificationsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [NotifyPreferencesRead.self, NoticesRead.self]
 }
 
-/// Sets a member's level for one conversation. Nil leaves it to their account.
+/// Sets a member's notification level for one conversation. With a level of nil, the level of their account applies.
 package struct SetNotifyCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -37,7 +37,7 @@ package struct SetNotifyCommand: Sendable, Equatable, StoredCommand, WireRecord 
 }
 
 extension ConversationState {
-    /// The level that holds for a member here, given that of their account.
+    /// Returns the notification level that applies to a member in this conversation, given the level of their account.
     func notifyLevel(of user: UserID, inAccount usual: NotifyLevel) -> NotifyLevel {
         isDirect ? .all : members.settings(of: user).notify ?? usual
     }

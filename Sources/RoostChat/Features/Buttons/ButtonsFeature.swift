@@ -2,7 +2,8 @@ public import RoostCore
 public import RoostModel
 internal import RoostProtocol
 
-/// A press is a change in the log. The leader decides one change of a message at a time, so the first press wins.
+/// Implements the buttons that bots attach to messages. A press is stored in the log as a change of the message. The
+/// leader decides one change of a message at a time, so the first press wins.
 enum ButtonsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [Buttons.self, ButtonPress.self] }
@@ -23,7 +24,8 @@ enum ButtonsFeature: Feature, MessageExtension {
 
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
         guard change.editScope?.tags.contains(Buttons.tag) == true else { return }
-        // A bot that repeats its buttons with each edit does not mean to ask again.
+        // A bot that repeats the same buttons with each edit does not mean to ask again, so they do not count as
+        // replaced.
         if let former = message.details?.buttons,
             details.buttons == Buttons(former.items, isOnce: former.isOnce, for: former.users)
         {
@@ -52,7 +54,8 @@ extension Buttons: WireRecord {
     public static var fields: some WireFields<Self> {
         FieldList({ ($0.items, $0.isOnce, $0.users, $0.pressed, $0.replacedAfter) }) {
             var buttons = Self($0, isOnce: $1, for: $2)
-            (buttons.pressed, buttons.replacedAfter) = ($3, $4)
+            buttons.pressed = $3
+            buttons.replacedAfter = $4
             return buttons
         }
     }

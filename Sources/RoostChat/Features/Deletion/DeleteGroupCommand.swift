@@ -7,8 +7,9 @@ enum DeletionFeature: Feature {
     static let rows: [any TableRow.Type] = [GroupErasure.self]
 }
 
-/// Removes all members of a group, and clears it for everybody who was ever in it. Its messages may be too many for one
-/// entry, so `GroupErasureDuty` erases them afterwards. See docs/internals/decisions/0069-deleting-a-group.md.
+/// Removes all members of a group, and clears its history for everybody who was ever in it. Its messages may be too
+/// many to erase in one log entry, so the leader's `GroupErasureDuty` erases them afterwards. See
+/// docs/internals/decisions/0069-deleting-a-group.md.
 package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
@@ -34,14 +35,15 @@ package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecor
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        if let result = earlyAnswer(in: state, at: stamp) { return result }
         guard let position = state.position(of: conversation) else { return .rejected(.unknownConversation) }
         let members = Array(state.conversations[position].members.users)
         let end = state.conversations[position].lastSeq
         state.conversations[position].name = nil
         state.conversations[position].avatar = nil
         state.setDescription(nil, at: position, into: &output)
-        // The event must fit a frame. Those whom it does not name learn of their removal from their settings.
+        // The event must fit in a frame, so it may not name all members. The others learn of their removal from the
+        // change of their settings below.
         let named = MembersChange(removed: Array(members.prefix(StateLimits.largeConversation)))
         state.announce(.members(named), by: actor, at: position, stamp: stamp, into: &output)
         state.leaveAndSetRoles(MembersChange(removed: members), by: actor, at: position, into: &output)
@@ -68,6 +70,6 @@ package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecor
 }
 
 extension ConversationState {
-    /// A deleted group is one from which everybody is banned.
+    /// Whether the group is deleted, which is stored as a ban of `UserID.everybody`.
     var isDeleted: Bool { access[.everybody].isBanned }
 }

@@ -20,7 +20,7 @@ extension GroupErasure: SortedRow {
     }
 }
 
-/// Erases a deleted group's messages up to a seq, as retention would.
+/// Erases a deleted group's messages up to a seq, in the same way as messages that have outlived the retention period.
 package struct EraseGroupCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var raise: FloorRaise
 

@@ -1,12 +1,14 @@
 internal import RoostCore
 package import RoostModel
 
-/// Erases deleted groups one page of messages at a time. A page's files are released before its messages go, so a new leader
-/// finds whatever is left. If a file's partition does not answer, its own sweep releases the file later.
+/// A leader's background job that erases deleted groups, one page of messages at a time.
+///
+/// The files that a page's messages use are released before the messages are erased, so a new leader finds whatever is
+/// left. If the partition that holds a file does not respond, its own periodic sweep releases the file later.
 package struct GroupErasureDuty: Duty {
     package enum Answer: Sendable {
         case page(FloorRaise, files: [FileID])
-        /// It is empty if the file is gone, or its partition did not answer.
+        /// The record of one file. The list is empty if the file is gone, or its partition did not respond.
         case records([FileRecord])
         case released
         case erased(CommandResult)
@@ -14,7 +16,7 @@ package struct GroupErasureDuty: Duty {
     }
 
     private static let filesAtOnce: Int = 32
-    /// This pause between two pages leaves the disks to messages.
+    /// The pause between two pages, which leaves the disks time for new messages.
     private static let pauseMilliseconds: Int = 20
 
     private var isBusy: Bool = false
@@ -32,7 +34,8 @@ package struct GroupErasureDuty: Duty {
             isBusy = true
             effects.append(.read(Self.nextPage(of: erasure), failed: .erased(.rejected(.unavailable))))
         case .answered(.page(let raise, let found)):
-            (page, files) = (raise, found)
+            page = raise
+            files = found
             goOn(into: &effects)
         case .answered(.records(let records)):
             let uses = records.flatMap(\.uses).filter { $0.conversation == page?.conversation }
