@@ -1,19 +1,20 @@
 internal import RoostModel
 
-/// A part of the chat. It lives in the folder of its name, and lists there what it adds to a partition.
+/// A feature of the chat, such as polls or invites. It lives in the folder of its name, and lists there the commands,
+/// reads and tables that it adds to a partition.
 protocol Feature: SendableMetatype {
     static var commands: [any StoredCommand.Type] { get }
     static var reads: [any DeclaredRead.Type] { get }
     static var rows: [any TableRow.Type] { get }
-    /// The tables of other rows, which RoostStorage writes by hand.
+    /// The feature's tables that have no type in `rows`. `RoostStorage` writes them with code of its own.
     static var tables: [CheckedTable] { get }
-    /// What it adds to messages.
+    /// The extensions with which the feature adds data or rules to messages.
     static var extensions: [any MessageExtension.Type] { get }
-    /// Removes a deleted account's names, texts and secrets from the feature's tables. Every partition calls it, perhaps
-    /// more than once. `ErasureTests` lists what may stay.
+    /// Removes a deleted account's names, texts and secrets from the feature's tables. Every partition calls this,
+    /// perhaps more than once. `ErasureTests` lists what may stay.
     static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput)
-    /// If the feature's state spans partitions: the first step of what each leader does to make them agree after a
-    /// restore or a recovery.
+    /// The first step of the work with which each leader makes the partitions agree after a restore or a recovery. Only
+    /// a feature whose state spans partitions needs it.
     static var reconciliation: ReconciliationStep? { get }
 }
 
@@ -27,12 +28,14 @@ extension Feature {
     static var reconciliation: ReconciliationStep? { nil }
 }
 
-/// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
+/// The database lookups that belong to single features. Each feature declares its protocol in its own folder, and
+/// `ChatStore` includes them all.
 package protocol FeatureStores: BadgeStore, DirectSideStore, DirectoryStore, ErasureStore, FootprintStore, GroupStore,
     JournalStore, OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore,
     RevisionStore, TallyStore, ThreadStore
 {}
 
+/// The list of all features, and of what they add to a partition.
 package enum Features {
     static let all: [any Feature.Type] = [
         AccessFeature.self, AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self,

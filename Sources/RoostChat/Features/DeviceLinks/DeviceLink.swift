@@ -1,27 +1,28 @@
 package import RoostCore
 package import RoostModel
 
-/// A code with which a new device joins an account, and what has been done with it. It is stored in the partition of its
-/// id, because the new device knows nothing but the code.
+/// The state of a code with which a new device signs in to an account. A signed-in device makes the code, the new
+/// device *claims* it, and a signed-in device approves the claim. The link is stored in the partition of its own id,
+/// because the new device knows nothing but the code.
 ///
-/// Its times are microseconds since 1970 by the wall clock of the node that a request reached. An entry's stamp would not
-/// do, because it may be days ahead after a wrong clock.
+/// Times are microseconds since 1970, by the wall clock of the node that received the request. A log entry's timestamp
+/// would not do, because it may be days ahead after a clock was wrong.
 package struct DeviceLink: Sendable, Equatable, WireRecord, BinaryCodable {
     /// The protocol version that introduced device links.
     package static let since: UInt16 = 6
-    /// The most links that a partition holds. Further ones are refused.
+    /// The most links that a partition holds. Further links are refused.
     static let capacity: Int = 1_000
-    /// The most links of one user that a partition holds. A further one ends the oldest.
+    /// The most links of one user that a partition holds. Making another link removes the oldest.
     static let capacityPerUser: Int = 4
     static let lifetimeMicroseconds: Int64 = 120_000_000
     /// An approval leaves the new device at least this long to fetch its token.
     static let collectionMicroseconds: Int64 = 10_000_000
-    /// How far the clock that has set a deadline may be ahead, as for tokens.
+    /// How far ahead the clock that has set a deadline may be. Tokens are given the same tolerance.
     private static let maxSkewMicroseconds: Int64 = 300_000_000
 
-    /// What the new device has said of itself, and what it was given.
+    /// What the new device has said about itself when it claimed the code, and what it was given in return.
     package struct Claim: Sendable, Equatable, WireRecord {
-        /// The hash of the ticket.
+        /// The hash of the ticket, which is the secret with which the new device fetches its token after the approval.
         package var ticket: InviteID
         package var device: DeviceID
         package var deviceName: String
@@ -43,10 +44,11 @@ package struct DeviceLink: Sendable, Equatable, WireRecord, BinaryCodable {
     /// The token that has approved a claim, and the rights that the new token gets from it.
     package struct Approval: Sendable, Equatable, WireRecord {
         package var token: TokenStamp
-        /// It is nil if neither the token nor the request names a device.
+        /// The approving device. It is nil if neither the token nor the request names a device.
         package var device: DeviceID?
         package var role: AccountRole
-        /// It is false after a single sign-on. The new token then expires with the approving one.
+        /// Whether the new token can be renewed. It cannot after a single sign-on, and then expires with the approving
+        /// token.
         package var isRenewable: Bool
 
         package init(token: TokenStamp, device: DeviceID?, role: AccountRole, isRenewable: Bool) {
@@ -67,7 +69,8 @@ package struct DeviceLink: Sendable, Equatable, WireRecord, BinaryCodable {
     /// The token that has made the code, and the device to which that token is restricted.
     var makerToken: TokenStamp
     var makerDevice: DeviceID?
-    /// The floor of the account's tokens when the code was made.
+    /// The oldest generation of tokens that the account accepted when the code was made. If that changes, as when the
+    /// user logs out everywhere, the link stops working.
     var floor: UInt64
     package var expiresAt: Int64
     package var claim: Claim?
@@ -79,13 +82,14 @@ package struct DeviceLink: Sendable, Equatable, WireRecord, BinaryCodable {
             Self.init(id:user:makerToken:makerDevice:floor:expiresAt:claim:approval:))
     }
 
-    /// Whether the link has not expired. A deadline that lies too far ahead was set by a wrong clock, and counts as past.
+    /// Returns whether the link has not expired. A deadline that lies too far ahead was set by a wrong clock, and
+    /// counts as past.
     package func isLive(at time: Int64) -> Bool {
         time < expiresAt && expiresAt <= time &+ Self.lifetimeMicroseconds &+ Self.maxSkewMicroseconds
     }
 
-    /// Whether the account still accepts the tokens that have made and approved the link. The account is in another
-    /// partition, so each request checks this, and no revocation has to find the link.
+    /// Returns whether the account still accepts the tokens that have made and approved the link. The account is in
+    /// another partition, so each request checks this, and revoking a token need not find its links.
     package func isBacked(by account: AccountRecord, at time: Int64) -> Bool {
         let revocations = account.revocations
         guard !account.disabled, revocations.floor == floor, revocations.permits(makerToken, on: makerDevice) else {
@@ -117,13 +121,13 @@ extension DeviceLink: SortedRow {
 }
 
 extension PartitionState {
-    /// Expired links are among them, until the partition's next link is made.
+    /// The partition's links. Expired links stay among them until the next link is made in this partition.
     package var deviceLinks: [DeviceLink] { resident[DeviceLink.self].rows }
 
     func deviceLink(_ id: InviteID) -> DeviceLink? { resident[DeviceLink.self].row(id, by: \.id) }
 }
 
-/// Returns a link even if it has expired, because the node that asks judges that by its own clock.
+/// Reads a link. It returns even an expired link, because the calling node judges expiry by its own clock.
 package struct DeviceLinkRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var id: InviteID
 

@@ -2,14 +2,19 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// Takes a device link one step further. One log decides each step, so a code and a ticket work once in the whole cluster.
-/// A step that the link does not allow is refused as `unknownInvite`, unless its case says otherwise.
+/// Advances a device link by one step. A device link is a code with which a signed-in device lets a new device into the
+/// account. The new device claims the code and gets a ticket, which it exchanges for a token after an approval.
+///
+/// One partition's log decides each step, so a code and a ticket work only once in the whole cluster. A step that the
+/// link does not allow is refused as `unknownInvite`, unless its case says otherwise.
 package struct DeviceLinkCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package enum Step: Sendable, Equatable {
-        /// It is refused as `limitExceeded` if the partition is full, and as a `conflict` if the id is taken.
+        /// Stores a new link. The step is refused as `limitExceeded` if the partition is full, and as `conflict` if the
+        /// id is taken.
         case create(DeviceLink)
         case claim(DeviceLink.Claim)
-        /// It is refused as a `conflict` before the claim. The first approval stays.
+        /// Approves the claim. The step is refused as `conflict` if there is no claim yet. Only the first approval
+        /// counts.
         case approve(DeviceLink.Approval)
         /// Removes an approved link, whose token may then be handed out.
         case collect(ticket: InviteID)

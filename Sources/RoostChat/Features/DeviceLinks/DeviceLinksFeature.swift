@@ -1,6 +1,7 @@
 internal import RoostModel
 
-/// A signed-in device lets another one in. See docs/internals/decisions/0077-linking-a-device.md.
+/// Registers the commands, reads and tables with which a signed-in device lets a new device into the account. See
+/// docs/internals/decisions/0077-linking-a-device.md.
 enum DeviceLinksFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         DeviceLinkCommand.self, RegisterLinkedDeviceCommand.self, RemoveWithLinkedDevicesCommand.self,

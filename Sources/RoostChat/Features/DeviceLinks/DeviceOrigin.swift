@@ -1,14 +1,15 @@
 package import RoostCore
 internal import RoostModel
 
-/// Records that a device came by a link. A device without one came by signing in.
+/// Records that a device was linked, which means that another device of the user let it into the account. A device
+/// without an origin has signed in by itself.
 package struct DeviceOrigin: Sendable, Equatable, WireRecord {
-    /// What the device called itself.
+    /// The name that the device gave itself.
     package var name: String
-    /// The device that approved the link. When that one is removed, the device that had linked it takes its place, so
-    /// that removing the middle of a chain hides nothing.
+    /// The device that approved the link. If the approving device is removed, the device that had linked it takes its
+    /// place here. So removing the middle of a chain does not hide where a device came from.
     package var linkedBy: DeviceID?
-    /// The link has registered the device, and its first session has yet to say where its messages start.
+    /// Whether the device's first session has yet to say from which time on the device wants messages.
     var awaitsStart: Bool
 
     package static var fields: some WireFields<Self> {
@@ -17,7 +18,7 @@ package struct DeviceOrigin: Sendable, Equatable, WireRecord {
 }
 
 extension PartitionState {
-    /// Returns `device`, the devices that it has linked, and theirs.
+    /// Returns `device` and all devices that it has linked, directly or through others.
     func withLinkedDevices(_ device: DeviceID, of user: UserID) -> [DeviceID] {
         var found = [device]
         var next = 0
@@ -30,7 +31,8 @@ extension PartitionState {
     }
 }
 
-/// Returns the origins of a user's linked devices. `DevicesRead` is older, and does not carry them.
+/// Reads the origins of a user's linked devices. This is a separate read because the result of `DevicesRead` has no
+/// field for them.
 package struct DeviceOriginsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package struct Item: Sendable, Equatable, WireRecord {
         package var device: DeviceID

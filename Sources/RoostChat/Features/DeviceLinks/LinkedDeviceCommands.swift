@@ -1,8 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// Records the device of an approved link with its token, before the token is handed out. So the device is listed, and can
-/// be removed, even if it never connects.
+/// Registers a new device that a signed-in device has approved (linked), together with its token. This happens before
+/// the token is handed out, so the device is listed, and can be removed, even if it never connects.
 package struct RegisterLinkedDeviceCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var link: DeviceLink
     package var token: TokenStamp
@@ -22,15 +22,16 @@ package struct RegisterLinkedDeviceCommand: Sendable, Equatable, StoredCommand, 
     package var isLimited: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ ($0.link, $0.token, $0.time) }, Self.init) }
 
-    /// It is refused as `tokenRevoked` if the account no longer backs the link, and as `limitExceeded` if the user has
-    /// too many devices.
+    /// The command is refused as `tokenRevoked` if the account no longer accepts the tokens that made and approved the
+    /// link, and as `limitExceeded` if the user has too many devices.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard let claim = link.claim, let approval = link.approval else { return .rejected(.invalid) }
         guard let account = state.account(link.user), link.isBacked(by: account, at: time) else {
             return .rejected(.tokenRevoked)
         }
         let former = state.devices(of: link.user).first { $0.device == claim.device }
-        // A device that links itself, or one of those above it, must not leave its chain by that.
+        // If a device links itself, or a device from which it descends, the linked device keeps its former origin.
+        // Otherwise it could cut itself off from the chain of devices that let it in.
         let isLoop = state.withLinkedDevices(claim.device, of: link.user).contains { $0 == approval.device }
         let origin = DeviceOrigin(
             name: claim.deviceName, linkedBy: isLoop ? former?.origin?.linkedBy : approval.device,
@@ -43,7 +44,8 @@ package struct RegisterLinkedDeviceCommand: Sendable, Equatable, StoredCommand, 
     }
 }
 
-/// Removes a device, the devices that it has linked, and theirs. It is one entry, so none of them can link another meanwhile.
+/// Removes a device and all devices that it has linked, directly or through others. This takes a single log entry, so
+/// none of them can link another device meanwhile.
 package struct RemoveWithLinkedDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var device: DeviceID
@@ -66,7 +68,7 @@ package struct RemoveWithLinkedDevicesCommand: Sendable, Equatable, StoredComman
         for removed in state.withLinkedDevices(device, of: user) {
             let revocation = RevokeTokensCommand(user: user, .device(removed, keeping: keptToken))
             let result = revocation.apply(to: &state, stamp: stamp, into: &output)
-            // Only the first can be refused, because the others were found among the user's devices.
+            // Only the first revocation can be refused, because the other devices were found among the user's devices.
             guard result == .done else { return result }
         }
         return .done

@@ -9,7 +9,8 @@ package struct AttachmentRow: TableRow {
     package var keyCells: [Cell] { [.id(conversation), .bits(seq)] }
     package var valueCells: [Cell] { [] }
 
-    /// An edit repeats the attachments, and counts too: it has stripped them from the original entry.
+    /// Returns the seq of the message that needs a row because of this send, or nil if there is none. An edit counts
+    /// too, because it repeats the attachments and erases them from the original log entry.
     package static func target(of send: SendCommand, seq: UInt64) -> UInt64? {
         guard send.details?.attachments.isEmpty == false else { return nil }
         guard let change = send.change else { return seq }
@@ -29,7 +30,7 @@ enum AttachmentsExtension: MessageExtension {
         output.changes.append(.write(AttachmentRow(conversation: send.conversation, seq: target)))
     }
 
-    /// A deletion names the files, so that `FileDuty` can release them.
+    /// Copies a message's files into its deletion, so that the leader's `FileDuty` can release them.
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
         guard change.change?.kind == .delete else { return }
         details.attachments = message.usedFiles.map { Attachment(file: $0) }

@@ -1,11 +1,12 @@
 package import RoostModel
 
-/// Whose picture an avatar is.
+/// The user or conversation whose picture an avatar is.
 package enum AvatarOwner: Sendable, Equatable {
     case user(UserID)
     case conversation(ConversationID)
 
-    /// An avatar uses its file as a message does. No message has this sender, and the use lies in the owner's partition.
+    /// The record that keeps the avatar's file in use, in the same form as for a message with an attachment. Its sender
+    /// is `UserID.everybody`, which no message has. Its conversation id maps to the partition of the avatar's owner.
     package var use: FileUse {
         switch self {
         case .user(let user):
@@ -14,13 +15,14 @@ package enum AvatarOwner: Sendable, Equatable {
         }
     }
 
-    /// Nil for the use by a message.
+    /// Finds the owner from the record of a use. Returns nil if a message uses the file, and not an avatar.
     package init?(_ use: FileUse) {
         guard use.sender == .everybody else { return nil }
         self = use.message.uuid == .zero ? .conversation(use.conversation) : .user(UserID(use.message.uuid))
     }
 
-    /// Every user who knows the id may read a file while it is an avatar.
+    /// Returns whether the file is the owner's current avatar (`readable`), is not (`unsent`), or the owner no longer
+    /// exists (`gone`). While a file is an avatar, every user who knows its id may read it.
     func standing(of file: FileID, in state: PartitionState) -> FileUsesRead.Standing {
         let avatar: String?
         switch self {

@@ -1,36 +1,41 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// Walks through the partition's files, in search of those that nobody needs any more. A review of a file releases the
-/// uses whose message is gone or never came, and with the last of them the file.
+/// A leader's background job that sweeps through the partition's files, in search of those that nobody needs any more.
+///
+/// A file's record lists its *uses*, which are the messages that attach the file. Reviewing a file releases the uses
+/// whose message is gone or never arrived. The file is removed with its last use.
 package struct FileDuty: Duty {
     package enum Answer: Sendable {
-        /// Of a file that a deleted message named. Empty if it is gone, or its partition did not answer.
+        /// The record of a file that a deleted message had attached. The list is empty if the file is gone, or its
+        /// partition did not respond.
         case records([FileRecord])
-        /// Asked at `time` or later.
+        /// What has become of a file's messages. Their partitions were asked at `time` or later.
         case inquired(UseInquiry, time: Int64, isOfSweep: Bool)
         case released
     }
 
-    /// In one step of a sweep.
+    /// The most files that one step of a sweep reviews.
     private static let filesAStep = 8
-    /// After this many files that are still needed, a sweep rests as it does at its end. That bounds what old files cost.
+    /// After this many files that are still needed, a sweep rests for as long as it does at its end. That bounds the
+    /// work that old files cause.
     private static let filesBetweenRests: Int = 256
-    /// Microseconds. Far more than `proposal_timeout_ms` can be.
+    /// How long a message may be on its way before it counts as lost, in microseconds. It is far more than
+    /// `proposal_timeout_ms` can be.
     private static let longestSend: Int64 = 3_600_000_000
 
     /// How long a file may stay unsent, in microseconds.
-    private let patience: Int64
-    /// Between two sweeps, in nanoseconds.
+    private let maxUnsentTime: Int64
+    /// The rest between two sweeps, in nanoseconds.
     private let rest: UInt64
     private var last: FileID?
-    /// Reviews of this step that have not ended.
+    /// How many reviews of the sweep's current step have not ended.
     private var pending = 0
     private var restsUntil: UInt64 = 0
     private var filesSinceRest: Int = 0
 
     package init(unusedSeconds: Int, sweepSeconds: Int) {
-        patience = Int64(unusedSeconds) * 1_000_000
+        maxUnsentTime = Int64(unusedSeconds) * 1_000_000
         rest = UInt64(sweepSeconds) * 1_000_000_000
     }
 
@@ -40,15 +45,17 @@ package struct FileDuty: Duty {
     }
 
     package mutating func takeOver(from former: Self) {
-        (last, restsUntil, filesSinceRest) = (former.last, former.restsUntil, former.filesSinceRest)
+        last = former.last
+        restsUntil = former.restsUntil
+        filesSinceRest = former.filesSinceRest
     }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected: break
         case .applied(let output):
-            // A deletion names the files of its message, so that they need not wait for the sweep. If this is lost, the
-            // next sweep finds out.
+            // A deletion names the files of its message, so that they need not wait for the sweep. If their review is
+            // lost, the next sweep catches up on it.
             for event in output.committed where event.message.change?.kind == .delete {
                 effects += event.message.usedFiles.map {
                     .ask(FilesRead(among: [$0])) { .records((try? $0.get()) ?? []) }
@@ -93,9 +100,9 @@ package struct FileDuty: Duty {
     }
 
     private func release(after inquiry: UseInquiry, at now: Int64, _ state: PartitionState) -> FileCommand? {
-        let isUnused = inquiry.record.uses.isEmpty && inquiry.record.createdAt < now - patience
+        let isUnused = inquiry.record.uses.isEmpty && inquiry.record.createdAt < now - maxUnsentTime
         let lastChance =
-            state.limits.planted.contains(.unsentFilesReleased) ? now : now - max(patience, Self.longestSend)
+            state.limits.planted.contains(.unsentFilesReleased) ? now : now - max(maxUnsentTime, Self.longestSend)
         let ended = inquiry.found.filter {
             $0.standing == .gone || $0.standing == .unsent && $0.use.claimedAt < lastChance
         }

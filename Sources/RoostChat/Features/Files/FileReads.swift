@@ -2,7 +2,8 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// A stored file, if `reader` may read it. Otherwise `unknownFile`.
+/// Reads the name, type and other details of a stored file. The read is refused as `unknownFile` unless `reader` may
+/// read the file.
 package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var file: FileID
     package var reader: UserID
@@ -21,7 +22,7 @@ package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return UseInquiry(record, for: reader, partitions: replica.state.limits.partitions).completed().then {
             inquiry in
             let found = inquiry.found
-            // For whoever may read a message that names the file, and for its uploader until it is sent.
+            // A file can be read by whoever may read a message that attaches it, and by its uploader until it is sent.
             let isUnsent = record.uses.isEmpty || found.contains { $0.standing == .unsent }
             guard found.contains(where: { $0.standing == .readable }) || reader == record.owner && isUnsent else {
                 return .refuse(found.count < record.uses.count ? .unavailable : .unknownFile)
@@ -31,7 +32,8 @@ package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// A stored file as it was announced, for a backup. Otherwise `unknownFile`.
+/// Reads the details of a stored file as its uploader announced them, for a backup. The read is refused as
+/// `unknownFile` if the file is not stored.
 package struct AnnouncementRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var file: FileID
     package init(of file: FileID) { self.file = file }
@@ -61,10 +63,10 @@ extension FileRecord {
     }
 }
 
-/// Up to `limit` of a partition's files, by id.
+/// Reads the records of up to `limit` of a partition's files, in the order of their ids.
 package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: FileID?
-    /// If not empty, only these files.
+    /// The files to read. If the list is empty, the read returns the files after `after`.
     package var among: [FileID]
     package static let limit = 256
     package init(after: FileID? = nil, among: [FileID] = []) {
@@ -85,11 +87,11 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// What has become of messages that name a file. Their conversations are all in one partition.
+/// Reads what has become of the messages that attach a file. Their conversations must all be in one partition.
 package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package enum Standing: UInt8, Sendable, WireTag {
         case readable = 1
-        /// Not for this reader.
+        /// The reader cannot see the message.
         case hidden = 2
         /// There is no such message, but it may be on its way.
         case unsent = 3
@@ -98,7 +100,7 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package var file: FileID
     package var uses: [FileUse]
-    /// Nil asks whether the messages exist for anybody.
+    /// The user who wants to read the file. With nil, the read asks whether the messages exist for anybody.
     package var reader: UserID?
     package init(_ file: FileID, _ uses: [FileUse], for reader: UserID?) {
         self.file = file
@@ -112,7 +114,8 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.uses, $0.reader) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Standing]> {
-        // A file is removed because of what the log says, never because of a clock.
+        // Without a reader, the time is 0, so that no message counts as expired. A file must be removed only because of
+        // what the log says, never because of a clock.
         let state = replica.state
         let partition = replica.partition
         let time = reader == nil ? 0 : replica.time
@@ -139,7 +142,8 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                 return (seq, isNamed == nil || page.isBehind ? .hidden : isNamed == true ? .readable : .gone)
             }
         } then: { found, replica in
-            // The tables of a retired replica may be empty, which says nothing about the messages.
+            // If the replica was removed from this node meanwhile, its tables may be empty, which says nothing about
+            // the messages.
             guard !replica.isGone else { return .refuse(.unavailable) }
             return .answer(
                 zip(uses, found).map { use, found in
@@ -151,7 +155,8 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Asks one node whether it has a synced copy of a file. If it has none, it begins to fetch one, first from `source`.
+/// Asks one node whether it has a copy of a file that is synced to disk. If the node has none, it begins to fetch a
+/// copy, and tries `source` first.
 package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
     package enum Progress: UInt8, Sendable, WireTag {
         case held = 1
@@ -173,7 +178,7 @@ package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.record, $0.source) }, Self.init) }
 }
 
-/// Asks one node for a block of its copy of a file. The answer is nil if it has none, or the block is damaged.
+/// Asks one node for a block of its copy of a file. The result is nil if the node has no copy, or the block is damaged.
 package struct FileBlockRead: Sendable, Equatable, NodeRead, WireRecord {
     package var file: FileID
     package var block: UInt32

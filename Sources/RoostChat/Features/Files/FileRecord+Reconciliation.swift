@@ -1,14 +1,17 @@
 internal import RoostCore
 internal import RoostModel
 
-/// Removes the files of deleted accounts that no message names. A restore brings back files that were removed during
-/// the backup, and an older partition may never have had a file's message. `FileDuty` would wait for such a message.
+/// After a restore, removes those files of deleted accounts that no message attaches.
+///
+/// A backup copies the partitions at different moments. So a restore can bring back a file that was removed during the
+/// backup, while the copy of another partition is too old to have the file's message. The regular sweep (`FileDuty`)
+/// would wait for such a message to arrive.
 extension FileRecord {
     static var reconciliation: ReconciliationStep { review(after: nil) }
 
     private static func review(after last: FileID?) -> ReconciliationStep {
         .plan { state in
-            let page: [FileRecord] = state.files.page(after: last, limit: FilesRead.limit)
+            let page = state.files.page(after: last, limit: FilesRead.limit)
             guard let last = page.last?.id else { return [] }
             return [reviewIfOwnerIsDeleted(page.filter { $0.stage != .removed }), review(after: last)]
         }

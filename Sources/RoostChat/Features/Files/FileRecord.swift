@@ -13,18 +13,18 @@ package struct FileRecord: Sendable, Equatable, WireRecord, BinaryCodable {
     package var id: FileID
     package var owner: UserID
     package var size: UInt64
-    /// The log entry that announced the file. It has name, type and preview.
+    /// The index of the log entry that announced the upload. That entry has the file's name, type and preview.
     package var index: UInt64
-    /// Microseconds since 1970.
+    /// When the upload was announced, in microseconds since 1970.
     package var createdAt: Int64
-    /// When the owner's allowance has recovered from this file and all before it.
+    /// The time at which the owner's daily upload allowance has recovered from this file and all earlier files.
     package var chargedUntil: Int64
     package var stage: Stage = .announced
-    /// SHA-256 of the bytes, in hex. Empty until they are received.
+    /// The SHA-256 digest of the file's bytes, in hex. It is empty until the bytes are received.
     package var digest: String = ""
     package var uses: [FileUse] = []
 
-    /// The period of the allowance, in microseconds.
+    /// The period of the upload allowance, in microseconds.
     package static let day: Int64 = 86_400_000_000
     package static let maxUses = 256
 
@@ -45,12 +45,13 @@ extension FileRecord: ResidentRow, EntryKeepingRow {
     package init(columns row: some StoredColumns) throws { self = try row.decoded(2) }
 }
 
-/// A message that names a file, or was about to.
+/// A message that attaches a file, or that was about to be sent with it.
 package struct FileUse: Sendable, Equatable, WireRecord {
     package var conversation: ConversationID
     package var sender: UserID
     package var message: MessageID
-    /// The last attempt to send it, in microseconds since 1970. Set by the log.
+    /// The time of the last attempt to send the message, in microseconds since 1970. It is set when the log entry is
+    /// applied.
     package var claimedAt: Int64
 
     package init(conversation: ConversationID, sender: UserID, message: MessageID, claimedAt: Int64 = 0) {

@@ -1,16 +1,17 @@
 internal import RoostCore
 
-/// Finds out what became of the messages that a file's record lists. They are in other partitions, which alone know
-/// whether the messages still exist and who may read them. Those are asked one after the other, the latest use first.
+/// Finds out what has become of a file's *uses*, which are the messages that its record lists as attaching it. The
+/// messages are in other partitions, which alone know whether they still exist and who may read them. Those partitions
+/// are asked one after the other, beginning with that of the latest use.
 package struct UseInquiry: Sendable {
     let record: FileRecord
-    /// Uses whose partition did not answer are left out.
+    /// The uses that have been checked so far. Uses whose partition did not respond are left out.
     private(set) var found: [(use: FileUse, standing: FileUsesRead.Standing)] = []
     private let reader: UserID?
     private let partitions: Int
     private var unasked: [FileUse]
 
-    /// For a reader it stops at the first message that they may read.
+    /// Creates an inquiry. If there is a `reader`, it stops at the first message that the reader may read.
     init(_ record: FileRecord, for reader: UserID?, partitions: Int) {
         self.record = record
         self.reader = reader
@@ -18,15 +19,15 @@ package struct UseInquiry: Sendable {
         unasked = record.uses
     }
 
-    /// Asks all that is left.
+    /// Asks the remaining partitions, and results in the finished inquiry.
     func completed() -> ReadStep<UseInquiry> {
         let isSettled = reader != nil && found.contains { $0.standing == .readable }
         guard let partition = unasked.last.map(home), !isSettled else { return .answer(self) }
         let asked = unasked.filter { home(of: $0) == partition }
         let read = FileUsesRead(record.id, asked, for: reader)
-        return .ask(read.request) { answer in
+        return .ask(read.request) { result in
             var next = self
-            next.found += zip(asked, (try? read.result(answer).get()) ?? []).map { ($0, $1) }
+            next.found += zip(asked, (try? read.result(result).get()) ?? []).map { ($0, $1) }
             next.unasked.removeAll { home(of: $0) == partition }
             return { [next] _ in next.completed() }
         }

@@ -7,17 +7,18 @@ enum IncomingHooksFeature: Feature {
     static let rows: [any TableRow.Type] = [IncomingHook.self]
 }
 
-/// Lets a bot account post into a group without being a member, so it reads nothing and has no receipts.
+/// An incoming webhook, which lets a bot account post into a group. The bot is not a member, so it reads nothing and
+/// has no receipts. This is both a row and the command that creates it.
 package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     package static let maxOfConversation: Int = 25
     private static let maxOfPartition: Int = 2_000
 
     package var conversation: ConversationID
-    /// The hash of its code.
+    /// The hash of the secret code in the webhook's URL.
     package var id: InviteID
     package var user: UserID
     package var creator: UserID
-    /// Microseconds since 1970.
+    /// When the webhook was made, in microseconds since 1970.
     package var createdAt: Int64
 
     package init(in conversation: ConversationID, id: InviteID, user: UserID, creator: UserID, createdAt: Int64) {
@@ -28,10 +29,11 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
         self.createdAt = createdAt
     }
 
-    /// The username of the bot that is made for a new hook.
+    /// Returns the username of the bot that is made for a new webhook.
     package static func username(of id: InviteID) -> String { "\(HookBot.usernamePrefix)\(id)" }
 
-    /// The id of that bot. As for every `issuer:subject`, it is derived from the name with a line feed for the colon.
+    /// Returns the user id of a webhook's bot. As for every username of the form `issuer:subject`, the id is derived
+    /// from the name with a line feed in place of the colon.
     package static func bot(of id: InviteID) -> UserID {
         UserID(foldedUsername: "\(HookBot.usernamePrefix.dropLast())\n\(id)")
     }
@@ -73,17 +75,19 @@ extension PartitionState {
     package var incomingHooks: [IncomingHook] { resident[IncomingHook.self].rows }
 
     func hooks(of conversation: ConversationID) -> ArraySlice<IncomingHook> {
-        let all: [IncomingHook] = resident[IncomingHook.self].rows
+        let all = resident[IncomingHook.self].rows
         return all[all.lowerBound { $0.conversation < conversation }...].prefix { $0.conversation == conversation }
     }
 
-    /// A hook ends with the last member, because nobody would read its messages.
+    /// Returns whether the user is the bot of a working webhook of the conversation. A webhook stops working when the
+    /// last member leaves, because nobody would read its messages.
     func isHook(_ user: UserID, of conversation: ConversationState) -> Bool {
         conversation.canBeJoined && !conversation.access[user].isBanned
             && hooks(of: conversation.id).contains { $0.user == user }
     }
 }
 
+/// Removes an incoming webhook from a conversation.
 package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: InviteID
     package var conversation: ConversationID
@@ -107,13 +111,15 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
             return .rejected(.unknownKey)
         }
         state.resident[IncomingHook.self].delete(hook, into: &output)
-        // The hook's account is no member, so no touch reaches this conversation.
+        // The bot is not a member, so changes of its account are not announced in this conversation. The members are
+        // told here to look up its profile again.
         state.news.note(MemberChange(user: hook.user, part: .profile), in: [conversation], at: state.appliedIndex)
         return .done
     }
 }
 
-/// A conversation's hooks for somebody who manages it. Without a conversation, it gives all of the partition's.
+/// Reads a conversation's webhooks for somebody who manages it. Without a conversation, it returns all webhooks of the
+/// partition.
 package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID?
     package var viewer: UserID

@@ -3,9 +3,9 @@ package import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// What the cluster keeps of a key that an application's back end calls with.
+/// What the cluster stores of an API key, with which an application's back end authenticates its requests.
 package struct APIKey: Sendable, Equatable, WireRecord {
-    /// Each includes those before it.
+    /// What a key may do. Each scope includes the scopes before it.
     package enum Scope: UInt8, Sendable, Comparable, NamedCase, JSONReadable, WireTag {
         case read = 1
         case write, admin
@@ -13,17 +13,17 @@ package struct APIKey: Sendable, Equatable, WireRecord {
         package static func < (a: Scope, b: Scope) -> Bool { a.rawValue < b.rawValue }
     }
 
-    /// Keys of one cluster.
+    /// The most keys that a cluster can have.
     package static let capacity = 256
 
     package var id: UUID128
     package var name: String
     package var scope: Scope
-    /// SHA-256 of the key. It has 256 random bits, so a slow hash would add nothing.
+    /// The SHA-256 digest of the key. A key has 256 random bits, so a slow hash would add no security.
     package var hash: ByteBuffer
-    /// Microseconds since 1970.
+    /// When the key was made, in microseconds since 1970.
     package var createdAt: Int64
-    /// Set once the key has been replaced.
+    /// When the key stops working. It is nil until the key has been replaced.
     package var expiresAt: Int64?
 
     package init(id: UUID128, name: String, scope: Scope, hash: ByteBuffer, createdAt: Int64, expiresAt: Int64? = nil) {
@@ -76,7 +76,7 @@ package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 }
 
-/// All of them in one row: they are few, and change rarely.
+/// The row that stores all API keys. One row is enough, because they are few and change rarely.
 struct APIKeyList: SortedRow, WireRecord, BinaryCodable {
     var keys: [APIKey]
 
@@ -92,6 +92,6 @@ extension APIKeyList {
 }
 
 extension PartitionState {
-    /// Of partition 0; the oldest first.
+    /// The cluster's API keys, oldest first. Only partition 0 has them.
     package var apiKeys: [APIKey] { resident[APIKeyList.self].rows.first?.keys ?? [] }
 }

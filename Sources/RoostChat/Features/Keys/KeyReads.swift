@@ -1,5 +1,6 @@
 package import RoostCore
 
+/// Reads the keys with which the cluster signs tokens.
 package struct SigningKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -9,6 +10,7 @@ package struct SigningKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<[SigningKey]> { .answer(replica.state.signingKeys) }
 }
 
+/// Reads the API keys with which applications' back ends authenticate.
 package struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -18,7 +20,7 @@ package struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<[APIKey]> { .answer(replica.state.apiKeys) }
 }
 
-/// Asks a node whether it has exactly these signing keys. If not, it fetches them.
+/// Asks a node whether its signing keys have this digest. If they do not, the node fetches the current keys.
 package struct KeysHeldRead: Sendable, Equatable, NodeRead, WireRecord {
     package var digest: UInt64
     package init(digest: UInt64) { self.digest = digest }

@@ -1,3 +1,4 @@
+/// Registers the commands, reads and tables of API keys, and of the keys that sign tokens.
 enum KeysFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeAPIKeysCommand.self, SigningKey.self, ActivateSigningKeyCommand.self, RemoveSigningKeyCommand.self,

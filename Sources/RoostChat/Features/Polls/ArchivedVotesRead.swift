@@ -1,11 +1,12 @@
 package import RoostCore
 package import RoostModel
 
-/// A page of a poll's votes for an export, sorted by user. It is as long as that of a `VotesRead`.
+/// Reads a page of a poll's votes for an export, sorted by user. A page has at most `VotesRead.pageSize` voters.
 package struct ArchivedVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var seq: UInt64
     package var conversation: ConversationID
-    /// If it is set, the page is empty unless this user still learns of changes in the conversation.
+    /// The user for whom the export is made, if any. The page is empty if that user no longer learns of changes in the
+    /// conversation, because they have left it or have blocked its other member.
     package var reader: UserID?
     package var after: UserID?
 
@@ -25,9 +26,9 @@ package struct ArchivedVotesRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserVotes]> {
-        // Former members must not learn who is still active.
+        // A former member gets no votes, because they must not learn who is still active.
         if let reader, replica.state.changesEnd(for: reader, in: conversation) < .max { return .answer([]) }
-        let partition: PartitionID = replica.partition
+        let partition = replica.partition
         return .fromArchive(.messages(in: [conversation])) { store in
             try store.choices(
                 in: PollChange.table, partition: partition, conversation: conversation, target: seq, after: after,
