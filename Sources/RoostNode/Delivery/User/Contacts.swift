@@ -5,7 +5,7 @@ import RoostModel
 /// Whether somebody may write to a user first.
 package enum Reception: Sendable {
     case welcome
-    /// The user takes messages of contacts only, or of nobody.
+    /// The recipient accepts first messages only from contacts, or from nobody.
     case refused
     /// The sender has blocked the recipient.
     case blocked
@@ -13,7 +13,8 @@ package enum Reception: Sendable {
     case unavailable
 }
 
-/// Finds out whom a user may watch or write to. Only the leaders of the user's partitions together know that.
+/// Finds out whose presence a user may watch, and whom they may write to. No single node knows that, so this asks the
+/// leaders of the partitions that hold the user's conversations and the accounts involved.
 struct Contacts: NodePart {
     let life: NodeLife
     let leaders: LeaderCalls
@@ -25,8 +26,10 @@ struct Contacts: NodePart {
 
     // MARK: Who may watch whom
 
-    /// Those of `users` whose presence the user may see, as the leaders say; nil if that can't be known.
-    /// `blocking` are those whom the user could see, had they not blocked the user.
+    /// Asks the leaders whose presence, among `users`, the user may see.
+    ///
+    /// `completion` gets those users as `contacts`, or nil if the leaders could not tell. `blocking` lists the users
+    /// who would be visible if they had not blocked the user.
     func find(
         of user: UserID, among users: [UserID],
         _ completion: @escaping @Sendable (_ contacts: [UserID]?, _ blocking: [UserID]) -> Void
@@ -37,7 +40,8 @@ struct Contacts: NodePart {
         }
     }
 
-    /// Like `find`, for users who are already watched. Trusts local replicas, and asks leaders only about the rest.
+    /// Checks again whether the user may see the presence of `users`, whom they already watch. Unlike `find`, it trusts
+    /// the local replicas, and asks leaders only about the users whom those cannot confirm.
     func findAgain(of user: UserID, among users: [UserID], _ completion: @escaping @Sendable ([UserID]?) -> Void) {
         var left = users.filter { $0 != user }
         for partition in replicas.all where !left.isEmpty {
@@ -58,7 +62,8 @@ struct Contacts: NodePart {
         }
     }
 
-    /// Those who share a conversation with the user in which they have written.
+    /// Finds the members of `users` who have written in a conversation that they share with the user. Passes nil to
+    /// `next` if a failed read may have hidden one of them.
     private func acquaintances(
         of user: UserID, among users: [UserID], _ next: @escaping @Sendable (Contacts, [UserID]?) -> Void
     ) {
@@ -68,9 +73,9 @@ struct Contacts: NodePart {
         let completion = callback(next)
         let gather = callback { (contacts, partitions: [PartitionID]) in
             contacts.leaders.callEach(partitions.map { ($0, .read(read.request)) }) { outcomes in
-                let answers = outcomes.map { try? read.result($0.answer).get() }
-                let found = Set(users.filter { $0 == user } + answers.flatMap { $0 ?? [] })
-                completion(!answers.contains(nil) || found.count == Set(users).count ? found.sorted() : nil)
+                let results = outcomes.map { try? read.result($0.answer).get() }
+                let found = Set(users.filter { $0 == user } + results.flatMap { $0 ?? [] })
+                completion(!results.contains(nil) || found.count == Set(users).count ? found.sorted() : nil)
             }
         }
         leaders.askHome(AccountRead(user), .skipsLeaderless) { [context] in
@@ -78,7 +83,8 @@ struct Contacts: NodePart {
         }
     }
 
-    /// Removes those who have blocked the user. A block is stored in the account, so it applies in groups too.
+    /// Passes on `users` without those who have blocked the user, or nil if a read fails. A block is stored in the
+    /// account, so it applies in groups too.
     private func leaveOutBlocking(
         _ user: UserID, among users: [UserID], _ completion: @escaping @Sendable ([UserID]?) -> Void
     ) {
@@ -95,7 +101,8 @@ struct Contacts: NodePart {
         }
     }
 
-    /// Answers from the local replica. Nil if there is none, or the account is not in memory.
+    /// Returns whether `user` has blocked `other`, according to the local replica. Returns nil if this node has no
+    /// replica of the account, or the account is not in memory.
     private func blocks(_ user: UserID, _ other: UserID) -> Bool? {
         replicas[of: user]?.onCore { partition in
             guard partition.state.isCached(account: user) else { return nil }
@@ -107,52 +114,54 @@ struct Contacts: NodePart {
 
     typealias Answer = @Sendable (Reception) -> Void
 
-    /// Checks whether `guest` may write to `host` in a conversation that this node does not know. A guest who has
-    /// blocked the host may not. If the host has blocked the guest, the conversation is created hidden from the host,
-    /// so that the guest cannot tell.
-    func knock(_ guest: UserID, at host: UserID, _ answer: @escaping Answer) {
+    /// Checks whether the sender (`guest`) may write to the recipient (`host`) in a direct conversation that this node
+    /// does not know. A sender who has blocked the recipient may not. If the recipient has blocked the sender, the
+    /// conversation is created but hidden from the recipient, so that the sender cannot notice the block.
+    func knock(_ guest: UserID, at host: UserID, _ completion: @escaping Answer) {
         leaders.ask(
             WelcomesRead(by: [guest], of: host), of: context.partition(of: guest),
             callback { contacts, result in
-                guard case .success(let found) = result else { return answer(.unavailable) }
-                guard found.first?.isBlocked != true else { return answer(.blocked) }
-                guard found.first?.isGuestAccount != true else { return contacts.enterKnown(guest, to: host, answer) }
+                guard case .success(let found) = result else { return completion(.unavailable) }
+                guard found.first?.isBlocked != true else { return completion(.blocked) }
+                guard found.first?.isGuestAccount != true else {
+                    return contacts.enterKnown(guest, to: host, completion)
+                }
                 contacts.leaders.ask(
                     WelcomesRead(by: [host], of: guest), of: contacts.context.partition(of: host),
-                    contacts.callback { $0.enter(guest, to: host, by: $1, answer) })
+                    contacts.callback { $0.enter(guest, to: host, by: $1, completion) })
             })
     }
 
     private func enter(
-        _ guest: UserID, to host: UserID, by found: Result<[Welcome], Rejection>, _ answer: @escaping Answer
+        _ guest: UserID, to host: UserID, by found: Result<[Welcome], Rejection>, _ completion: @escaping Answer
     ) {
-        guard case .success(let found) = found else { return answer(.unavailable) }
-        guard let welcome = found.first else { return answer(.unknownUser) }
-        if welcome.isBlocked { return openUnseen(guest, to: host, answer) }
+        guard case .success(let found) = found else { return completion(.unavailable) }
+        guard let welcome = found.first else { return completion(.unknownUser) }
+        if welcome.isBlocked { return openUnseen(guest, to: host, completion) }
         switch welcome.reachability {
-        case .everyone: answer(.welcome)
-        case .nobody: enterKnown(guest, to: host, answer)
+        case .everyone: completion(.welcome)
+        case .nobody: enterKnown(guest, to: host, completion)
         case .contacts:
-            let enterKnown = callback { $0.enterKnown(guest, to: host, answer) }
+            let enterKnown = callback { $0.enterKnown(guest, to: host, completion) }
             find(of: guest, among: [host]) { found, _ in
-                guard let found else { return answer(.unavailable) }
-                if found.isEmpty { enterKnown() } else { answer(.welcome) }
+                guard let found else { return completion(.unavailable) }
+                if found.isEmpty { enterKnown() } else { completion(.welcome) }
             }
         }
     }
 
-    /// Allows the message if the two already have a conversation.
-    private func enterKnown(_ guest: UserID, to host: UserID, _ answer: @escaping Answer) {
+    /// Allows the message only if the two users already have a direct conversation.
+    private func enterKnown(_ guest: UserID, to host: UserID, _ completion: @escaping Answer) {
         let direct = ConversationID(direct: guest, host)
         leaders.ask(ConversationsRead([direct], for: guest), of: context.partition(of: direct)) { result in
-            guard case .success(let found) = result else { return answer(.unavailable) }
-            answer(found.isEmpty ? .refused : .welcome)
+            guard case .success(let found) = result else { return completion(.unavailable) }
+            completion(found.isEmpty ? .refused : .welcome)
         }
     }
 
-    private func openUnseen(_ guest: UserID, to host: UserID, _ answer: @escaping Answer) {
+    private func openUnseen(_ guest: UserID, to host: UserID, _ completion: @escaping Answer) {
         leaders.call(.propose(Command(SetBlockedCommand(guest, by: host, true, opens: true)))) {
-            answer($0.result == .done ? .welcome : .unavailable)
+            completion($0.result == .done ? .welcome : .unavailable)
         }
     }
 }

@@ -6,23 +6,25 @@ import RoostProtocol
 /// A device's presence subscription and its permission check. Checks run one at a time, at most once a second. If
 /// several lists arrive in the meantime, only the newest is kept.
 struct Watch {
+    /// The least time between two checks, in nanoseconds.
     static let interval: UInt64 = 1_000_000_000
 
     let device: Device
+    /// The newest list that the client has sent and that has not been checked yet.
     var waiting: ClientSubscription?
     /// The list that the client was last told is in force.
     var accepted: ClientSubscription?
-    /// The list that is being checked, or else the accepted one.
+    /// The list that is being checked. If no check is under way, this is the accepted list.
     var wanted: ClientSubscription?
-    /// Something has happened that may have changed whether these users can be watched.
+    /// The users who must be checked again, because an event may have changed whether the device may watch them.
     var doubted: Set<UserID> = []
     var isUnderWay = false
-    /// On the node's clock.
+    /// The earliest time for the next check, in nanoseconds on the node's clock.
     var notBefore: UInt64 = 0
     var timer: (any ScheduledTimer)?
-    /// What the device watches.
+    /// The users whose presence the device watches.
     var users: [UserID] = []
-    /// Those who have blocked the user, and were reported as offline.
+    /// The users who have blocked the device's user. They were reported to the device as offline.
     var blocking: Set<UserID> = []
 }
 
@@ -40,7 +42,7 @@ extension User {
         check(device.slot)
     }
 
-    /// Checks again, within about a second, those of the device's list that match.
+    /// Schedules a new check, within about a second, of the users on the device's list for whom `matches` is true.
     func reviewWatched(by device: Device, where matches: (UserID) -> Bool) {
         guard let watch = watches[device.slot] else { return }
         let doubted = watch.wanted?.users.filter(matches) ?? []
@@ -86,7 +88,8 @@ extension User {
         }
     }
 
-    /// Puts the outcome of a check into force. Returns false if the node has no room for it.
+    /// Puts the result of a check into force, and tells the device. Returns false if the node would exceed its limit of
+    /// presence subscriptions.
     private func accept(
         _ list: ClientSubscription, _ contacts: [UserID], blocking: Set<UserID>, for watch: Watch, isNew: Bool
     ) -> Bool {
@@ -98,9 +101,10 @@ extension User {
         watches[slot]?.accepted = list
         watches[slot]?.users = contacts
         watches[slot]?.blocking = blocking
-        // Strangers and nonexistent users get the same answer.
+        // Strangers and users who do not exist are refused alike, so the client cannot tell them apart.
         let refused = others.subtracting(blocking)
-        // A refusal would give the block away. They look like somebody who is offline and hides since when.
+        // A refusal would reveal the block. So users who have blocked this user are shown as offline, with their
+        // last-seen time hidden.
         let untold = blocking.subtracting(watch.blocking).subtracting(watch.users).sorted()
         watch.device.onCore { device in
             let former = exchange(&device.refusedToWatch, with: refused)
@@ -112,7 +116,8 @@ extension User {
         return true
     }
 
-    /// Checks a waiting list, or schedules the periodic recheck.
+    /// Continues after a check: checks the next list if one is waiting, and otherwise schedules a review of the doubted
+    /// users or the periodic recheck.
     private func afterCheck(_ slot: UInt32) {
         watches[slot]?.isUnderWay = false
         guard let watch = watches[slot], watch.waiting == nil else { return check(slot) }
@@ -120,11 +125,12 @@ extension User {
         guard watch.doubted.isEmpty else { return scheduleReview(slot) }
         guard !watch.users.isEmpty else { return }
         let interval = UInt64(context.configuration.timing.presenceRecheckSeconds) * 1_000_000_000
-        // Jitter, so that devices that connected together are not rechecked together.
+        // The delay is random, so that devices that connected together are not rechecked together.
         setTimer(of: slot, after: watch.device.onCore { $0.random(in: interval / 2...interval) }) { $0.recheck(slot) }
     }
 
-    /// The delay gathers further doubts. A client may also send its list again meanwhile, which settles them.
+    /// Schedules a check of the doubted users. The delay lets more of them share the check. The client may also send
+    /// its list again meanwhile, which makes the check unnecessary.
     private func scheduleReview(_ slot: UInt32) { setTimer(of: slot, after: Watch.interval) { $0.review(slot) } }
 
     private func review(_ slot: UInt32) {
@@ -154,7 +160,8 @@ extension User {
         _ = accept(list, users.sorted(), blocking: blockers, for: watch, isNew: false)
     }
 
-    /// Every change should cause a review. In case one does not, the watched users are checked now and then.
+    /// Checks all watched users again. Every change of permission should cause a review, so this periodic check is only
+    /// a safety net.
     private func recheck(_ slot: UInt32) {
         guard let watch = watches[slot], !watch.isUnderWay else { return }
         watches[slot]?.isUnderWay = true
@@ -179,7 +186,8 @@ extension User {
 }
 
 extension Device {
-    /// Users can watch those who have written in a private conversation that both belong to. These events may change that.
+    /// Has the watched users checked again if `event` may have changed who can be watched. A user can watch the people
+    /// who have written in a private conversation that both belong to.
     func reviewWatched(after event: Message) {
         switch event.change?.kind {
         case nil:

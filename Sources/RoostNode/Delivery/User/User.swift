@@ -2,16 +2,17 @@ import RoostChat
 import RoostCore
 import RoostProtocol
 
-/// One person at this node: their connected devices, the rates that those share, and whom they watch.
+/// One person at this node: their connected devices, the rate limits that those devices share, and whose presence they
+/// watch.
 actor User: CoreActor {
     nonisolated let context: NodeContext
     nonisolated let id: UserID
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
-    /// In the order they came.
+    /// The user's devices at this node, in the order in which they connected.
     private(set) var devices: [Device] = []
     var rates = UserRates()
-    /// By the device's slot.
+    /// The presence subscription of each device, by its slot (the number of its session on this node).
     var watches: [UInt32: Watch] = [:]
 
     init(_ id: UserID, context: NodeContext) {
@@ -24,7 +25,8 @@ actor User: CoreActor {
     var isConnected: Bool { !devices.isEmpty }
     func has(_ device: Device) -> Bool { devices.contains { $0 === device } }
 
-    /// A device has one session at most. Of two, the older is closed; returns false if that is this one.
+    /// Adds a device's new session. A device has at most one session, so if it has another one here, the older of the
+    /// two is closed. Returns false if the new session is the one that was closed.
     func admit(_ device: Device) -> Bool {
         let other = devices.first { $0.id == device.id }
         let isNewer = other.map { $0.generation < device.generation || $0.isLimited } ?? true
@@ -33,7 +35,8 @@ actor User: CoreActor {
         return isNewer
     }
 
-    /// A session of one of the devices is known, here or elsewhere.
+    /// Closes a device's session here if `entry`, from the cluster's presence table, shows that the same device has a
+    /// newer session on any node.
     func endOlder(than entry: PresenceEntry) {
         devices.first { $0.id == entry.device && $0.generation < entry.generation }?.onCore { $0.replace() }
     }
@@ -44,36 +47,42 @@ actor User: CoreActor {
         if devices.isEmpty { rates.disconnected() }
     }
 
-    /// These partitions have something of the user's, or soon may.
+    /// Subscribes the user's devices to the partitions in `footprint`, in which the user is or may soon be a member of
+    /// a conversation.
     func follow(_ footprint: PartitionSet) { for device in devices { device.onCore { $0.follow(footprint) } } }
 
     func signOut() { for device in devices { device.onCore { $0.signOut() } } }
 
     func judge(_ revocations: TokenRevocations) { for device in devices { device.onCore { $0.judge(revocations) } } }
 
-    func stop() { (devices, watches) = ([], [:]) }
+    func stop() {
+        devices = []
+        watches = [:]
+    }
 
     // MARK: Rates
 
-    /// Whether a new `User` would be allowed no more than this one.
+    /// Whether the user's rate limits have fully recovered, so that discarding this actor would not give them a fresh
+    /// allowance.
     var isRested: Bool { rates.isRested(at: context.clock.now()) }
 
-    /// Charges a message. Returns the nanoseconds to wait if it is over the limit.
+    /// Charges a message to the user's rate limits. If the user is over a limit, returns the nanoseconds to wait
+    /// instead.
     func chargeRateLimit(of size: Int, isPiece: Bool = false) -> UInt64? {
         rates.chargeRateLimit(of: size, isPiece: isPiece, context.configuration.limits, now: context.clock.now())
     }
 
-    /// Nanoseconds until the user may have more of it; nil: at once.
+    /// Returns the nanoseconds until the user may cause more work of this kind, or nil if they need not wait.
     func wait(for share: UserRates.Share) -> UInt64? {
         rates.wait(for: share, context.configuration.limits, now: context.clock.now())
     }
 
-    /// Goes into debt if necessary.
+    /// Charges `count` units of work to the user, even if that takes them over their limit.
     func charge(_ share: UserRates.Share, _ count: Int, now: UInt64) {
         rates.charge(share, count, context.configuration.limits, now: now)
     }
 
-    /// Charges the user, unless they have to wait.
+    /// Charges `count` units of work to the user and returns true, unless they are already over their limit.
     func take(_ share: UserRates.Share, _ count: Int) -> Bool {
         guard wait(for: share) == nil else { return false }
         charge(share, count, now: context.clock.now())

@@ -1,15 +1,15 @@
 import RoostChat
 import RoostCore
 
-/// What one user may ask of this node. Times are in nanoseconds.
+/// The rate limits of one user at this node, as token buckets. Times are in nanoseconds.
 struct UserRates: Sendable {
-    /// Work that a user gets a fair share of, whether they are connected here or not.
+    /// A kind of work of which each user gets a fair share, whether they are connected to this node or not.
     enum Share {
-        /// Fan-out in the partitions that this node leads.
+        /// Deliveries of the user's messages to devices, in the partitions that this node leads.
         case deliveries
-        /// Messages read from the log for the user's devices.
+        /// Messages that are read from the log for the user's devices.
         case backlog
-        /// Rows loaded on the core executor.
+        /// Rows that the node's event loop reads to load uncached conversations to which the user writes.
         case coldRows
 
         fileprivate func limit(_ limits: ClusterConfig.Limits) -> RateLimit? {
@@ -21,15 +21,16 @@ struct UserRates: Sendable {
 
     private var messages = TokenBucket()
     private var bytes = TokenBucket()
-    /// Of streamed answers, since the last that counted as a message.
+    /// The number of pieces of streamed answers since the last piece that was charged as a message.
     private var pieces: UInt8 = 0
     private var checks = TokenBucket()
     private var deliveries = TokenBucket()
     private var backlog = TokenBucket()
     private var coldRows = TokenBucket()
 
-    /// Returns nil if the message is allowed, otherwise the nanoseconds to wait. The size is charged afterwards, so
-    /// that even a message larger than the burst can pass. Ten pieces count as one message.
+    /// Charges a message and returns nil if it is allowed. Otherwise returns the nanoseconds to wait. The size is
+    /// charged after the decision, so that even a message larger than the burst can pass. Ten pieces of a streamed
+    /// answer count as one message.
     mutating func chargeRateLimit(of size: Int, isPiece: Bool = false, _ limits: ClusterConfig.Limits, now: UInt64)
         -> UInt64?
     {
@@ -44,7 +45,8 @@ struct UserRates: Sendable {
         return nil
     }
 
-    /// Paces the checks of whom the user may watch. Returns the time to wait, or nil if this one may begin.
+    /// Charges a check of whether the user may watch the presence of so many `users`. Returns the time to wait, or nil
+    /// if the check may begin.
     mutating func takeCheck(of users: Int, now: UInt64) -> UInt64? {
         checks.take(RateLimit(perSecond: 1_000, atOnce: 100), count: users, now: now)
     }
@@ -63,8 +65,13 @@ struct UserRates: Sendable {
         }
     }
 
-    /// The user's last device is gone. Only the shares outlast it.
-    mutating func disconnected() { (messages, bytes, checks) = (TokenBucket(), TokenBucket(), TokenBucket()) }
+    /// Resets the limits on messages, bytes and presence checks, once the user's last device has disconnected. The
+    /// limits on each `Share` are kept.
+    mutating func disconnected() {
+        messages = TokenBucket()
+        bytes = TokenBucket()
+        checks = TokenBucket()
+    }
 
     func isRested(at now: UInt64) -> Bool {
         deliveries.isFull(at: now) && backlog.isFull(at: now) && coldRows.isFull(at: now) && messages.isFull(at: now)

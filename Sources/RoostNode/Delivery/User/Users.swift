@@ -2,27 +2,31 @@ import DequeModule
 import RoostChat
 import RoostCore
 
-/// The users at this node, and their devices by the slots under which leaders address them.
+/// Keeps the `User` and `Device` actors of this node. Each device has a *slot*, the number by which the partitions'
+/// leaders address its session.
 final class Users {
-    /// Further absent users share one `User`, so that inventing users gains nothing.
+    /// The most users without a device here who get a `User` actor of their own. Further ones share a single actor and
+    /// its rate limits, so that inventing users gains nothing.
     private static let maxAbsent = 65_536
     /// How long a new session waits for a partition without a leader, in nanoseconds.
     private static let openingPatience: UInt64 = 5_000_000_000
 
     private let life: NodeLife
     private var present: [UserID: User] = [:]
-    /// Users without a device here. They are kept until their shares have recovered, or reconnecting would reset those.
+    /// The users without a device here. They are kept until their rate limits have recovered, because reconnecting
+    /// would otherwise reset the limits.
     private var absent: [UserID: User] = [:]
     private let crowd: User
     private var sweptAt: UInt64 = 0
     private var devices: [UInt32: Device] = [:]
     private var nextSlot: UInt32
-    /// The node has had at least one session since this time on its clock.
+    /// The time, on the node's clock, since which the node has always had at least one session.
     private(set) var occupiedSince: UInt64 = 0
-    /// In the order in which they are due. A queue costs less than a timer for each session.
+    /// The sessions' next heartbeats, in the order in which they are due. A queue costs less than a timer for each
+    /// session.
     private var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
     private var openings: Deque<(due: UInt64, slot: UInt32)> = []
-    /// Those with frames from this turn.
+    /// The devices that have frames to write at the end of this turn of the event loop.
     private var marked: [Device] = []
 
     init(_ life: NodeLife) {
@@ -38,7 +42,7 @@ final class Users {
 
     func connected(_ id: UserID) -> User? { present[id] }
 
-    /// Any user, for their fair shares.
+    /// Returns the actor that holds a user's rate limits, whether the user is connected here or not.
     subscript(id: UserID) -> User {
         if let user = present[id] ?? absent[id] { return user }
         if absent.count >= Self.maxAbsent { sweep() }
@@ -48,7 +52,8 @@ final class Users {
         return user
     }
 
-    /// Runs at most once a second, because it visits every absent user.
+    /// Forgets the absent users whose rate limits have recovered. Runs at most once a second, because it visits every
+    /// absent user.
     func sweep() {
         guard sweptAt == 0 || now >= sweptAt + 1_000_000_000 else { return }
         sweptAt = now
@@ -58,7 +63,7 @@ final class Users {
     // MARK: Devices
 
     var deviceCount: Int { devices.count }
-    /// By ascending slot.
+    /// All devices, sorted by slot.
     var allDevices: [Device] { devices.values.sorted { $0.slot < $1.slot } }
     func device(_ slot: UInt32) -> Device? { devices[slot] }
 
@@ -72,13 +77,14 @@ final class Users {
         let id = admitted.request.user
         let user = present[id] ?? absent.removeValue(forKey: id) ?? User(id, context: life.context)
         let device = Device(admitted, of: user, on: socket)
-        (present[id], devices[device.slot]) = (user, device)
+        present[id] = user
+        devices[device.slot] = device
         scheduleHeartbeat(of: device.slot)
         openings.append((now + Self.openingPatience, device.slot))
         return device
     }
 
-    /// False if it is not here.
+    /// Removes a device. Returns false if it was not registered here.
     func remove(_ device: Device) -> Bool {
         guard devices[device.slot] === device else { return false }
         devices[device.slot] = nil
