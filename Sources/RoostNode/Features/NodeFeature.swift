@@ -13,34 +13,39 @@ struct FeatureParts {
     let users: Users
 }
 
-/// What a feature adds to a node. It implements only what it needs.
+/// The hooks through which a node calls one of its features. Most have a default, so a feature implements only what it
+/// needs.
 protocol NodeFeature: NodePart {
-    /// Every 100 ms.
+    /// Called every 100 ms, with the number of the tick.
     func tick(_ tick: UInt64)
-    /// Nothing is called back after it.
+    /// Stops the feature. None of its callbacks runs afterwards.
     func stop()
     var metrics: [MetricsView.Family] { get }
     var alerts: [NodeView.Alert] { get }
-    /// For a partition that was just elected here.
+    /// Returns the feature's background jobs for a partition whose leader this node has just become.
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment]
 
-    /// For reads that a node answers by itself, whoever leads. False if this is not one of the feature's.
+    /// Handles a read that is addressed to this node itself, and not to a partition's leader. Returns false if the read
+    /// does not belong to this feature.
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool
-    /// The device's session has just been welcomed here.
+    /// Called when a device's session has just been opened on this node.
     func opened(_ device: Device)
-    /// The user has written, typed or read on a device that is connected here.
+    /// Called when a user has written, typed or read on a device that is connected to this node.
     func noteActivity(of user: UserID, on device: DeviceID)
-    /// The user has sent a read mark on such a device.
+    /// Called when a user has sent a read mark from a device that is connected to this node.
     /// - Parameter knowsThreads: whether the device shows replies apart from the other messages.
     func noteRead(_ mark: ClientRead, by user: UserID, knowsThreads: Bool)
-    /// A replica here has applied these rows, and not all of them are routine.
+    /// Called when a local replica has applied these changes. It is not called if all of them are routine, that is,
+    /// rows that every plain message, acknowledgement or push makes.
     func applied(_ changes: [StateChange])
-    /// Called once for each stage that a send goes through, if it `needsScreening`.
+    /// Lets the feature complete, change or refuse a message before it is proposed. It is called once for each stage of
+    /// the screening, and only for messages that need screening (`needsScreening`).
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion)
 
-    /// Partitions that lack something here which the feature keeps beside their logs.
+    /// The number of partitions for which this node lacks data that the feature keeps outside the log, such as files.
     var unfilledPartitions: Int { get }
-    /// Whether the nodes that should have it, by this version of the ring, have all that the feature keeps here.
+    /// Returns whether all data that the feature keeps on this node has reached the nodes that should hold it,
+    /// according to this version of the ring (the cluster's member list).
     func hasHandedOver(ring version: UInt64) -> Bool
 }
 

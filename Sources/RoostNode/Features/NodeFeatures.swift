@@ -1,8 +1,8 @@
 import RoostChat
 import RoostModel
 
-/// The features of a node. This is their only list: the node calls them all alike, as `NodeFeature`s. Whoever runs the
-/// node gives each its way out before the start.
+/// The features of a node. This is their only list, and the node calls them all alike, as `NodeFeature`s. A feature
+/// that reaches outside the node gets the means for that, such as a sender of pushes, before the node starts.
 struct NodeFeatures {
     let push: PushNotifier
     let webhooks: WebhookPoster
@@ -38,7 +38,7 @@ struct NodeFeatures {
         context = parts.life.context
     }
 
-    /// All duties of a partition's leader, new for its term.
+    /// Creates all duties (background jobs) of a partition's leader. A leader gets new ones for each term.
     func duties(seed: UInt64) -> [any AnyAssignment] {
         let configuration = context.configuration
         var seeds = SeededGenerator(seed: seed)
@@ -73,6 +73,7 @@ package struct FeatureSettings: Sendable, Equatable {
     package var offersMCP: Bool = true
     package var hooks: [HookConfig] = []
     package var beforeSend: BeforeSendConfig?
-    /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.
+    /// How long the application's `before_send` hook may take to judge a message, in nanoseconds. This time is added to
+    /// the deadline of the call that sends the message. It is nil if there is no such hook.
     var judgingTime: UInt64? { beforeSend.map { UInt64($0.timeoutMilliseconds) * 1_000_000 } }
 }

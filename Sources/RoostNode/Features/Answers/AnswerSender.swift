@@ -3,7 +3,8 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Sends what `AnswerOutbox` lets out to the leaders, and times its rounds.
+/// Sends the pieces of streamed answers (bots' messages that arrive in pieces) to their conversations' leaders.
+/// `AnswerOutbox` batches the pieces into rounds, and this class runs the timer for those rounds.
 final class AnswerSender: NodeFeature {
     let life: NodeLife
     private var outbox = AnswerOutbox()
@@ -17,7 +18,8 @@ final class AnswerSender: NodeFeature {
     var metrics: [MetricsView.Family] { [] }
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
 
-    /// Returns for how many nanoseconds the session is not to be read.
+    /// Adds a piece to a streamed answer. Returns for how many nanoseconds the node should stop reading from the
+    /// sender's session.
     func add(_ piece: TextPiece, to answer: OpenAnswer) -> UInt64 {
         send(outbox.add(piece, to: answer, now: now))
         return outbox.pause
@@ -25,7 +27,8 @@ final class AnswerSender: NodeFeature {
 
     func end(_ answer: OpenAnswer) { send(outbox.end(answer)) }
 
-    /// False if the text from there on is not kept here.
+    /// Sends the text of a streamed answer again from `offset` on, for a leader that lacks it. Returns false if this
+    /// node does not have that text.
     func resend(_ answer: OpenAnswer, from offset: UInt32) -> Bool {
         guard let rest = outbox.rest(of: answer, from: offset) else { return false }
         send([rest])

@@ -4,12 +4,15 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Tells the sessions with `features=notices` which of their messages should notify. The sessions of a conversation
-/// share each round of reads, and what arrives meanwhile waits for the next.
+/// Tells sessions that were opened with `features=notices` which of the messages they receive should notify the user.
+///
+/// Deciding that takes reads from the leaders, which are made in *rounds*. All sessions of a conversation share each
+/// round, and messages that arrive during a round wait for the next one.
 final class NoticeSender: NodeFeature {
     private typealias Asker = (device: Device, request: NoticeRequest)
 
-    /// The pause after a round, in milliseconds. It grows by four for each session.
+    /// The shortest and longest pause after a round, in milliseconds. The pause grows by 4 ms for each session in the
+    /// round.
     private static let pause: ClosedRange<Int> = 100...1_000
 
     let life: NodeLife
@@ -27,7 +30,7 @@ final class NoticeSender: NodeFeature {
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
     func stop() { rounds.removeAll() }
 
-    /// The device has just been sent this event.
+    /// Queues an event that has just been sent to the device for the next round, if the event could notify the user.
     func consider(_ event: Message, for device: Device) {
         guard event.change == nil || event.endsStream else { return }
         let user = device.user.id
@@ -40,7 +43,8 @@ final class NoticeSender: NodeFeature {
         if isFirst { schedule(after: 0) { $0.beginRound(conversation) } }
     }
 
-    /// A user whose account cannot be read is notified by the defaults, so that they miss nothing.
+    /// Begins a round by reading the notification preferences of its users. If an account cannot be read, the default
+    /// preferences apply, so that its user misses nothing.
     private func beginRound(_ conversation: ConversationID) {
         guard let askers = rounds.begin(conversation)?.values.elements else { return }
         let senders = Set(askers.lazy.flatMap(\.request.candidates).map(\.subject.sender)).sorted()
@@ -62,7 +66,8 @@ final class NoticeSender: NodeFeature {
         leaders.callEach(reads.map { ($0.home, .read($0.read.request)) }, .skipsLeaderless, answered)
     }
 
-    /// Serves the rest of a round's sessions, one read after the other, and then rests.
+    /// Asks the leader which messages notify the remaining sessions of a round, one read after the other, and tells the
+    /// sessions. After the last read, it schedules the next round.
     private func judge(_ askers: ArraySlice<Asker>, in conversation: ConversationID) {
         guard !askers.isEmpty else {
             let pause = min(Self.pause.lowerBound + 4 * askers.endIndex, Self.pause.upperBound)

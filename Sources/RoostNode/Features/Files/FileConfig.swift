@@ -1,18 +1,18 @@
 /// The section `files` of `cluster.json`.
 package struct FileConfig: Sendable, Equatable {
-    /// 0 turns uploads off.
+    /// The size of the largest file. 0 turns uploads off.
     package var maxFileBytes = 104_857_600
-    /// In the whole cluster; 0: no limit.
+    /// How many bytes one user may upload in a day, in the whole cluster. 0 means no limit.
     package var bytesPerDayUser = 1_073_741_824
-    /// All file traffic of one node.
+    /// The rate limit for all file traffic of one node.
     package var bytesPerSecond = 33_554_432
-    /// What files leave free on a node's disk, for the log.
+    /// The space on a node's disk that files may not use, so that it stays free for the replicated log.
     package var minFreeBytes = 536_870_912
-    /// A file that was never sent is removed after so long.
+    /// How long an uploaded file is kept if no message uses it.
     package var unusedSeconds = 86_400
-    /// The pause between two looks at all files.
+    /// The pause between two sweeps, which check all files and remove the unused ones.
     package var sweepSeconds = 900
-    /// Nil: files are kept on the nodes' disks.
+    /// The S3 bucket that stores the files. If it is nil, files are kept on the nodes' disks.
     package var s3: S3Config?
     package init() {}
 
@@ -20,6 +20,7 @@ package struct FileConfig: Sendable, Equatable {
     package var largestUploadBytes: Int { bytesPerDayUser > 0 ? min(maxFileBytes, bytesPerDayUser) : maxFileBytes }
 }
 
+/// The location of an S3 bucket, and the credentials for it.
 package struct S3Config: Sendable, Equatable {
     package var endpoint: String
     package var bucket: String
@@ -27,7 +28,7 @@ package struct S3Config: Sendable, Equatable {
     package var region: String
     package var accessKey: String
     package var secretKey: String
-    /// Comes with temporary keys.
+    /// The token that AWS issues together with temporary keys.
     package var sessionToken: String?
     /// Whether requests name the bucket in the host instead of the path.
     package var bucketInHost = false

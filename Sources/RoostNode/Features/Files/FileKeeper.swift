@@ -2,32 +2,34 @@ package import RoostChat
 internal import RoostCore
 package import RoostModel
 
-/// Keeps the bytes of files for a node, which itself knows only their records. Called on the core executor, so no
-/// method may wait for the disk.
+/// Stores the contents of files for a node, which itself knows only the files' records. The node calls it on its event
+/// loop (the core executor), so no method may wait for the disk.
 package protocol FileHost: Sendable {
-    /// A replica here has applied a change of the file's record.
+    /// Tells the host that a local replica has applied a change to the file's record.
     func changed(_ file: FileID)
-    /// Answers a `FileCopyRead` or `FileBlockRead`. `reply` must be called on the core executor.
+    /// Handles a `FileCopyRead` or `FileBlockRead`. `reply` must be called on the core executor.
     func answer(_ request: ReadRequest, _ reply: @escaping @Sendable (ReadAnswer) -> Void)
-    /// Whether the nodes that should have them, by this version of the ring, have all files that are kept here.
+    /// Returns whether every file that is stored here has reached the nodes that should hold it, according to this
+    /// version of the ring (the cluster's member list).
     func hasHandedOver(ring version: UInt64) -> Bool
-    /// Partitions of which files are known to be missing here.
+    /// The number of partitions of which this node is known to lack files.
     var unfilledPartitions: Int { get }
     var metrics: [MetricsView.Family] { get }
 }
 
 extension PartitionPlacement {
-    /// Files belong with the replicas of their partition.
+    /// Returns the nodes that should store a file, which are those with a replica of the file's partition.
     package func holders(of file: FileID) -> [NodeID] {
         holders.isEmpty ? [] : holders[Int(PartitionID(of: file.uuid, count: holders.count).value)]
     }
 }
 
-/// A node's work on files: it ties sends to the files that they name, and connects the node with its `FileHost`.
+/// A node's work on files. It checks the files that a new message names, records that the message uses them, and
+/// connects the node with its `FileHost`.
 final class FileKeeper: NodeFeature {
     let life: NodeLife
     private let parts: FeatureParts
-    /// Nil in simulations, which have the records of files but not their bytes.
+    /// The store for the files' contents. It is nil in simulations, which have only the files' records.
     fileprivate var host: (any FileHost)?
 
     init(_ parts: FeatureParts) {
@@ -69,30 +71,32 @@ final class FileKeeper: NodeFeature {
         }
     }
 
-    /// Checks that the sender may read the files, and fills in what the uploaders said.
+    /// Checks that the sender may read the message's files, and fills in each attachment as its uploader described it.
     private func lookUpFiles(of send: SendCommand, _ done: @escaping Screening.Completion) {
-        let reads: [FileRead] = (send.details?.usedFiles ?? []).map { FileRead($0, for: send.sender) }
+        let reads = (send.details?.usedFiles ?? []).map { FileRead($0, for: send.sender) }
         parts.leaders.callEach(reads.map { .read($0.request) }) { outcomes in
             done(send.verdict(onFiles: zip(reads, outcomes).map { $0.result($1.answer) }))
         }
     }
 
-    /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
+    /// Records in each file's record that this message uses it. That is done before the message is proposed, so that no
+    /// message ever names a file that may be removed as unused.
     private func claimFiles(of send: SendCommand, _ done: @escaping Screening.Completion) {
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        let claims: [Command] = (send.details?.usedFiles ?? []).map { Command(FileCommand($0, .use(use))) }
+        let claims = (send.details?.usedFiles ?? []).map { Command(FileCommand($0, .use(use))) }
         parts.leaders.callEach(claims.map { .propose($0) }) { outcomes in
             done(send.verdict(onClaims: outcomes.map(\.result)))
         }
     }
 }
 
-/// The answers are in the order of `usedFiles`, where the attachments come before the pictures.
+/// Turns the results for a message's files into a verdict on the message. The results are in the order of `usedFiles`:
+/// first the attachments, then other pictures, such as that of a link preview.
 extension SendCommand {
-    fileprivate func verdict(onFiles answers: [Result<Attachment, Rejection>]) -> Screening.Verdict {
-        var send: SendCommand = self
-        for (index, answer) in answers.enumerated() {
-            switch answer {
+    fileprivate func verdict(onFiles results: [Result<Attachment, Rejection>]) -> Screening.Verdict {
+        var send = self
+        for (index, result) in results.enumerated() {
+            switch result {
             case .success(let attachment) where isAttachment(index): send.details?.attachments[index] = attachment
             case .success(let picture):
                 guard picture.type.lowercased().hasPrefix("image/") else { return .settled(.rejected(.invalid)) }
@@ -103,19 +107,20 @@ extension SendCommand {
         return .accept(send)
     }
 
-    fileprivate func verdict(onClaims answers: [CommandResult]) -> Screening.Verdict {
-        guard let index = answers.firstIndex(where: { $0 != .done }) else { return .accept(self) }
-        guard case .rejected(let rejection) = answers[index] else { return .settled(.rejected(.unavailable)) }
+    fileprivate func verdict(onClaims results: [CommandResult]) -> Screening.Verdict {
+        guard let index = results.firstIndex(where: { $0 != .done }) else { return .accept(self) }
+        guard case .rejected(let rejection) = results[index] else { return .settled(.rejected(.unavailable)) }
         let losesPicture = !isAttachment(index) && (rejection == .unknownFile || rejection == .limitExceeded)
-        return losesPicture ? .accept(withoutPictures) : .settled(answers[index])
+        return losesPicture ? .accept(withoutPictures) : .settled(results[index])
     }
 
-    /// Whether this place in `usedFiles` is that of an attachment, and not of a picture.
+    /// Returns whether this index of `usedFiles` belongs to an attachment, and not to one of the other pictures.
     private func isAttachment(_ index: Int) -> Bool { index < details?.attachments.count ?? 0 }
 
-    /// A message may wait on a device for longer than an unused upload is kept, and must not be lost for that.
+    /// The same message without the pictures that are not attachments. A message may wait on a device for longer than
+    /// an unused upload is kept, and must not be lost because such a picture is gone.
     private var withoutPictures: SendCommand {
-        var send: SendCommand = self
+        var send = self
         if let details { send.details?.extensions = details.extensions.withoutPictures }
         return send
     }

@@ -1,9 +1,9 @@
 /// The section `push` of `cluster.json`.
 package struct PushConfig: Sendable, Equatable {
-    /// How much a push tells.
+    /// How much of a message a push notification contains.
     package enum Content: String, Sendable {
         case text
-        /// Who has written, and where.
+        /// The notification says who has written and in which conversation, but has no text.
         case names
         case ids
     }
@@ -14,7 +14,7 @@ package struct PushConfig: Sendable, Equatable {
         package var teamID: String
         /// The app's bundle id.
         package var topic: String
-        /// In place of both of Apple's addresses.
+        /// A URL that replaces both Apple's production URL and its sandbox URL.
         package var url: String?
         package init(keyFile: String, keyID: String, teamID: String, topic: String, url: String?) {
             self.keyFile = keyFile
@@ -34,11 +34,12 @@ package struct PushConfig: Sendable, Equatable {
         }
     }
 
-    /// How push services can reach the operator (RFC 8292, section 2.1). Some refuse a push without it.
+    /// The contact at which push services can reach the operator (RFC 8292, section 2.1). Some services refuse a push
+    /// without it.
     package var contact = "mailto:postmaster@example.com"
     /// Whether Web Push endpoints may be on private networks, and without TLS.
     package var allowsPrivate = false
-    /// The same for these hosts alone.
+    /// The hosts whose Web Push endpoints may be private and without TLS even if `allowsPrivate` is false.
     package var allowedHosts: AllowedHosts = AllowedHosts()
     package var content = Content.text
     package var apns: APNs?

@@ -2,13 +2,16 @@ import DequeModule
 import RoostChat
 import RoostModel
 
-/// What came of a node's latest pushes, and which services an operator should look after. Times are in microseconds.
+/// Records the outcomes of a node's latest push notifications, and raises an alert for each push service that needs an
+/// operator's attention. Times are in microseconds.
 struct PushJournal {
-    /// Of each kind, so that successes do not crowd out what needs explaining.
+    /// The most successes that are kept, and the most failures. Each kind has its own limit, so that successes do not
+    /// crowd out the failures, which need explaining.
     private static let capacity = 16_384
-    /// Failed pushes are repeated sooner, which renews the alert.
+    /// How long an alert lasts. Failed pushes are retried sooner than that, so the alert is renewed while the problem
+    /// remains.
     private static let alertLifetime: Int64 = 3_600_000_000
-    /// So many users in a row make it unlikely that the devices are to blame.
+    /// If a service refuses the pushes for this many users in a row, their devices are unlikely to be the cause.
     private static let witnesses = 5
 
     private struct Service {
@@ -17,8 +20,10 @@ struct PushJournal {
         var alert: (NodeView.Alert, at: Int64)?
     }
 
-    /// Oldest first.
-    private var (successes, failures) = (Deque<PushAttempt>(), Deque<PushAttempt>())
+    /// The attempts that have succeeded, oldest first.
+    private var successes = Deque<PushAttempt>()
+    /// The attempts that have failed, oldest first.
+    private var failures = Deque<PushAttempt>()
     private var services: [String: Service] = [:]
 
     var alerts: [NodeView.Alert] { services.sorted { $0.key < $1.key }.compactMap { $0.value.alert?.0 } }

@@ -4,35 +4,40 @@ import RoostChat
 import RoostCore
 import RoostModel
 
-/// A node's work on push notifications. All of it may be lost: what is owed follows from the replicated state.
+/// Finds out which push notifications this node must send. All its state may be lost, because the pushes that are owed
+/// follow from the replicated state.
 ///
-/// A round asks who has subscribed, proves leadership, reads the newest messages, and lets `PushRules` decide. It
-/// covers all partitions led here, so that each question is asked once for many conversations. Whatever it can't find
-/// out is left for a later round.
+/// It works in *rounds* of several steps. A round finds the members who may be owed a push (the *candidates*), asks
+/// which of them have subscribed, confirms that this node still leads, reads the newest messages, and lets `PushRules`
+/// decide. One round covers all partitions that this node leads, so that each read serves many conversations. Whatever
+/// a round cannot find out is left for a later one.
 final class PushNotifier: NodeFeature {
-    /// What is known so far about some conversations that are due.
+    /// What the current round has found out so far about its conversations.
     private struct Round {
         enum Step { case candidates, recipients, proofs, tails }
 
         var step = Step.candidates
-        /// Answers that this step still waits for. There is one round at a time, and none while this is 0.
+        /// The number of results that the current step still waits for. Only one round runs at a time, and 0 means that
+        /// none is running.
         var missing = 0
         var candidates: OrderedDictionary<ConversationID, [UserID]> = [:]
         var recipients: [UserID: PushRecipient] = [:]
-        /// Users whose leader did not answer.
+        /// The users whose push subscriptions could not be read from their partition's leader.
         var unknown: Set<UserID> = []
         var activeDevices: [UserID: [DeviceID]] = [:]
-        /// Partitions that this node has proved to lead.
+        /// The partitions for which this round has confirmed that this node is still the leader.
         var proven: Set<PartitionID> = []
         var key = ByteBuffer()
         var tails: [ConversationID: (tail: PushRules.Tail, floor: UInt64)] = [:]
     }
 
     private static let conversationsARound = 128
-    /// Messages wait while a round's steps run, so rounds are small. They grow while the work piles up.
+    /// The range of the number of candidates in one round. A round's steps hold up messages on the event loop, so
+    /// rounds start small. Their size doubles every `doublingTime` nanoseconds while work piles up.
     private static let candidatesARound = 64...2_048
     private static let doublingTime: UInt64 = 500_000_000
-    /// Pauses let messages through, so that none waits for more than one step. In milliseconds.
+    /// The pauses in milliseconds. They let the event loop handle messages, so that no message waits for more than one
+    /// step.
     private static let pause = (afterStep: 1, afterRound: 15, afterGrownRound: 5, afterTick: 20)
     private static let recipientsARead = 64
 
@@ -41,10 +46,10 @@ final class PushNotifier: NodeFeature {
     let urgent: UrgentNotifier
     private let parts: FeatureParts
     private var activity = ActivityTable()
-    /// Large conversations that take several rounds, and the last member that was looked at.
+    /// The large conversations that take several rounds, each with the last member that a round has looked at.
     private var unfinished: OrderedDictionary<ConversationID, UserID> = [:]
     private var round = Round()
-    /// Since when each round has left work for the next.
+    /// The time since which every round has left work for the next one, or nil if there is no backlog.
     private var behindSince: UInt64?
 
     init(_ parts: FeatureParts) {
@@ -59,7 +64,8 @@ final class PushNotifier: NodeFeature {
         if tick % 600 == 0 { activity.prune(now: now) }
         outbox.tick(tick)
         guard hasWork else { return }
-        // A tick writes rows, and nodes that were started together tick together. Each round gets a time of its own.
+        // A node writes rows on its tick, and nodes that were started together tick together. So each node begins its
+        // round at a different offset from the tick.
         let turn = (100 - Self.pause.afterTick) * parts.links.rank / max(1, parts.links.count)
         schedule(afterMilliseconds: Self.pause.afterTick + turn) { $0.beginRound() }
     }
@@ -75,7 +81,7 @@ final class PushNotifier: NodeFeature {
         return [Assignment(PushDuty()) { due, _ in plan(due) }]
     }
 
-    /// Pushes to the user's other devices wait while they are busy on this one.
+    /// Notes that the user is active on a device. Pushes to their other devices are delayed meanwhile.
     func noteActivity(of user: UserID, on device: DeviceID) { activity.note(user, device, now: now) }
 
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
@@ -116,7 +122,8 @@ final class PushNotifier: NodeFeature {
         }
     }
 
-    /// Returns the room that they take.
+    /// Adds up to `limit` candidates of a conversation to the round, beginning after `user`. Returns how much of the
+    /// round's capacity that uses.
     private func addCandidates(in id: ConversationID, after user: UserID?, limit: Int) -> Int {
         guard let partition = parts.replicas.leading(id) else { return 1 }
         let missing = round.missing
@@ -136,7 +143,7 @@ final class PushNotifier: NodeFeature {
     }
 
     private func take(_ step: Round.Step, _ questions: () -> Void) {
-        // Asking counts as one answer, so the step can't end before all is asked.
+        // Starting the reads counts as one missing result, so that the step cannot end before all of them are started.
         round.step = step
         round.missing = 1
         questions()
@@ -144,7 +151,7 @@ final class PushNotifier: NodeFeature {
     }
 
     private func answered() {
-        // The last answer counts as missing until the pause is over.
+        // The last result counts as missing until the pause is over, so that no new round begins meanwhile.
         guard round.missing == 1 else { return round.missing -= 1 }
         schedule(afterMilliseconds: Self.pause.afterStep) { $0.endStep() }
     }
@@ -170,13 +177,13 @@ final class PushNotifier: NodeFeature {
         schedule(afterMilliseconds: pause) { $0.beginRound() }
     }
 
-    /// A callback that the step waits for.
+    /// Returns a callback for a result that the current step must wait for.
     private func awaited<Answer: Sendable>(
         _ note: @escaping @Sendable (inout Round, Answer) -> Void
     ) -> @Sendable (Answer) -> Void {
         round.missing += 1
-        return callback { notifier, answer in
-            note(&notifier.round, answer)
+        return callback { notifier, result in
+            note(&notifier.round, result)
             notifier.answered()
         }
     }
@@ -191,14 +198,14 @@ final class PushNotifier: NodeFeature {
     private func askForRecipients() {
         let groups = Dictionary(grouping: Set(round.candidates.values.joined()).sorted()) { context.partition(of: $0) }
         for (partition, users) in groups.sorted(by: { $0.key < $1.key }) {
-            // A partition that is down must not slow every round.
+            // Skip a partition without a reachable leader, because waiting for it would slow every round.
             guard let leader = parts.streams.leader(of: partition), parts.links.isReachable(leader) else {
                 round.unknown.formUnion(users)
                 continue
             }
             for chunk in users.chunks(of: Self.recipientsARead) {
-                ask(PushRecipientsRead(among: chunk), of: partition) { round, answer in
-                    guard case .success(let found) = answer else { return round.unknown.formUnion(chunk) }
+                ask(PushRecipientsRead(among: chunk), of: partition) { round, result in
+                    guard case .success(let found) = result else { return round.unknown.formUnion(chunk) }
                     for recipient in found { round.recipients[recipient.user] = recipient }
                 }
             }
@@ -211,18 +218,19 @@ final class PushNotifier: NodeFeature {
         }
         round.candidates = round.candidates.filter { $0.value.contains { round.recipients[$0] != nil } }
         guard !round.candidates.isEmpty else { return }
-        // A leader that was replaced without knowing it would push what its successor pushes too.
+        // Confirm the leadership first. A leader that was replaced without knowing it would send the same pushes as its
+        // successor.
         for partition in Set(round.candidates.keys.map { context.partition(of: $0) }).sorted() {
-            ask(PushSetupRead(), of: partition, at: me) { round, answer in
-                guard case .success(let setup?) = answer else { return }
+            ask(PushSetupRead(), of: partition, at: me) { round, result in
+                guard case .success(let setup?) = result else { return }
                 round.proven.insert(partition)
                 round.key = setup.key
             }
         }
         let read = ActiveDevicesRead(of: round.recipients.keys.sorted())
         for node in parts.links.nodes where parts.links.isReachable(node) {
-            ask(read, of: 0, at: node, milliseconds: 500) { round, answer in
-                for (user, devices) in zip(read.users, (try? answer.get()) ?? []) {
+            ask(read, of: 0, at: node, milliseconds: 500) { round, result in
+                for (user, devices) in zip(read.users, (try? result.get()) ?? []) {
                     round.activeDevices[user, default: []] += devices
                 }
             }
@@ -243,7 +251,8 @@ final class PushNotifier: NodeFeature {
             outbox.look(at: id, after: PushRules.delay)
             return []
         }
-        // A device below the floor was held up when the tail was read, and is scheduled already.
+        // The messages were read only from `floor` on. A device that needs earlier ones was not ready for a push at
+        // that time, and a later round is already scheduled for it.
         let rules = rules(in: id, of: partition).filter { $0.floor >= floor }
         return outbox.decide(rules, in: .init(type: about.type, name: about.name), tail, time: parts.clock.time)
     }
@@ -260,7 +269,8 @@ final class PushNotifier: NodeFeature {
 extension Node {
     package func sendPushes(by sender: @escaping PushSender) { features.push.outbox.sender = sender }
 
-    /// Begins no more pushes, and gives those under way two seconds to be recorded, so that no successor repeats them.
+    /// Starts no more pushes, and waits up to two seconds for those under way to be recorded in the log, so that the
+    /// next leader does not repeat them.
     package func finishPushes() async {
         features.push.stop()
         for _ in 0..<40 where !features.push.outbox.isIdle {

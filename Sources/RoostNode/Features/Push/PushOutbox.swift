@@ -3,8 +3,11 @@ import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// The pushes that a node has planned or under way. A push is sent first and marked afterwards. Its target stays in the
-/// window until the mark is committed.
+/// Keeps the push notifications that a node has planned or is sending.
+///
+/// A push goes to a *target*, which is one device in one conversation. It is sent first, and then a *mark* in the log
+/// records how far the target has been notified. Until the mark is committed, the target stays in `window`, which holds
+/// back further pushes to it.
 final class PushOutbox: NodePart {
     private static let markGatherMilliseconds = 30
 
@@ -12,11 +15,11 @@ final class PushOutbox: NodePart {
     private let leaders: LeaderCalls
     private let clock: ClusterClock
     private(set) var journal = PushJournal()
-    /// Without one, nothing is begun.
+    /// The function that delivers pushes to the push services. While it is nil, no push is started.
     var sender: PushSender?
     private var agenda = PushSchedule()
     private var window = PushWindow()
-    /// Marks that are gathered for their partition's next entry.
+    /// The marks that wait to be proposed together, in one log entry for each partition.
     private var marks: [PartitionID: [PushMark]] = [:]
     private var counts = (sent: 0, rejected: 0, dropped: 0, failed: 0)
 
@@ -37,7 +40,7 @@ final class PushOutbox: NodePart {
         agenda.advance(to: now)
     }
 
-    /// - Parameter delay: microseconds.
+    /// Schedules a check of whether the conversation needs pushes, after `delay` microseconds.
     func look(at conversation: ConversationID, after delay: Int64) {
         agenda.add(conversation, at: now + UInt64(clamping: delay) * 1_000)
     }
@@ -45,7 +48,8 @@ final class PushOutbox: NodePart {
     var hasDue: Bool { agenda.hasDue }
     func nextDue() -> ConversationID? { agenda.next() }
 
-    /// If not, the conversation is scheduled for when it may.
+    /// Returns whether a push to the target of `rules` may start now. If not, it schedules another check of the
+    /// conversation for the time at which one may.
     func mayPush(_ rules: PushRules) -> Bool {
         let target = rules.mark.target
         guard let time = window.blockedUntil(target, token: rules.subscription.token, now: now)
@@ -59,7 +63,8 @@ final class PushOutbox: NodePart {
         if !pushes.isEmpty { sender?(pushes, key) { pushed(($0, $1)) } }
     }
 
-    /// Returns the pushes to `send`.
+    /// Decides for each target of a conversation whether it gets a push now. Returns those pushes, which the caller
+    /// must pass to `send`.
     func decide(_ all: [PushRules], in conversation: Push.Conversation, _ tail: PushRules.Tail, time: Int64) -> [Push] {
         var pushes: [Push] = []
         for rules in all where mayPush(rules) {
@@ -78,7 +83,8 @@ final class PushOutbox: NodePart {
         return pushes
     }
 
-    /// While the push of a message is postponed, the notification of an earlier one can still be taken back.
+    /// Returns what to do for one target. While the push of a new message is postponed, the notification of an earlier
+    /// message can still be withdrawn.
     private func decision(by rules: PushRules, _ tail: PushRules.Tail, time: Int64) -> PushRules.Decision {
         func isPostponed(_ decision: PushRules.Decision) -> Bool {
             let target = rules.mark.target
@@ -98,13 +104,14 @@ final class PushOutbox: NodePart {
 
     private func begin(_ mark: PushMark, of tail: PushRules.Tail) {
         window.begin(mark.target)
-        // An old notification is cleared while a newer message still waits.
+        // The mark does not cover the newest message, as when an old notification is withdrawn while a newer message
+        // still waits. So the conversation must be checked again.
         if mark.settled < tail.head { look(at: mark.target.conversation, after: PushRules.delay) }
     }
 
-    /// Counts an attempt, and removes a subscription that its service has rejected.
+    /// Counts an attempt to push, and removes the subscription if its push service has rejected it.
     func record(_ report: Push.Report, of sent: Push) {
-        let target: PushTarget = sent.target
+        let target = sent.target
         switch report.outcome {
         case .sent: counts.sent += 1
         case .rejected:
@@ -126,8 +133,12 @@ final class PushOutbox: NodePart {
         let outcome = report.outcome
         record(report, of: sent)
         var mark = sent.mark
-        // The device goes on showing what it showed before.
-        if outcome != .sent, sent.notice.message != nil { (mark.shown, mark.cleared, mark.line) = (0, 0, nil) }
+        // The push did not arrive, so the mark must not change its record of which notification the device shows.
+        if outcome != .sent, sent.notice.message != nil {
+            mark.shown = 0
+            mark.cleared = 0
+            mark.line = nil
+        }
         func retries(only notice: PushRules.Notice?, after seconds: Int?) -> Bool {
             guard window.failed(target, only: notice, token: token, retryAfterSeconds: seconds, now: now) else {
                 return false
@@ -150,11 +161,12 @@ final class PushOutbox: NodePart {
         marks[context.partition(of: mark.target.conversation), default: []].append(mark)
     }
 
-    /// To whoever leads by now, so a change of leader loses no mark.
+    /// Proposes the gathered marks. They go to each partition's current leader, so a change of leader loses no mark.
     private func proposeMarks() {
         for (partition, marks) in exchange(&marks, with: [:]).sorted(by: { $0.key < $1.key }) where !life.isStopped {
-            let lines: [LineMarks] = marks.compactMap { mark in mark.line.map { LineMarks(mark.target, [$0]) } }
-            // It goes first, because a target leaves the window once the command behind it is answered.
+            let lines = marks.compactMap { mark in mark.line.map { LineMarks(mark.target, [$0]) } }
+            // This command is proposed first, because a target leaves the window as soon as the next command has its
+            // result.
             if !lines.isEmpty { leaders.call(.propose(Command(AdvanceLineMarksCommand(lines)))) { _ in } }
             let command = Command(AdvancePushMarksCommand(marks))
             leaders.call(.propose(command), partition: partition, callback { $0.recorded(marks, $1.result) })

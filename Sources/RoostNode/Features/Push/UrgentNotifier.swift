@@ -6,15 +6,15 @@ package import RoostProtocol
 
 /// A notification of something that is happening now, and is not in a conversation's log.
 package struct UrgentNotice: Sendable {
-    /// What devices show. Its seq is 0, and its id tells the notification from others.
+    /// The message that devices show. Its seq is 0, and its id distinguishes this notification from others.
     package var message: Message
     package var recipient: UserID
-    /// The payload gets a field of this name, with the object `fields`.
+    /// The name of an extra field in the push's payload. The value of that field is the JSON object `fields`.
     package var name: String
     package var fields: JSONText
-    /// How long it is worth delivering.
+    /// For how many seconds the notification is still worth delivering.
     package var seconds: Int
-    /// Whether it takes the notification back.
+    /// Whether this notice withdraws the earlier notification with the same id.
     package var isWithdrawn: Bool
 
     package init(message: Message, recipient: UserID, name: String, fields: JSONText, seconds: Int, isWithdrawn: Bool) {
@@ -27,15 +27,17 @@ package struct UrgentNotice: Sendable {
     }
 }
 
-/// Pushes each `UrgentNotice` at once to all of its recipient's devices. It makes one attempt and records no mark.
+/// Pushes each `UrgentNotice` at once to all devices of its recipient. It makes only one attempt, and does not record
+/// the push in the log.
 final class UrgentNotifier: NodePart {
     private struct Progress {
         var unanswered: Int = 0
-        /// It waits, so that a withdrawal does not overtake what it takes back.
+        /// A later notice with the same id. It waits until the current one is sent, so that a withdrawal does not
+        /// overtake the notification that it withdraws.
         var next: UrgentNotice?
     }
 
-    /// Further notices are dropped while so many are under way.
+    /// The most notices that can be under way at once. Further ones are dropped.
     private static let capacity: Int = 1_024
 
     let life: NodeLife
@@ -52,13 +54,13 @@ final class UrgentNotifier: NodePart {
     static func of(_ node: isolated Node) -> UrgentNotifier { node.features.push.urgent }
 
     func send(_ notice: UrgentNotice) {
-        let id: MessageID = notice.message.id
+        let id = notice.message.id
         guard underWay[id] == nil else { return underWay[id, default: Progress()].next = notice }
         guard outbox.sender != nil, underWay.count < Self.capacity else { return }
         underWay[id] = Progress()
         let recipients = PushRecipientsRead(among: [notice.recipient])
         let setup = PushSetupRead()
-        let home: PartitionID = context.partition(of: notice.recipient)
+        let home = context.partition(of: notice.recipient)
         let answered: @Sendable ([CallOutcome]) -> Void = callback { notifier, outcomes in
             guard case .success(let found) = recipients.result(outcomes[0].answer),
                 case .success(let setup?) = setup.result(outcomes[1].answer)

@@ -3,12 +3,14 @@ package import RoostChat
 internal import RoostCore
 package import RoostModel
 
-/// These throw `idReused` if the message has been sent already.
+/// Manages messages that are scheduled to be sent later. `schedule` and `unschedule` throw `idReused` if the message
+/// has been sent already.
 extension NodeService {
     /// Adds a scheduled message, or replaces the one with its id.
     package func schedule(_ send: SendCommand, at time: Int64) async throws(Rejection) -> ScheduledMessage {
         let key = send.scheduleKey
-        // The row is looked for before the message. Otherwise it could be sent in between, and neither would be found.
+        // Look for a scheduled message with this id before looking for a sent one. In the other order, the message
+        // could be sent in between, and neither would be found.
         var replaces = try await isScheduled(key)
         if !replaces, await scheduledMessages(of: send.sender).value.count >= ScheduledMessage.maxOfUser {
             throw .limitExceeded
@@ -34,7 +36,7 @@ extension NodeService {
         }
     }
 
-    /// Why no new message could have this id now.
+    /// Returns the reason why a new message with this id would be refused now, or nil if it would be accepted.
     package func refusal(ofID key: ScheduledMessage.Key) async throws(Rejection) -> Rejection? {
         try await refusal(
             of: SendCommand(
@@ -42,7 +44,7 @@ extension NodeService {
                 type: "text", content: ByteBuffer(), order: .none))
     }
 
-    /// They are sorted by their times.
+    /// Returns the user's scheduled messages, sorted by the time at which they are due.
     package func scheduledMessages(of user: UserID) async -> Gathered<[ScheduledMessage]> {
         await gather(from: footprint(of: user)) { _ in ScheduledRead(of: user) }
             .map { $0.flatMap(\.answer).sorted { $0.isDue(before: $1) } }
@@ -52,13 +54,15 @@ extension NodeService {
         try await read(ScheduledRead(of: key.sender, in: key.conversation)).get().contains { $0.key == key }
     }
 
-    /// Why this would not become a new message if it were sent now.
+    /// Returns the reason why `send` would not become a new message if it were sent now, or nil if it would.
     private func refusal(of send: SendCommand) async throws(Rejection) -> Rejection? {
         try await read(SendPreviewRead(send)).get().result?.refusalOfScheduling
     }
 }
 
 extension Node {
+    /// Charges a message to its sender's rate limit, and lets the node's features check and complete it, without
+    /// sending it.
     package func admit(_ send: SendCommand) async -> Result<SendCommand, Rejection> {
         let size = send.content.readableBytes + (send.details?.chargedBytes ?? 0)
         guard users[send.sender].onCore({ $0.chargeRateLimit(of: size) }) == nil else { return .failure(.rateLimited) }
@@ -72,7 +76,8 @@ extension Node {
 }
 
 extension CommandResult {
-    /// A send has a result before it is proposed only if it is refused, or repeats an accepted one.
+    /// Why a message with this result cannot be scheduled. A message has a result before it is proposed only if it is
+    /// refused, or if it repeats a message that was accepted.
     fileprivate var refusalOfScheduling: Rejection {
         if case .rejected(let rejection) = self { rejection } else { .idReused }
     }

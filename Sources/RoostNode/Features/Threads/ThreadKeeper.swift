@@ -3,21 +3,24 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// A node's work on threads: it looks up the root of each reply, and gathers the threads' read marks.
+/// A node's work on threads. It looks up the root (the first message of the thread) for each new reply, and proposes
+/// the threads' read marks in batches.
 final class ThreadKeeper: NodeFeature {
     private struct Place: Hashable {
         var conversation: ConversationID
         var root: UInt64
     }
 
-    /// So many marks of one user wait at most. Further ones are dropped, like a mark that is lost with its node.
+    /// The most read marks of one user that can wait for the next batch. Further ones are dropped, which is no worse
+    /// than losing them when a node fails.
     private static let maxMarksOfUser: Int = 256
     private static let ticksPerBatch: UInt64 = 2
 
     let life: NodeLife
     private let parts: FeatureParts
     private var marks: [UserID: [Place: UInt64]] = [:]
-    /// The plain marks of devices that know no threads. They read the replies too, where there are any.
+    /// The read marks from devices that do not support threads. Such a device shows replies among the other messages,
+    /// so its mark also applies to the conversation's threads, if there are any.
     private var plainMarks: [UserID: [Place: UInt64]] = [:]
 
     init(_ parts: FeatureParts) {
@@ -28,7 +31,10 @@ final class ThreadKeeper: NodeFeature {
     static func of(_ node: isolated Node) -> ThreadKeeper { node.features.threads }
 
     var metrics: [MetricsView.Family] { [] }
-    func stop() { (marks, plainMarks) = ([:], [:]) }
+    func stop() {
+        marks = [:]
+        plainMarks = [:]
+    }
 
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
         let announce: @Sendable (ThreadNewsDuty.Errand) -> Void = callback { keeper, news in
@@ -42,11 +48,12 @@ final class ThreadKeeper: NodeFeature {
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
         guard case .complete = stage, let given = send.details?.thread else { return done(.accept(send)) }
         parts.leaders.ask(ThreadRootRead(conversation: send.conversation, seq: given.root, user: send.sender)) {
-            answer in
-            switch answer {
+            result in
+            switch result {
             case .success(let reply):
-                var completed: SendCommand = send
-                // If the send is repeated when the root cannot be found any more, it is compared as its sender wrote it.
+                var completed = send
+                // Keep the hash of the message as its sender wrote it. If the client retries when the root can no
+                // longer be found, the retry is compared with that hash.
                 if reply.root != given.root { completed.originalHash = ContentHash.of(send) }
                 completed.details?.complete(reply)
                 done(.accept(completed))
@@ -73,7 +80,7 @@ final class ThreadKeeper: NodeFeature {
         guard tick % Self.ticksPerBatch == 0 else { return }
         for command in take(&marks) { propose(command) }
         for command in take(&plainMarks) {
-            let conversations: [ConversationID] = Set(command.conversations).sorted()
+            let conversations = Set(command.conversations).sorted()
             let answered = callback { (keeper, result: Result<[ConversationID], Rejection>) in
                 let withReplies = Set((try? result.get()) ?? [])
                 keeper.propose(MarkThreadsCommand(command.marks.filter { withReplies.contains($0.conversation) }))

@@ -4,7 +4,9 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// What clients ask about calls. Each request but a signal is answered with the call's state, or with an error.
+/// Handles the frames that clients send about voice and video calls. In this file, "call" means such a voice call. The
+/// client gets the call's state or an error in return for each frame, except for a signal, which is only passed on to
+/// the other device.
 extension Switchboard {
     func handle(_ request: ClientCall, from device: Device) {
         guard device.takesCalls else {
@@ -25,7 +27,7 @@ extension Switchboard {
     }
 
     private func start(_ id: MessageID, to name: String, isVideo: Bool, from device: Device) {
-        let caller: VoiceCall.Party = device.party
+        let caller = device.party
         guard let callee = UserID(name) ?? context.userID(name) else {
             return device.refuse(call: id, .unknownUser, "to_user: this is not a valid username")
         }
@@ -37,7 +39,7 @@ extension Switchboard {
         }
         let key = VoiceCall.Key(id, in: ConversationID(direct: caller.user, callee))
         let start: @Sendable (Bool) -> Void = callback { board, isQuiet in
-            let isBusy: Bool = board.known.calls(of: callee, now: board.now).contains {
+            let isBusy = board.known.calls(of: callee, now: board.now).contains {
                 $0.key.conversation != key.conversation
             }
             var command = StartCallCommand(key, from: caller, to: callee, isVideo: isVideo, isCalleeBusy: isBusy)
@@ -76,7 +78,8 @@ extension Switchboard {
         parts.leaders.call(.propose(command), answered)
     }
 
-    /// The device counts as alive even while the call's partition has no leader.
+    /// Handles a device's periodic `call.alive` frame, and sends it the call's state. The device counts as alive even
+    /// while the call's partition has no leader.
     private func confirm(_ key: VoiceCall.Key, to device: Device, isConnected: Bool) {
         if let call = known[key] { noteAlive(device.party, in: call, isConnected: isConnected) }
         guard let call = known.trusted(key, now: now), call.audience.contains(device.request.user) else {
@@ -85,7 +88,7 @@ extension Switchboard {
         device.onCore { $0.write(CallStateFrame(call)) }
     }
 
-    /// Asks the leader how the call stands, and tells the device.
+    /// Asks the partition's leader for the call's state, and sends that to the device.
     private func lookUp(_ key: VoiceCall.Key, for device: Device, failed: @escaping @Sendable () -> Void) {
         let answered: @Sendable (Result<VoiceCall?, Rejection>) -> Void = callback { board, result in
             guard case .success(let found) = result else { return failed() }
@@ -97,7 +100,8 @@ extension Switchboard {
             {
                 board.known.remove(key)
             }
-            // An announcement may have overtaken the answer, and a session's frames must not go back.
+            // The leader's broadcast of a newer state may have overtaken this result. Prefer the node's copy, because a
+            // session must never get an older state after a newer one.
             let call: VoiceCall? = found.map { board.known[$0.key] ?? $0 }
             device.onCore { $0.write(call.map { CallStateFrame($0) } ?? CallStateFrame(unknown: key)) }
         }
@@ -124,7 +128,7 @@ extension Device {
         onCore { $0.refuse(code, detail, id: id, retryAfter: code.retryable ? 1_000 : nil) }
     }
 
-    /// - Parameter wait: nanoseconds.
+    /// Refuses a frame because of the rate limit that `limit` describes. The client may retry after `wait` nanoseconds.
     fileprivate nonisolated func refuse(call id: MessageID, _ limit: String, for wait: UInt64) {
         onCore { $0.refuse(.rateLimited, limit, id: id, retryAfter: UInt32(clamping: wait / 1_000_000 + 1)) }
     }

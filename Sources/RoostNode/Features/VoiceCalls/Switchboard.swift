@@ -4,8 +4,10 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// A node's work on voice and video calls. It keeps a copy of all calls, tells its sessions when one changes, and passes
-/// signals on. `Switchboard+Requests.swift` has what clients ask of it.
+/// A node's work on voice and video calls. In this file, "call" means such a voice call.
+///
+/// The switchboard keeps a copy of all calls in the cluster, tells this node's sessions when one changes, and passes
+/// signals between the two devices of a call. `Switchboard+Requests.swift` handles the frames that clients send.
 final class Switchboard: NodeFeature {
     let life: NodeLife
     let parts: FeatureParts
@@ -13,7 +15,7 @@ final class Switchboard: NodeFeature {
     var starts: BucketTable<UserID> = BucketTable(RateLimit(10, perSeconds: 60))
     var frames: BucketTable<SessionID> = BucketTable(RateLimit(perSecond: 10, atOnce: 100))
     private let notifier: UrgentNotifier
-    /// What goes to all nodes with the next tick.
+    /// The reports that a device in a call is still alive. They are sent to all nodes on the next tick.
     private var heartbeats: [CallNews] = []
 
     init(_ parts: FeatureParts, notifier: UrgentNotifier) {
@@ -45,7 +47,7 @@ final class Switchboard: NodeFeature {
         case .check(let calls):
             for call in calls {
                 guard let timeOut = known.timeOut(of: call, now: now, time: parts.clock.time) else { continue }
-                let failure: ActOnCallCommand? = known.failure(of: call)
+                let failure = known.failure(of: call)
                 parts.leaders.call(.propose(failure.map(Command.init) ?? Command(timeOut))) { _ in }
             }
         case .ring(let call): notifier.send(UrgentNotice(ringing: call, isWithdrawn: false))
@@ -55,7 +57,7 @@ final class Switchboard: NodeFeature {
 
     // MARK: Between nodes
 
-    /// This node gets it too.
+    /// Sends news of calls to all nodes, including this one.
     func broadcast(_ news: [CallNews]) {
         for node in parts.links.nodes { parts.links.send(signal: .voiceCalls(news), to: node) }
     }
@@ -68,7 +70,7 @@ final class Switchboard: NodeFeature {
     }
 
     func take(_ news: CallNews) {
-        let call: VoiceCall = news.call
+        let call = news.call
         if known.take(news, now: now) {
             for device in call.audience.flatMap(devices) { device.onCore { $0.write(CallStateFrame(call)) } }
         }
@@ -99,14 +101,14 @@ extension Device {
 }
 
 extension UrgentNotice {
-    /// Apps that know nothing of calls show its message.
+    /// Creates the push notification for a ringing call. Apps that do not support calls show it as an ordinary message.
     fileprivate init(ringing call: VoiceCall, isWithdrawn: Bool) {
-        let text: String = call.isVideo ? "Incoming video call" : "Incoming voice call"
+        let text = call.isVideo ? "Incoming video call" : "Incoming voice call"
         let message = Message(
             id: call.key.id, conversation: call.key.conversation, seq: 0, sender: call.caller.user,
             originDevice: .server, type: CallSummary.type, content: JSONText { $0.value(text) }.bytes,
             sentAt: call.startedAt)
-        let fields: JSONText = JSONText.object {
+        let fields = JSONText.object {
             $0.field("id", call.key.id)
             $0.field("video", call.isVideo)
         }

@@ -3,7 +3,8 @@ import RoostChat
 internal import RoostModel
 import RoostProtocol
 
-/// What an application's `before_send` hook is asked, and what it answers.
+/// The decision of an application's `before_send` hook, which checks each message before it is sent. This type also
+/// builds the data of the request to the hook, and parses the response.
 enum BeforeSend: Sendable {
     case accept
     case replace(ByteBuffer)
@@ -58,7 +59,8 @@ enum BeforeSend: Sendable {
         case .accept: return .accept(send)
         case .reject(let detail): return .reject(.screenedOut, detail: detail)
         case .replace(let content):
-            // The client does not know the new content, so a repeated send is still compared with the old.
+            // The client does not know the new content, so keep the hash of the original, with which a retry is
+            // compared.
             var replaced = send
             replaced.originalHash = ContentHash.of(send)
             replaced.replaceContent(by: content)

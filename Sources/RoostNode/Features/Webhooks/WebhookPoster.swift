@@ -5,7 +5,9 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// A node's calls to applications: the events that its partitions' feeds hand over, and the questions of `before_send`.
+/// Makes a node's HTTP requests to applications. It posts events to webhooks, and asks the `before_send` hook whether a
+/// message may be sent. The events come from *feeds*, the jobs by which a partition's leader follows its log for each
+/// webhook.
 final class WebhookPoster: NodeFeature {
     private struct Counts {
         var events: UInt64 = 0
@@ -17,16 +19,16 @@ final class WebhookPoster: NodeFeature {
     /// The webhooks that have a feed in each partition.
     private let hooks: [HookConfig]
 
-    /// Nil once the node has stopped.
+    /// The client that makes the HTTP requests. It is nil once the node has stopped.
     fileprivate var sender: (any WebhookSender)?
-    /// By the name of the hook.
+    /// The counts of delivered events and failed requests, by the name of the webhook.
     private var counts: [String: Counts] = [:]
-    /// By what `before_send` answered.
+    /// The number of `before_send` requests, by their outcome.
     private var verdicts: [String: UInt64] = [:]
-    /// Calls of `before_send` that are under way. Fewer than the connections to one host: a flood must not make calls
-    /// time out in a queue, which would let messages pass unseen.
+    /// The budget for `before_send` requests that are under way. It is smaller than the limit of connections to one
+    /// host, because a flood must not make requests time out in a queue, which would let messages pass unchecked.
     private var screenings = SharedBudget<UserID>(256)
-    /// When each endpoint's failures may be logged again.
+    /// For each subject of a warning, the time from which it may be logged again.
     private var quietUntil: [String: UInt64] = [:]
 
     init(_ parts: FeatureParts) {
@@ -39,7 +41,7 @@ final class WebhookPoster: NodeFeature {
 
     func stop() { sender = nil }
 
-    /// Once a minute for each subject.
+    /// Logs a warning, at most once a minute for each subject.
     private func warnRarely(_ subject: String, _ detail: String) {
         guard now >= quietUntil[subject] ?? 0 else { return }
         quietUntil[subject] = now + 60_000_000_000
@@ -60,7 +62,8 @@ final class WebhookPoster: NodeFeature {
         }
     }
 
-    /// Usually one request. An entry can make two events, though, and a hook may take only one at a time.
+    /// Posts events to a webhook, usually in one request. It takes several if there are more events than the hook's
+    /// batch size: a log entry can make two events, and a hook may accept only one at a time.
     private func post(
         _ events: ArraySlice<WebhookEvent>, to hook: HookConfig, _ done: @escaping @Sendable (FeedOutcome) -> Void
     ) {
@@ -105,11 +108,12 @@ final class WebhookPoster: NodeFeature {
             return done(.accept(send))
         }
         guard send.details?.stream == .open else { return ask(hook, about: send, preview, done) }
-        // The hook cannot see the pieces.
+        // The message opens a streamed answer, whose later pieces the hook cannot check. So the account needs a
+        // permission to stream.
         parts.leaders.ask(
             AccountRead(send.sender),
-            callback { poster, answer in
-                guard case .success(let account) = answer else { return done(.settled(.rejected(.unavailable))) }
+            callback { poster, result in
+                guard case .success(let account) = result else { return done(.settled(.rejected(.unavailable))) }
                 if account?.mayStream == true { return poster.ask(hook, about: send, preview, done) }
                 done(.reject(.notAllowed, detail: "streaming: here only accounts with may_stream may stream"))
             })
@@ -121,7 +125,8 @@ final class WebhookPoster: NodeFeature {
     ) {
         guard let sender else { return done(.settled(.rejected(.unavailable))) }
         guard screenings.take(1, for: send.sender) else { return done(.settled(.rejected(.rateLimited))) }
-        // Not made from the message's id: a client could reuse that to get a cached answer for other content.
+        // The event's id is random, and not derived from the message's id. A client could reuse that id to get a cached
+        // response for other content.
         let event = WebhookEvent(
             id: "ask_\(UUID128.version4(using: &life.generator))", type: "message.before_send", time: parts.clock.time,
             data: BeforeSend.question(about: send, preview))
