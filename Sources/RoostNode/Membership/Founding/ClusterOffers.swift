@@ -1,26 +1,28 @@
 import RoostCore
 
-/// The clusters that a blank node has met, and which of them it may join.
+/// Tracks the clusters that a blank node (one without data) has met, and decides which of them it may join.
 ///
-/// A node with the data of a former cluster looks like the last survivor of the present one, as long as the node that
-/// was restored or recovered is out of sight. So a blank node joins only when it has heard from every node of its file,
-/// or when the cluster shows that it is in use: most of its nodes are there, or all its partitions have a leader.
+/// A restore or recovery makes a new cluster that replaces the former one. While the restored node is unreachable, a
+/// node that still has the former cluster's data looks like the last survivor of the current cluster. So a blank node
+/// joins only when it has heard from every node in its `cluster.json`, or when the cluster is evidently in use: most of
+/// its nodes are linked, or all its partitions have a leader.
 struct ClusterOffers: Sendable {
     enum Choice: Sendable, Equatable {
         case join(FoundingRecord)
-        /// With the reason, in one line.
+        /// The node must keep waiting. The value gives the reason, in one line.
         case wait(String)
     }
 
     private struct Offer: Sendable {
-        /// `.zero` if the node is blank.
+        /// The id of the peer's cluster, or `.zero` if the peer is blank.
         var clusterID: UUID128
         var record: FoundingRecord?
         var ring: Ring?
         var led: Set<PartitionID> = []
     }
 
-    /// Kept when a link ends, so that a restart of the restored node does not leave the field to the former cluster.
+    /// What each peer has said about its cluster. An offer is kept when its link ends, so that the former cluster is
+    /// not the only choice while the restored node restarts.
     private var offers: [NodeID: Offer] = [:]
 
     var hasMetCluster: Bool { offers.values.contains { $0.clusterID != .zero } }
@@ -35,22 +37,22 @@ struct ClusterOffers: Sendable {
     }
     mutating func leads(_ partitions: [PartitionID], _ node: NodeID) { offers[node]?.led = Set(partitions) }
 
-    /// The newest ring of that cluster.
+    /// Returns the newest ring (member list) that any node of that cluster has sent.
     func ring(of clusterID: UUID128) -> Ring? {
         holders(of: clusterID).compactMap { offers[$0]?.ring }.max { $0.version < $1.version }
     }
 
-    /// Nil while there is no cluster to decide on.
+    /// Decides whether to join a cluster or to wait. Returns nil while there is no cluster to decide on.
     /// - Parameters:
     ///   - listed: the other nodes of `cluster.json`.
-    ///   - hasListened: every node that runs has had the time to call.
+    ///   - hasListened: whether every running node has had enough time to connect to this one.
     func choice(of me: NodeID, listed: [NodeID], linked: Set<NodeID>, hasListened: Bool) -> Choice? {
-        let all: [UUID128] = Set(offers.values.map(\.clusterID)).subtracting([.zero]).sorted()
-        let newest: [UUID128] = all.filter { id in !all.contains { ClusterLineage.replaces($0, id) } }
-        let largest: [UUID128] = newest.filter { hasMajority($0, me: me, listed: listed, linked: linked) }
+        let all = Set(offers.values.map(\.clusterID)).subtracting([.zero]).sorted()
+        let newest = all.filter { id in !all.contains { ClusterLineage.replaces($0, id) } }
+        let largest = newest.filter { hasMajority($0, me: me, listed: listed, linked: linked) }
         guard let id = newest.count == 1 ? newest.first : largest.count == 1 ? largest.first : nil else {
             guard !newest.isEmpty else { return nil }
-            let sides: String = newest.map { "\(names(holders(of: $0))) of \($0)" }.joined(separator: "; ")
+            let sides = newest.map { "\(names(holders(of: $0))) of \($0)" }.joined(separator: "; ")
             return .wait(
                 "nodes have the data of different clusters (\(sides)): stop those with the former data, move their "
                     + "data directories away, and start them again")
@@ -60,7 +62,7 @@ struct ClusterOffers: Sendable {
         guard record.members.contains(where: { $0.node == me }) || ring?[me]?.state ?? .removed != .removed else {
             return .wait("the cluster \(id) has no node \(me): check --id and cluster.json, or start it with --join")
         }
-        let missing: [NodeID] = listed.filter { !linked.contains($0) && ring?[$0]?.state != .removed }
+        let missing = listed.filter { !linked.contains($0) && ring?[$0]?.state != .removed }
         let led: Set<PartitionID> = holders(of: id).reduce([]) { $0.union(offers[$1]?.led ?? []) }
         let isInUse = largest.contains(id) || led.count >= Int(record.partitions)
         if missing.isEmpty || isInUse && hasListened { return .join(record) }

@@ -3,16 +3,18 @@ internal import RoostChat
 import RoostCore
 internal import RoostStorageAPI
 
-/// Keeps a node that was started on an old copy of its directory from serving it.
+/// Keeps a node that was started on an old copy of its data directory from serving that outdated data.
 ///
-/// Nodes tell each other the configurations that they have committed, and `OldCopyJudge` compares them with the local
-/// ones. An old copy may not even know the nodes that could tell it, so a node that restarts first listens for a moment.
+/// Nodes tell each other the Raft configurations that they have committed, and `OldCopyJudge` compares those with the
+/// local ones. A replica that is found outdated *abstains*, that is, it does not lead. An old copy may not even know
+/// the nodes that could reveal it, so a node that restarts first listens for a moment. Times are in ticks of 100 ms.
 final class OldCopyGuard: NodePart {
-    /// How many ticks a node listens before it leads. Every running member calls it within 500 ms.
+    /// How many ticks a node listens before it leads. Every running member connects to it within 500 ms.
     static let listeningTicks: UInt64 = 8
-    /// How many ticks a sole voter listens at most, while a node that has called has not reported yet.
+    /// The most ticks that a node keeps listening for a peer that has connected but has not reported its configurations
+    /// yet. It waits for such a peer if it is a partition's sole voter, or if its member list lacks the peer.
     private static let maxListeningTicks: UInt64 = 30
-    /// After how many ticks a node reports although some replicas are still being loaded.
+    /// After this many ticks, a node reports its configurations even if some replicas are still being loaded.
     private static let maxLoadingTicks: UInt64 = 100
 
     let life: NodeLife
@@ -21,11 +23,11 @@ final class OldCopyGuard: NodePart {
     private let ring: RingKeeper
     private var judge: OldCopyJudge = OldCopyJudge()
     private var verdict: OldCopyJudge.Verdict = OldCopyJudge.Verdict()
-    /// A node that was blank when it started is no copy of anything.
+    /// Whether the node had data when it started. A node that started without data cannot be an old copy.
     private let hasRestarted: Bool
     private var isListening: Bool
     private var isReviewDue: Bool = false
-    /// What the linked nodes were told. Nil until the replicas are loaded.
+    /// The configurations that were last reported to the linked nodes, or nil before the first report.
     private var told: [CommittedConfiguration]?
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ ring: RingKeeper) {
@@ -39,7 +41,7 @@ final class OldCopyGuard: NodePart {
 
     static func of(_ node: isolated Node) -> OldCopyGuard { node.oldCopyGuard }
 
-    /// Lasts while replicas of an old copy are kept from leading.
+    /// The problem to show to operators. It lasts as long as replicas of an old copy are kept from leading.
     var problem: String? {
         verdict.evidence.map {
             "\(me) was started on an old copy of its data (\($0)), and does not lead \(verdict.abstaining.count) of its "
@@ -50,7 +52,8 @@ final class OldCopyGuard: NodePart {
 
     // MARK: Events
 
-    /// Called before the replica's first timer. It abstains until the next review.
+    /// Makes a replica that has just started abstain until the next review. It must be called before the replica's
+    /// first timer fires.
     func started(_ partition: Partition) {
         guard hasRestarted else { return }
         partition.onCore { partition in partition.withRaft { $0.setAbstaining(true, now: $1, into: &$2) } }
@@ -74,7 +77,7 @@ final class OldCopyGuard: NodePart {
     func tick(_ ticks: UInt64) {
         guard ring.record != nil else { return }
         if isListening, ticks >= Self.listeningTicks {
-            let isAwaiting: Bool = !links.unheard.isEmpty || ring.guests.keys.contains { !judge.hasHeard($0) }
+            let isAwaiting = !links.unheard.isEmpty || ring.guests.keys.contains { !judge.hasHeard($0) }
             isListening = isAwaiting && ticks < Self.maxListeningTicks
             isReviewDue = true
         }
@@ -85,7 +88,8 @@ final class OldCopyGuard: NodePart {
 
     // MARK: Effects
 
-    /// Returns false if nothing has changed.
+    /// Reports this node's committed configurations to the linked nodes. Returns false, and sends nothing, if they have
+    /// not changed.
     @discardableResult
     private func tellChanges() -> Bool {
         let list: [CommittedConfiguration] = replicas.all.compactMap {
@@ -101,7 +105,7 @@ final class OldCopyGuard: NodePart {
     private func review() {
         isReviewDue = false
         let own: [OldCopyJudge.Replica] = replicas.all.map { partition in
-            let holders: [NodeID] = ring.holders(of: partition.id)
+            let holders = ring.holders(of: partition.id)
             return partition.onCore { inPlace(&$0.raft) { OldCopyJudge.Replica($0, holders: holders) } }
         }
         let wasKnown = verdict.evidence != nil
@@ -118,9 +122,10 @@ final class OldCopyGuard: NodePart {
         } else if !wasKnown, let problem {
             context.logger.error("\(problem)")
         }
-        // A sole voter needs nobody's vote, so it could force an old log on a node that has not contradicted it yet.
-        let unheard: [NodeID] = own.contains(where: \.isSoleVoter) ? links.linked.filter { !judge.hasHeard($0) } : []
-        let former: [NodeID] = exchange(&links.unheard, with: verdict.setsAside ? links.linked : unheard)
+        // A sole voter needs nobody's vote, so it could force an old log on a peer that has not had the chance to
+        // contradict it. So no Raft messages are exchanged with a peer until that has reported.
+        let unheard = own.contains(where: \.isSoleVoter) ? links.linked.filter { !judge.hasHeard($0) } : []
+        let former = exchange(&links.unheard, with: verdict.setsAside ? links.linked : unheard)
         for node in former where links.isUp(node) && !links.unheard.contains(node) {
             replicas.tell(.peerReachable(node))
         }

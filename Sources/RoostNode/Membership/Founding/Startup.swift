@@ -3,17 +3,19 @@ internal import RoostChat
 import RoostCore
 internal import RoostStorageAPI
 
-/// From a blank database to a node that is ready.
+/// Takes a node from its start, possibly with a blank database, through founding or joining a cluster until it is
+/// ready.
 ///
-/// A node that has started serves its clients as soon as it can. It is ready, which tells a rollout to stop the next
-/// node, only once it can stand in for that one: it needs a link of its own to every living peer, and the
-/// state of every partition in which it votes.
+/// A node serves its clients as soon as it can. It reports that it is *ready* only later, because that tells a rolling
+/// restart to stop the next node. To stand in for that node, it needs a direct link to every living peer, and the state
+/// of every partition in which it votes. A tick is 100 ms.
 final class Startup: NodePart {
     /// How many ticks to wait for leaderless partitions before serving without them.
     private static let patienceForLeaders = 100
     /// How many ticks to wait for links and snapshots: twice as long as DNS answers are usually cached.
     private static let patienceForLinks = 600
-    /// How long a node of a newer cluster is remembered, in nanoseconds: longer than the transport lists it as refused.
+    /// How long a node of a newer cluster is remembered, in nanoseconds. This is longer than the transport lists that
+    /// node as a refused peer.
     private static let successorLifetime: UInt64 = 30_000_000_000
 
     let life: NodeLife
@@ -21,13 +23,14 @@ final class Startup: NodePart {
     private let streams: IncomingStreams
     private let replicas: Replicas
     private var founding: Founding
-    /// Ticks since all replicas were loaded.
+    /// The number of ticks since all replicas were loaded.
     private var loadedTicks = 0
     private var servingTicks = 0
     private var isReady = false
     /// The last reason for waiting that was logged.
     private var said: String?
-    /// The nodes of a cluster that has replaced this one, and when each called last.
+    /// The nodes of a cluster that has replaced this one through a restore or recovery, and when each last tried to
+    /// connect.
     private var successors: [NodeID: UInt64] = [:]
     private var waiters: [CheckedContinuation<Void, Never>] = []
 
@@ -61,7 +64,11 @@ final class Startup: NodePart {
             switch action {
             case .save(let wanted):
                 life.saveFacts(
-                    { ($0.promised, $0.founded, $0.ring) = (wanted.promised, wanted.founded, wanted.ring ?? $0.ring) },
+                    {
+                        $0.promised = wanted.promised
+                        $0.founded = wanted.founded
+                        $0.ring = wanted.ring ?? $0.ring
+                    },
                     synced: callback { $0.drive { $0.saved(into: &$1) } })
             case .send(let message, let node): links.send(control: .founding(message), to: node)
             case .founded(let record): founded(record)
@@ -96,7 +103,9 @@ final class Startup: NodePart {
 
     // MARK: A cluster that has replaced this one
 
-    /// A node that holds data only reports it: the other cluster may be a rehearsal that has gone astray.
+    /// Handles a peer from a cluster that has replaced this one. A node without replicas gives up its database. A node
+    /// that holds data only reports the problem, because the other cluster may be a trial restore that reached it by
+    /// mistake.
     func metOtherCluster(_ peer: LinkPeer) {
         guard let own = life.facts.founded?.clusterID, ClusterLineage.replaces(peer.clusterID, own) else { return }
         if life.phase == .starting, replicas.all.isEmpty, replicas.loading.isEmpty {
@@ -113,7 +122,7 @@ final class Startup: NodePart {
         successors[node].map { now - $0 < Self.successorLifetime } ?? false
     }
 
-    /// A node of the cluster that has replaced this one, if any has called lately.
+    /// A node of the cluster that has replaced this one, if any has tried to connect lately.
     var successor: NodeID? { successors.keys.filter(isSuccessor).min() }
 
     var problem: String? {
@@ -124,20 +133,21 @@ final class Startup: NodePart {
         }
     }
 
-    /// Without the nodes of a newer cluster, which an operator must not be told to empty.
+    /// The peers whose connections were refused. Nodes of a newer cluster are left out, because an operator must not be
+    /// told to empty those.
     var refusedPeers: [RefusedPeer] { context.transport.refusedPeers().filter { !isSuccessor($0.node) } }
 
     // MARK: Serving
 
-    /// Called every tick.
+    /// Moves on to the next phase of the start if it can. Called every tick.
     func advance(hasKeys: Bool) {
         if life.phase == .founding { drive { $0.tick(into: &$1) } }
         if life.phase == .starting { checkServing(hasKeys: hasKeys) }
         if life.phase == .serving, !isReady { checkReady() }
     }
 
-    /// Starts serving once there is a signing key and every partition has a leader. After a while, some leaders are
-    /// enough.
+    /// Starts serving once there is a key for signing tokens and every partition has a leader. After
+    /// `patienceForLeaders` ticks, it is enough that some partitions have one.
     private func checkServing(hasKeys: Bool) {
         guard replicas.loading.isEmpty else { return }
         let leaderless = streams.partitions(ledBy: nil).count
@@ -151,7 +161,8 @@ final class Startup: NodePart {
         context.logger.debug("serving")
     }
 
-    /// It stays ready when a link is lost later.
+    /// Marks the node as ready once it has all links and states, or has waited long enough for them. The node stays
+    /// ready if a link is lost later.
     private func checkReady() {
         servingTicks += 1
         if missingLinks != nil || missingStates != nil, servingTicks <= Self.patienceForLinks { return }
@@ -188,7 +199,7 @@ final class Startup: NodePart {
         context.logger.notice("not \(life.phase == .serving ? "ready" : "serving") yet: \(reason)")
     }
 
-    /// Nil if the node is ready.
+    /// What the node is waiting for, in words for an operator, or nil if it is ready.
     var waitingFor: String? {
         switch life.phase {
         case .founding: return founding.waitingFor

@@ -3,7 +3,7 @@ import RoostChat
 import RoostCore
 internal import Synchronization
 
-/// Compares the wall clock with the peers', so that one wrong clock cannot corrupt timestamps.
+/// Compares this node's wall clock with its peers' clocks, so that one wrong clock cannot corrupt timestamps.
 final class ClusterClock {
     private let context: NodeContext
     private let links: Links
@@ -15,10 +15,12 @@ final class ClusterClock {
         clocks = ClockWatch(bound: Int64(context.configuration.timing.clockBoundMilliseconds) * 1_000)
     }
 
-    /// Microseconds since 1970 by this node's clock, or by the others' where that is off by more than the bound.
+    /// The time in microseconds since 1970. It comes from this node's clock, unless that differs from the peers' clocks
+    /// by more than `timing.clock_bound_ms`. Then it comes from theirs.
     var time: Int64 { inPlace(&clocks) { $0.time(own: context.clock.wall(), now: context.clock.now()) } }
 
-    /// The time used to decide what is old enough to remove. Nil until a peer's clock is known, if there are peers.
+    /// The time that decides which data is old enough to be removed. In a cluster of several nodes, it is nil until a
+    /// peer's clock is known.
     var removalTime: Int64? {
         guard links.hasOthers else { return time }
         return clocks.removalTime(own: context.clock.wall(), now: context.clock.now())
@@ -45,11 +47,12 @@ final class ClusterClock {
         clocks.heard(wall.microseconds, from: node, now: context.clock.now())
     }
 
-    /// Runs once a second. Logs when this clock goes wrong or recovers.
+    /// Compares the clocks, and logs when this node's clock goes wrong or recovers. Called once a second.
     func compare() {
         let skew = skew
         context.clockCorrection.store(abs(skew) > clocks.bound ? skew : 0, ordering: .relaxed)
-        // Hysteresis, so that a clock near the limit does not flood the log.
+        // A wrong clock counts as right again only within half the bound, so that a clock near the limit does not flood
+        // the log.
         let isOff = abs(skew) > (clocks.isOff ? clocks.bound / 2 : clocks.bound)
         guard isOff != clocks.isOff else { return }
         clocks.isOff = isOff
@@ -66,18 +69,20 @@ final class ClusterClock {
 }
 
 extension Partition {
-    /// The time for stamps, expiry and retention. See `ClusterClock`.
+    /// The time for the timestamps of log entries, for expiry and for retention. It is `ClusterClock.time`, in
+    /// microseconds since 1970.
     var clusterTime: Int64 { node.onCore { $0.clock.time } }
     var removalTime: Int64? { node.onCore { $0.clock.removalTime } }
 
-    /// The time by which a new entry's deadlines would go: its stamp, unless that is too far ahead of the clock.
+    /// The time against which a new log entry's deadlines would be checked. That is the timestamp which the entry would
+    /// get, or the clock's time if the log's last timestamp is too far ahead of the clock.
     var deadlineTime: Int64 {
         let now = clusterTime
         let lastStamp = inPlace(&state) { $0.lastStamp }
         return isAhead(lastStamp, of: now) ? now : max(now, lastStamp)
     }
 
-    /// Whether a stamp is further ahead of `now` than clocks may differ.
+    /// Returns whether a timestamp is further ahead of `now` than the nodes' clocks may differ.
     func isAhead(_ stamp: Int64, of now: Int64) -> Bool {
         stamp &- now > Int64(context.configuration.timing.clockBoundMilliseconds) * 1_000
     }

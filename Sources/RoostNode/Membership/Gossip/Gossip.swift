@@ -3,7 +3,8 @@ internal import RoostChat
 import RoostCore
 internal import RoostStorageAPI
 
-/// SWIM and the presence table: who is reachable, and who is connected where.
+/// Runs the SWIM membership protocol, which says which nodes are reachable, and the presence table, which says which
+/// devices are connected to which node.
 final class Gossip: NodePart {
     private static let maxPresenceDelay: UInt64 = 600_000_000
 
@@ -15,11 +16,11 @@ final class Gossip: NodePart {
     private var swimAlarm = Alarm()
     private(set) var presence: PresenceTable
     private var presenceAlarm = Alarm()
-    /// On the node's clock.
+    /// When this node last sent its presence changes, in nanoseconds on the node's clock.
     private var presenceFlushedAt: UInt64 = 0
-    /// The disk that each peer had when its link last came up.
+    /// The id of the database that each peer had when its link last came up.
     private var disks: [NodeID: StoreID] = [:]
-    /// Those that were last logged as unresponsive.
+    /// The peers that were last logged as unresponsive.
     private var silent: Set<NodeID> = []
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ users: Users, seeds: [NodeAddress]) {
@@ -60,8 +61,10 @@ final class Gossip: NodePart {
         remindOfFormerLife(link, epoch: formerEpoch)
     }
 
-    /// A node with a blank disk does not know its old epoch and may reuse it, so that its gossip would be mistaken for
-    /// the old process's. Telling it that it has left in that epoch makes it raise the epoch. A higher incarnation
+    /// Makes a peer that has come back with a new database raise its epoch, the number that distinguishes its runs.
+    ///
+    /// Such a peer does not know its old epoch and may reuse it, so that its gossip would be mistaken for the old
+    /// process's. Telling it that it has left in that epoch makes it raise the epoch. Raising only its SWIM incarnation
     /// would not work, because it may have refuted its death in the meantime.
     private func remindOfFormerLife(_ link: LinkPeer, epoch: Epoch) {
         let former = disks.updateValue(link.store, forKey: link.node)
@@ -147,7 +150,7 @@ final class Gossip: NodePart {
             context.logger.notice("\(new.node): does not answer", metadata: epoch)
         case .left:
             silent.remove(new.node)
-            // Stay quiet when the whole cluster shuts down.
+            // A node that is draining logs this only for debugging, because the whole cluster may be shutting down.
             let level: Logger.Level = life.phase == .draining ? .debug : .notice
             context.logger.log(level: level, "\(new.node): left, drained", metadata: epoch)
         case .alive:
@@ -196,14 +199,15 @@ final class Gossip: NodePart {
         for action in actions {
             switch action {
             case .send(let message, let node):
-                // A snapshot may be megabytes long, so keep it off the lane of probes and votes.
+                // A snapshot may be megabytes long, so keep it off the control connection, which carries probes and
+                // votes.
                 if case .snapshot = message {
                     links.send(stream: .presence(message), to: node)
                 } else {
                     links.send(control: .presence(message), to: node)
                 }
             case .appeared(let entry, _):
-                // The same device connected elsewhere: the newer generation stays.
+                // If the same device has an older session on this node, that session is closed.
                 users.connected(entry.user)?.onCore { $0.endOlder(than: entry) }
                 report { $0.watchers.changed(entry.user) }
             case .partChanged(let node):
@@ -218,7 +222,8 @@ final class Gossip: NodePart {
         schedulePresenceFlush()
     }
 
-    /// Changes go to every node, so in a larger cluster they must share their frames and packets. In nanoseconds.
+    /// How long a presence change may wait to share a packet, in nanoseconds. Changes go to every node, so they wait
+    /// longer in a larger cluster.
     private var presenceDelay: UInt64 { min(Self.maxPresenceDelay, UInt64(max(1, 2 * links.count - 6)) * 50_000_000) }
 
     private func schedulePresenceFlush() {
@@ -232,7 +237,7 @@ final class Gossip: NodePart {
         let messages = presence.tick(now: now)
         if !messages.isEmpty { presenceFlushedAt = now }
         for message in messages {
-            // A delta without changes only repeats the version.
+            // A delta without changes only repeats the table's version, so it can wait longest.
             let delay = if case .delta(_, _, _, _, []) = message { Self.maxPresenceDelay } else { presenceDelay }
             for peer in links.others { links.send(presence: message, to: peer, by: now + delay) }
         }

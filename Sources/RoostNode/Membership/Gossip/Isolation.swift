@@ -3,24 +3,26 @@ import RoostChat
 internal import RoostCore
 import RoostModel
 
-/// Runs the `IsolationPolicy`: closes sessions while this node reaches no majority, and takes back the devices that have
-/// found no better node.
+/// Closes clients' sessions while this node cannot reach a majority of the nodes, so that they connect elsewhere, and
+/// admits again the devices that have found no better node. `IsolationPolicy` makes the decisions.
 final class Isolation: NodePart {
-    /// What a device's last session was granted. Its user's leader may be out of reach, so the next session reuses it.
+    /// What a device was granted for its last session. The leader of its user's partition may be unreachable, so the
+    /// device's next session reuses this.
     struct FormerSession: Sendable {
         var grant: SessionGrant
         var partitions: PartitionSet
         var token: TokenStamp?
     }
 
-    /// One pass over all sessions takes this many ticks, so that the other nodes are not flooded.
+    /// One pass over all sessions takes this many ticks of 100 ms, so that the other nodes are not flooded with
+    /// reconnecting clients.
     private static let ticksPerPass: Int = 10
 
     let life: NodeLife
     private let links: Links
     private let users: Users
     private var policy: IsolationPolicy
-    /// Only devices that the policy remembers have one.
+    /// The last sessions of the devices that were sent away. The policy's capacity limits their number.
     private var former: [UserID: [DeviceID: FormerSession]] = [:]
     /// The sessions that the present pass has yet to visit, and how many it visits in a tick.
     private var pass: (slots: ArraySlice<UInt32>, pace: Int) = ([], 0)
@@ -39,7 +41,7 @@ final class Isolation: NodePart {
     var isIsolated: Bool { policy.isIsolated }
 
     func tick() {
-        let wasIsolated: Bool = isIsolated
+        let wasIsolated = isIsolated
         if life.phase == .serving { policy.tick(hearsMajority: links.hearsMajority) }
         if isIsolated != wasIsolated { announce() }
         if isIsolated != wasIsolated || isIsolated && pass.slots.isEmpty {
@@ -72,17 +74,20 @@ final class Isolation: NodePart {
         policy.refuses(.init(user: request.user, device: request.device))
     }
 
-    /// Nil unless the device was sent away, and comes back with the same token.
+    /// Returns the device's last session if the device was sent away and has come back with the same token, and
+    /// otherwise nil.
     func formerSession(for request: SessionRequest) -> FormerSession? {
         former[request.user]?[request.device].flatMap { $0.token == request.token ? $0 : nil }
     }
 
-    /// Some of the user's tokens have ended, so only their leader can admit them again.
+    /// Forgets the user's former sessions, because some of their tokens were revoked. Only the leader of the user's
+    /// partition can then admit their devices again.
     func forget(_ user: UserID) { former[user] = nil }
 }
 
 extension Device {
-    /// The next session gets a new generation, and a `welcome` without `limited`.
+    /// Closes a session that was opened while the node reached no majority. The client's next session is a regular one:
+    /// it gets a new generation number, and a `welcome` frame without `limited`.
     func endLimitedSession() { close(code: 1013, reason: "this session was limited: connect again") }
 }
 

@@ -1,25 +1,29 @@
 import RoostModel
 
-/// Decides whether a node is cut off from the majority, and which devices it sends away meanwhile. It may be the last node
-/// alive, so a device that keeps coming back can stay. See docs/internals/decisions/0063-leaving-a-bad-node.md.
+/// Decides whether a node is cut off from the majority, and which devices it sends away (disconnects) meanwhile. The
+/// node may be the last one alive, so a device that keeps coming back can stay. See
+/// docs/internals/decisions/0063-leaving-a-bad-node.md.
 ///
-/// Time is counted in the node's ticks of 100 ms, so a node that stood still does not take itself for cut off.
+/// Time is counted in the node's ticks of 100 ms, so a node whose process was paused does not conclude that it is cut
+/// off.
 struct IsolationPolicy: Sendable {
     struct DeviceKey: Sendable, Hashable {
         var user: UserID
         var device: DeviceID
     }
 
-    /// A device is sent away once in this many ticks.
+    /// A device is sent away at most once in this many ticks.
     private static let interval: Int = 300
-    /// For this many ticks afterwards it may be refused, because a load balancer may bring it straight back.
+    /// For this many ticks after a device was sent away, its new sessions may be refused, because a load balancer may
+    /// bring it straight back.
     private static let refusalSpan: Int = 40
-    /// It is refused so many times, and only after it was first sent away.
+    /// The most times that a device is refused. Refusals follow only the first time that it is sent away.
     private static let maxRefusals: Int = 3
 
     /// The most devices that are remembered. Further ones are not sent away.
     private let capacity: Int
-    /// The node is isolated after this many ticks without a majority, which is longer than an election or a redial.
+    /// The node is isolated after this many ticks without a majority. That is longer than an election takes, or
+    /// reconnecting to a peer.
     private let delay: Int
     private var ticksWithoutMajority: Int = 0
     private var sentAway: [DeviceKey: (tick: Int, refusalsLeft: Int)] = [:]
@@ -38,7 +42,7 @@ struct IsolationPolicy: Sendable {
 
     /// Whether to close the device's session now.
     mutating func sendsAway(_ key: DeviceKey) -> Bool {
-        let last: Int? = sentAway[key]?.tick
+        let last = sentAway[key]?.tick
         guard isIsolated, last.map({ ticksWithoutMajority >= $0 + Self.interval }) ?? (sentAway.count < capacity) else {
             return false
         }

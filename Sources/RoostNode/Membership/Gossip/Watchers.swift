@@ -2,16 +2,18 @@ import RoostChat
 import RoostCore
 import RoostProtocol
 
-/// Tells devices when the users whom they watch come and go, at the lowest priority. `User` checks who may.
+/// Tells devices when the users whose presence they watch come online, go offline or become *quiet* (do not want to be
+/// notified). These frames have the lowest priority. The `User` actor checks who may watch whom.
 final class Watchers: NodePart {
     /// How long changes are batched, in nanoseconds.
     private static let presenceTick: UInt64 = 50_000_000
-    /// Frames per tick, in total and per session, so that messages go first when a thousand users connect at once.
+    /// The most frames in one batch, in total and for one session, so that messages go first when a thousand users
+    /// connect at once.
     private static let framesATick = 2_000
     private static let framesASession = 64
-    /// Sessions looked at in one tick.
+    /// The most sessions that one batch looks at.
     private static let sessionsATick = 2_000
-    /// Users in one read.
+    /// The most users that one read asks about.
     private static let usersARead = 500
 
     let life: NodeLife
@@ -20,10 +22,11 @@ final class Watchers: NodePart {
     private let leaders: LeaderCalls
     private(set) var watch: PresenceWatch
     private var alarm = Alarm()
-    /// When to ask again whether a watched user is quiet, on the node's clock. Only users with a rule are listed.
+    /// When to ask again whether a watched user is quiet, on the node's clock. Users who have set no quiet time need no
+    /// entry.
     private var quietChecks: [UserID: UInt64] = [:]
 
-    /// The last-seen times of these users could not be read, and are asked for again.
+    /// The users whose last-seen times could not be read, and will be read again.
     private var unseen: Set<UserID> = []
 
     init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ leaders: LeaderCalls) {
@@ -38,9 +41,10 @@ final class Watchers: NodePart {
 
     static func of(_ node: isolated Node) -> Watchers { node.watchers }
 
-    /// False if the node's subscription limit is reached.
+    /// Sets the users whom the session in `slot` watches. Returns false if the node's limit of subscriptions is
+    /// reached.
     func subscribe(_ slot: UInt32, to watched: [UserID], refusing refused: [UserID]) -> Bool {
-        let new: [UserID] = watched.filter { !watch.isWatched($0) }
+        let new = watched.filter { !watch.isWatched($0) }
         defer {
             readQuiet(of: new)
             scheduleTelling()
@@ -55,7 +59,7 @@ final class Watchers: NodePart {
 
     private func isOnline(_ user: UserID) -> Bool { !gossip.presence.sessions(of: user).isEmpty }
 
-    /// A device of the user came or went.
+    /// Called when a device of the user has connected or disconnected.
     func changed(_ user: UserID, isGone: Bool = false) {
         if isGone { watch.gone(user, now: now) }
         guard watch.isWatched(user) else { return }
@@ -63,19 +67,21 @@ final class Watchers: NodePart {
         scheduleTelling()
     }
 
-    /// A device of the user was connected too briefly for this node to see it.
+    /// Called when a device of the user was connected too briefly for this node to see it online. The user's last-seen
+    /// time is read again.
     func visited(_ user: UserID) {
         watch.doubtLastSeen(of: user)
         scheduleTelling()
     }
 
-    /// A node came or went.
+    /// Checks the presence of all watched users again, after a node has come or gone with its devices.
     func reread() {
         watch.manyGone(now: now)
         for user in watch.watchedUsers { changed(user) }
     }
 
-    /// These users may have changed their quiet time, or whether they show when they were last seen.
+    /// Reads the settings of these users again. They may have changed their quiet time, or whether they show when they
+    /// were last seen.
     func readAgain(_ users: [UserID]) {
         readQuiet(of: users)
         for user in users { watch.doubtLastSeen(of: user) }
@@ -84,11 +90,12 @@ final class Watchers: NodePart {
 
     // MARK: Who is quiet
 
-    /// Call this once a second. News of a change can be lost, so everybody is looked up again now and then.
+    /// Repeats failed reads, and looks up the users whose quiet time may have begun or ended. Call it once a second.
+    /// News of a change can be lost, so all watched users are looked up again now and then.
     func tick(second: UInt64) {
         if !unseen.isEmpty { readAgain(exchange(&unseen, with: []).sorted()) }
-        let now: UInt64 = now
-        let period: Int = max(1, configuration.timing.presenceRecheckSeconds)
+        let now = now
+        let period = max(1, configuration.timing.presenceRecheckSeconds)
         readQuiet(
             of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
     }
@@ -101,8 +108,8 @@ final class Watchers: NodePart {
         }
     }
 
-    private func quietRead(_ users: [UserID], _ answer: Result<[QuietRead.Found], Rejection>) {
-        guard case .success(let found) = answer else {
+    private func quietRead(_ users: [UserID], _ result: Result<[QuietRead.Found], Rejection>) {
+        guard case .success(let found) = result else {
             for user in users { quietChecks[user] = now }
             return
         }
@@ -150,23 +157,24 @@ final class Watchers: NodePart {
         scheduleTelling()
     }
 
-    /// If the read fails, the time is omitted until a later one succeeds.
+    /// Reads when these users were last seen. If a read fails, their presence frames omit the time until a later read
+    /// succeeds.
     private func readLastSeen(_ users: [UserID]) {
         for (partition, some) in batches(of: users) {
             leaders.ask(LastSeenRead(of: some), of: partition, callback { $0.lastSeenRead(some, $1) })
         }
     }
 
-    private func lastSeenRead(_ users: [UserID], _ answer: Result<[UserLastSeen], Rejection>) {
+    private func lastSeenRead(_ users: [UserID], _ result: Result<[UserLastSeen], Rejection>) {
         var times: [UserID: Int64] = [:]
-        if case .success(let found) = answer {
+        if case .success(let found) = result {
             for entry in found where !entry.isHidden {
                 times[entry.user] = entry.devices.map { device in
                     gossip.presence.lastOnline(user: entry.user, device: device.device) ?? device.seenAt
                 }.max()
             }
         }
-        if case .failure = answer { unseen.formUnion(users) }
+        if case .failure = result { unseen.formUnion(users) }
         let now = context.clock.now()
         for user in users { watch.seen(user, times[user], now: now) }
         scheduleTelling()

@@ -4,27 +4,33 @@ import RoostChat
 import RoostCore
 internal import RoostStorageAPI
 
-/// The other nodes: which of them can be reached, and the frames that go to them when the turn ends.
+/// Tracks which of the other nodes can be reached, and gathers the frames that are sent to them at the end of each turn
+/// of the event loop.
 ///
-/// Two nodes whose link is down or distrusted (see `LinkWatch`) talk through a third that has links with both:
-/// proposals, reads, streams, acknowledgements and presence, over one hop. Each node tells the others whom it has links
-/// with, so everyone knows who can relay. SWIM, Raft and the founding take no part: they judge the links themselves, and
-/// a leader that reaches a majority needs no detour.
+/// A *link* is the direct connection between two nodes. `LinkWatch` sends checks over it: the link is *overdue* while a
+/// check's reply is late, and *distrusted* then and for a while afterwards.
+///
+/// Two nodes whose link is down or distrusted take a *detour* through a third node, the *relay*, that has links with
+/// both. Proposals, reads, streams, acknowledgements and presence are relayed, over one hop. Each node tells the others
+/// whom it has links with, so every node knows who can relay. The frames of SWIM, Raft and the cluster's founding are
+/// not relayed: those protocols judge the links themselves, and a leader that reaches a majority needs no detour.
 final class Links: NodePart {
-    /// Whether the others were just told about this node's links, and whether those have changed since.
+    /// Whether the other nodes were just told about this node's links (`justTold`), and whether the links have changed
+    /// again since (`due`).
     private enum News { case none, justTold, due }
 
     let life: NodeLife
     /// The version of the peer protocol that all members speak.
     var spoken: UInt16 = PeerFrameCodec.oldest
-    /// Linked nodes that exchange no Raft messages with this one and are not told what it leads: see `OldCopyGuard`.
+    /// The linked nodes that exchange no Raft messages with this one, and are not told what it leads. `OldCopyGuard`
+    /// lists a node here until that has had the chance to reveal that this node runs on an old copy of its data.
     var unheard: [NodeID] = []
-    /// This node is among them.
+    /// The queue of outgoing frames for each node, including this one.
     private var peers: [NodeID: PeerQueue] = [:]
     /// The nodes that each peer has links to.
     private var reaches: [NodeID: Set<NodeID>] = [:]
     private var news = News.none
-    /// Those with frames from this turn.
+    /// The queues that have got frames in this turn.
     private var marked: [PeerQueue] = []
 
     init(_ life: NodeLife, to nodes: [NodeID]) {
@@ -36,17 +42,17 @@ final class Links: NodePart {
 
     // MARK: Who is there
 
-    /// Ascending, like `others` and `linked`.
+    /// All nodes, including this one. The list is sorted, as are `others` and `linked`.
     var nodes: [NodeID] { peers.keys.sorted() }
     var others: [NodeID] { peers.keys.filter { $0 != me }.sorted() }
     var linked: [NodeID] { others.filter(isUp) }
-    /// This node's place in `nodes`.
+    /// This node's index in `nodes`.
     var rank: Int { peers.keys.count { $0 < me } }
     var hasOthers: Bool { peers.count > 1 }
     var count: Int { peers.count }
-    /// Of all nodes, counting this one and those behind a relay.
+    /// Whether this node reaches a majority of all nodes, counting itself and those behind a relay.
     var reachesMajority: Bool { 2 * peers.values.count { $0.onCore { $0.isReachable } } > peers.count }
-    /// Likewise, without the nodes whose link has fallen silent and has no detour.
+    /// Whether this node reaches a majority even without the nodes whose link is overdue and that have no relay.
     var hearsMajority: Bool {
         2 * peers.values.count { $0.onCore { $0.isReachable && (!$0.watch.isOverdue || $0.relay != nil) } }
             > peers.count
@@ -57,14 +63,15 @@ final class Links: NodePart {
     func isRelayed(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.relay != nil } ?? false }
     func isReachable(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isReachable } ?? false }
     func isOverdue(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.watch.isOverdue } ?? false }
-    /// Whether the link is up, and has answered in time lately.
+    /// Whether the link is up, and its checks have been answered in time lately.
     func isTrusted(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp && !$0.watch.isDistrusted } ?? false }
     func keepsDetour(to link: LinkPeer) -> Bool { peers[link.node]?.onCore { $0.keepsDetour(to: link) } ?? false }
     func speaks(_ node: NodeID) -> UInt16? { peers[node]?.onCore { $0.link?.speaks } }
     func store(of node: NodeID) -> StoreID? { node == me ? life.facts.store : peers[node]?.onCore { $0.link?.store } }
     func epoch(of node: NodeID) -> Epoch? { node == me ? life.facts.epoch : peers[node]?.onCore { $0.link?.epoch } }
 
-    /// Peers that have no link with this node although others reach them, or that have not confirmed their link yet.
+    /// The peers that have no link with this node although others reach them, or that have not confirmed their link
+    /// yet.
     var missing: [NodeID] {
         others.filter { node in
             isUp(node) ? reaches[node]?.contains(me) != true : reaches.values.contains { $0.contains(node) }
@@ -75,10 +82,16 @@ final class Links: NodePart {
         for node in nodes where peers[node] == nil { peers[node] = PeerQueue(id: node, context: context) }
     }
 
-    func remove(_ node: NodeID) { (peers[node], reaches[node]) = (nil, nil) }
+    func remove(_ node: NodeID) {
+        peers[node] = nil
+        reaches[node] = nil
+    }
     func linkUp(_ link: LinkPeer) { peers[link.node]?.onCore { $0.linkUp(link) } }
     func linkDown(_ node: NodeID) { peers[node]?.onCore { $0.linkDown() } }
-    func stop() { (peers, marked) = ([:], []) }
+    func stop() {
+        peers = [:]
+        marked = []
+    }
 
     // MARK: Sending
 
@@ -98,11 +111,12 @@ final class Links: NodePart {
         if !hold(for: peer.node, { $0.appends.append(envelope, until: due) }) { send(raft: envelope, to: peer) }
     }
 
-    /// These two may wait until `due` to share a packet.
+    /// Sends a presence message, which may wait until `due` to share a packet with other frames.
     func send(presence message: PresenceMessage, to node: NodeID, by due: UInt64) {
         if hold(for: node, { $0.gossip.append(message, until: due) }) { return }
         send(control: .presence(message), to: node)
     }
+    /// Tells a leader that a session has ended. The frame may wait until `due` to share a packet with other frames.
     func send(end: SubscriptionEnd, to node: NodeID, by due: UInt64) {
         if hold(for: node, { $0.ends.append(end, until: due) }) { return }
         toPeer(node) { $0.ends.append(end, until: nil) }
@@ -118,7 +132,8 @@ final class Links: NodePart {
     func send(read: WitnessedRead, to node: NodeID) { toPeer(node) { $0.witnessedReads.append(read) } }
     func send(reply: ReadReply, to node: NodeID) {
         var reply = reply
-        // No large replies on a congested link: a full queue would hurt all its traffic.
+        // A large reply is replaced by a failure if the link is congested, because a full queue would hurt all its
+        // traffic.
         if reply.isLarge, context.transport.queuedBytes(to: node) > context.configuration.limits.maxLinkQueueBytes / 4 {
             reply.outcome = .answered(.failure(.unavailable))
         }
@@ -136,7 +151,7 @@ final class Links: NodePart {
         toPeer(node, onLink: !traits.mayBeRelayed) { $0.control.append(frame) }
     }
 
-    /// Signals are dropped first when a link is congested.
+    /// Sends a frame that may be lost. Such signals are the first to be dropped when a link is congested.
     func send(signal frame: PeerFrame, to node: NodeID) {
         guard context.transport.queuedBytes(to: node) < configuration.limits.maxLinkQueueBytes / 16 else { return }
         send(stream: frame, to: node)
@@ -153,20 +168,20 @@ final class Links: NodePart {
 
     var hasFrames: Bool { !marked.isEmpty }
 
-    /// Nil if this node has sent nothing to itself.
+    /// Removes and returns the frames that this node has sent to itself, or nil if there are none.
     func takeOwnFrames() -> [PeerFrame]? {
         guard let place = marked.firstIndex(where: { $0.id == me }) else { return nil }
         return marked.remove(at: place).onCore { $0.takeForSelf() }
     }
 
-    /// What was gathered for other nodes goes out.
+    /// Sends the frames that were gathered for the other nodes.
     func flush() {
         let out = exchange(&marked, with: [])
         for peer in out where peer.id != me { flush(peer) }
         for peer in out where peer.id == me { marked.append(peer) }
     }
 
-    /// On its link or through its relay.
+    /// Sends a peer's frames, on its link or through its relay.
     private func flush(_ peer: PeerQueue) {
         let detour = peer.onCore { $0.flush() }
         guard !detour.isEmpty, let relay = peer.onCore({ $0.relay }) else { return }
@@ -181,14 +196,15 @@ final class Links: NodePart {
 
     // MARK: Checks
 
-    /// Called every 100 ms.
-    /// - Parameter leaders: the nodes that lead a replica here. Their links are checked even when they are idle, because
-    ///   a sleeping follower would not notice that its leader has stopped.
+    /// Checks the links, and chooses relays where they are needed. Called every 100 ms.
+    /// - Parameter leaders: the nodes that lead a partition with a replica here. Their links are checked even when they
+    ///   are idle, because the follower of an idle partition expects no heartbeats, and would not notice that its
+    ///   leader has stopped.
     func tick(_ tick: UInt64, leaders: Set<NodeID>) {
         for node in others {
             guard let peer = peers[node] else { continue }
             changeWatch(of: node) { $0.tick() }
-            let isDistrusted: Bool = peer.onCore { $0.watch.isDistrusted }
+            let isDistrusted = peer.onCore { $0.watch.isDistrusted }
             for lane in PeerLane.allCases where isDistrusted || lane == .control && leaders.contains(node) {
                 guard let check = peer.onCore({ $0.beginCheck(of: lane) }) else { continue }
                 toPeer(node, onLink: true) { $0.checks.append(check) }
@@ -199,7 +215,8 @@ final class Links: NodePart {
         chooseRelays()
     }
 
-    /// Each peer is told the time once a second. The frame waits half a second for a packet that it can share.
+    /// Sends the peer this node's wall clock time once a second. The frame waits up to half a second for a packet that
+    /// it can share.
     private func tellTime(to peer: PeerQueue, tick: UInt64) {
         if tick % 10 == 0 { peer.onCore { $0.owesTime = true } }
         guard tick % 10 == 5, let frame = peer.onCore({ $0.takeTime() }) else { return }
@@ -218,7 +235,7 @@ final class Links: NodePart {
     }
 
     private func changeWatch(of node: NodeID, _ change: @Sendable (inout LinkWatch) -> Void) {
-        let wasOverdue: Bool = isOverdue(node)
+        let wasOverdue = isOverdue(node)
         peers[node]?.onCore { change(&$0.watch) }
         guard isOverdue(node) != wasOverdue else { return }
         report { $0.replicas.tell(wasOverdue ? .peerReachable(node) : .peerUnreachable(node)) }
@@ -232,7 +249,7 @@ final class Links: NodePart {
 
     // MARK: Relays
 
-    /// The link to the node came or went.
+    /// Called when the link to the node has come up or gone down.
     func changed(to node: NodeID) {
         tellLinks()
         guard !isUp(node) else { return }
@@ -240,7 +257,8 @@ final class Links: NodePart {
         chooseRelays()
     }
 
-    /// At most every 50 ms: a node that starts would otherwise tell every peer about each link in turn.
+    /// Tells the linked nodes which nodes this one can relay to. It does so at most every 50 ms, because a node that
+    /// starts would otherwise tell every peer about each link in turn.
     private func tellLinks() {
         guard news == .none else { return news = .due }
         news = .justTold
@@ -259,12 +277,13 @@ final class Links: NodePart {
         for node in others {
             guard let peer = peers[node] else { continue }
             let former = peer.onCore { $0.relay }
-            let needsRelay: Bool = peer.onCore { !$0.isUp || $0.watch.wantsDetour(isOnDetour: former != nil) }
+            let needsRelay = peer.onCore { !$0.isUp || $0.watch.wantsDetour(isOnDetour: former != nil) }
             let relay: NodeID? = needsRelay ? relay(to: node, preferring: former) : nil
             guard former != relay else { continue }
             peer.onCore { $0.goThrough(relay) }
             if isUp(node) { logDetour(to: node, through: relay) }
-            // What is still on the detour arrives, so a return to a good link loses nothing.
+            // Frames that are still on the detour will arrive, so a return to a good link loses nothing and need not be
+            // reported.
             guard needsRelay else { continue }
             if former != nil || isUp(node) { report { $0.lostTouch(with: node) } }
             requestDetour(of: node)
@@ -276,14 +295,15 @@ final class Links: NodePart {
         let possible: [NodeID] = reaches.compactMap { relay, reached in
             reached.contains(node) && isUp(relay) && !isOverdue(relay) ? relay : nil
         }
-        // If this node is slow, a relay notices sooner than it does that their own link has failed.
-        let listening: [NodeID] = possible.filter { reaches[$0]?.contains(me) == true }
-        let relays: [NodeID] = listening.isEmpty ? possible : listening
+        // Prefer relays that report a working link to this node. If this node is slow, a relay notices sooner than this
+        // node that the link between them has failed.
+        let listening = possible.filter { reaches[$0]?.contains(me) == true }
+        let relays = listening.isEmpty ? possible : listening
         return relays.first { $0 == former } ?? relays.filter(isTrusted).min() ?? relays.min()
     }
 
     private func logDetour(to node: NodeID, through relay: NodeID?) {
-        let news: String =
+        let news =
             relay.map { "the link does not answer in time; frames go through \($0)" } ?? "frames take the link again"
         context.logger.notice("\(node): \(news)")
     }

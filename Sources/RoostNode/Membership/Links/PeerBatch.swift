@@ -1,7 +1,10 @@
 internal import RoostChat
 internal import RoostCore
 
-/// What one turn has for one node.
+/// The messages for one node that are gathered during a turn of the event loop, to be sent together.
+///
+/// They leave on two connections, or *lanes*: `control` for small and urgent frames, and `bulk` for the rest. Some
+/// items are *held*: they may wait for a later turn, to share a packet.
 struct PeerBatch {
     var proposals: [Proposal] = []
     var results: [ProposalResult] = []
@@ -12,15 +15,16 @@ struct PeerBatch {
     var control: [PeerFrame] = []
     var checks: [LinkCheck] = []
     private var raftUrgent: [RaftEnvelope] = []
-    /// They leave with any other append ([0025](../../../docs/internals/decisions/0025-spare-followers.md)).
+    /// Raft's appends. Those for a follower that the majority does not need are held, and leave with the next append
+    /// that is not held ([0025](../../../docs/internals/decisions/0025-spare-followers.md)).
     var appends = Held<RaftEnvelope>()
-    /// It leaves with any other frame, on that frame's lane.
+    /// Presence messages. Held ones leave with any other frame, on that frame's lane.
     var gossip = Held<PresenceMessage>()
-    /// They leave with any other frame of their lane.
+    /// Reports that sessions have ended. Held ones leave with any other frame on the bulk lane.
     var ends = Held<SubscriptionEnd>()
-    /// These must stay in order, because the receiver checks streams for gaps.
+    /// The frames of streams. They must stay in order, because the receiver checks each stream for gaps.
     private var streams: [PeerFrame] = []
-    /// They follow `streams`.
+    /// The latest deliveries, which are sent as one frame after those in `streams`.
     private var deliveries: [DeliverBatch] = []
 
     var nextDue: UInt64? {
@@ -42,7 +46,7 @@ struct PeerBatch {
     mutating func add(stream frame: PeerFrame) {
         if case .deliver(let more) = frame { return deliveries += more }
         closeDeliveries()
-        // Merging copies the list, so lists stay short.
+        // Consecutive `opened` frames are merged, but only while the list is short, because merging copies it.
         guard case (.opened(let before), .opened(let more)) = (streams.last, frame), before.count < 16 else {
             return streams.append(frame)
         }
@@ -53,8 +57,8 @@ struct PeerBatch {
         if !deliveries.isEmpty { streams.append(.deliver(exchange(&deliveries, with: []))) }
     }
 
-    /// Empties the batch into frames for the two lanes. Held frames stay.
-    /// - Parameter isBulkClear: whether nothing waits on that lane.
+    /// Empties the batch into frames for the two lanes. Items that are still held stay in the batch.
+    /// - Parameter isBulkClear: returns whether nothing is queued on the bulk lane.
     mutating func take(isBulkClear: () -> Bool) -> (control: [PeerFrame], bulk: [PeerFrame]) {
         closeDeliveries()
         var bulk: [PeerFrame] = []
@@ -80,16 +84,17 @@ struct PeerBatch {
         if let held = ends.take() { bulk.append(.unsubscribe(held)) }
         if !control.isEmpty || !bulk.isEmpty { gossip.release(dueBy: .max) }
         if let held = gossip.take()?.map(PeerFrame.presence) {
-            // Deltas must come before the digests in SWIM's messages, which would reveal their absence.
+            // Presence changes must arrive before the presence digests in SWIM's messages. Otherwise the receiver would
+            // conclude that it has missed them.
             if control.isEmpty, !bulk.isEmpty { bulk += held } else { control = held + control }
         }
         return (exchange(&control, with: []), bulk)
     }
 
-    /// Items that may wait for company.
+    /// Items that may wait until a deadline, so that they can share a packet with other frames.
     struct Held<Item> {
         private var items: [Item] = []
-        /// When they must leave. Nil: with this turn.
+        /// The time by which the items must be sent, or nil if they are sent in this turn.
         private(set) var due: UInt64?
 
         mutating func append(_ item: Item, until time: UInt64?) {

@@ -2,8 +2,9 @@ import Logging
 import RoostChat
 internal import RoostCore
 
-/// How this node goes. It drains: sessions are asked to go elsewhere, leaderships are handed over, then it says
-/// goodbye. If it leaves the cluster for good, it also waits until its replicas have moved.
+/// Shuts this node down gracefully. The node first *drains*: it asks its clients to connect elsewhere, and hands over
+/// its leaderships. Then it says goodbye to the other nodes by gossip. If it leaves the cluster for good, it also waits
+/// until its replicas have moved.
 final class Departure: NodePart {
     let life: NodeLife
     private let links: Links
@@ -13,17 +14,17 @@ final class Departure: NodePart {
     private let acks: Acknowledgements
     private let gossip: Gossip
     private let ring: RingKeeper
-    /// Called once when this node has left the cluster: the process ends.
+    /// Called once when this node has left the cluster, to end the process.
     private let onLeft: @Sendable () -> Void
 
     private var waiters: [CheckedContinuation<Void, Never>] = []
-    /// The time is up.
+    /// Whether the time allowed for draining has passed.
     private var isOverdue = false
     private var isPolling = false
-    /// Drained, and saying goodbye.
+    /// Whether the node has finished draining, and is waiting for its goodbye to be sent.
     private var isParting = false
     private(set) var isRemoved = false
-    /// The last logged number of remaining replicas.
+    /// The number of remaining replicas that was last logged.
     private var saidReplicas = -1
 
     init(
@@ -56,7 +57,7 @@ final class Departure: NodePart {
             }
             checkDrained()
         }
-        // Stopped meanwhile: there is nobody left to say goodbye to.
+        // If the node was stopped meanwhile, it has no peers left to say goodbye to.
         guard !life.isStopped else { return }
         acks.send()
         gossip.tell(.leave)
@@ -75,7 +76,7 @@ final class Departure: NodePart {
         context.logger.notice(
             "draining", metadata: ["leads": "\(replicas.led.count)", "sessions": "\(users.deviceCount)"])
         replicas.tell(.draining(me))
-        // Peers must hear this before any leadership transfer.
+        // The peers must learn that this node is draining before any leadership is transferred.
         links.broadcast(control: .draining)
         handOverLeaderships()
         // Spread the closes over half of the drain time, so that the other nodes are not flooded.
@@ -91,8 +92,8 @@ final class Departure: NodePart {
         schedule(afterMilliseconds: 20) { $0.closePaced(rest, pace: pace) }
     }
 
-    /// Called repeatedly while draining: a transfer may fail, or this node may be re-elected. If all other nodes are
-    /// draining too, there is no target.
+    /// Transfers this node's leaderships to other nodes. It is called repeatedly while draining, because a transfer may
+    /// fail, or this node may be re-elected. If all other nodes are draining too, nothing is transferred.
     func handOverLeaderships() {
         guard life.phase == .draining else { return }
         for partition in replicas.all {
@@ -122,14 +123,18 @@ final class Departure: NodePart {
 
     // MARK: Leaving
 
-    /// Twice a second: sessions and leaderships go first, then the replicas go, then it is removed.
-    /// - Parameter hasHandedOver: whether the other nodes have what is kept here beside the replicas.
+    /// Takes the next step of leaving the cluster, if an operator has asked for that. The node first gives up its
+    /// sessions and leaderships, then waits until its replicas have moved, and then proposes its own removal. Called
+    /// twice a second.
+    /// - Parameter hasHandedOver: returns whether the other nodes have the data that this node keeps outside its
+    ///   replicas, such as files.
     func leaveOn(hasHandedOver: () -> Bool) {
         guard ring[me]?.state == .leaving, !life.hasFailed else { return }
         if life.phase != .draining {
             guard life.phase == .serving || life.phase == .starting && replicas.loading.isEmpty else { return }
-            // It keeps its clients until most of the nodes that are to hold each of its partitions are up.
-            let heirs: [[NodeID]] = replicas.all.map { ring.holders(of: $0.id) }
+            // The node keeps its clients until, for each of its partitions, most of the nodes that are to hold it are
+            // up.
+            let heirs = replicas.all.map { ring.holders(of: $0.id) }
             guard heirs.allSatisfy({ $0.count(where: links.isUp) * 2 > $0.count }) else { return }
             context.logger.notice("this node is leaving the cluster: its replicas move to the other nodes")
             beginDraining()
@@ -142,9 +147,9 @@ final class Departure: NodePart {
         ring.propose(Command(RingChange.remove(me)), whenDone: callback { $0.wasRemoved() })
     }
 
-    /// A peer says that this node was removed. It may have missed that the node joined again, so that counts only if no
-    /// other peer takes the node for a member. A blank node keeps waiting, because the peer may be a forgotten node of a
-    /// cluster that has since been restored.
+    /// Called when a peer refuses a link because it believes that this node was removed. The peer may have missed that
+    /// the node joined again, so the refusal counts only if no other peer accepts a link. A node without data keeps
+    /// waiting, because the peer may be a forgotten node of a cluster that has since been restored.
     func refusedAsRemoved() {
         schedule(afterMilliseconds: 1_000) { if $0.ring.record != nil, $0.links.linked.isEmpty { $0.wasRemoved() } }
     }

@@ -1,7 +1,7 @@
 package import RoostCore
 
 extension FoundingRecord {
-    /// By partition: the configuration before any entry of the log.
+    /// For each partition, the Raft configuration with which it starts, before any entry of its log.
     var configurations: [RaftConfiguration] {
         let stores = Dictionary(uniqueKeysWithValues: members.map { ($0.node, $0.store) })
         return Placement.layout(partitions: Int(partitions), among: members.map(\.node), count: Int(replication)).map {
@@ -11,15 +11,17 @@ extension FoundingRecord {
 }
 
 extension Ring {
-    /// The number of copies in force.
+    /// Returns how many replicas each partition should have. That is the number from the cluster's founding, unless an
+    /// operator has changed it since.
     func replication(foundedBy record: FoundingRecord) -> Int { Int(replication ?? record.replication) }
 
-    /// By partition: the nodes that should hold it, the one that should lead it first.
+    /// Returns, for each partition, the nodes that should hold it. The first of them is the preferred leader.
     func layout(foundedBy record: FoundingRecord) -> [[NodeID]] {
         Placement.layout(
             partitions: Int(record.partitions), among: active, zones: zones, count: replication(foundedBy: record))
     }
 
+    /// Creates the first version of the ring, the cluster's member list, from the record that founded the cluster.
     package init(founding record: FoundingRecord, _ configuration: ClusterConfig) {
         self.init(
             version: 1,
@@ -33,7 +35,8 @@ extension Ring {
 }
 
 extension RingMember {
-    /// `host:port` or `[host]:port`; an address that is neither is kept as a name that nobody can dial.
+    /// Creates a member whose `peerAddress` has the form `host:port` or `[host]:port`. Any other address is kept as a
+    /// name that nobody can connect to.
     init(_ node: NodeID, peerAddress: String, clientPort: Int, adminPort: Int) {
         let colon = peerAddress.lastIndex(of: ":")
         var host = colon.map { peerAddress[..<$0] } ?? peerAddress[...]
@@ -53,16 +56,17 @@ extension RingMember {
         zone = node.zone
     }
 
-    /// The addresses to try. `cluster.json` overrides the ring, unless the node has announced a move.
+    /// Returns the addresses at which to try to reach the member. Its address in `cluster.json` (`file`) overrides the
+    /// one in the ring, unless the node has announced that it has moved.
     func addresses(inFile file: String?) -> [String] {
         guard let file, file != peerAddress else { return [peerAddress] }
         return moved > 0 ? [peerAddress, file] : [file]
     }
 }
 
-/// Where the nodes are, by the ring and `cluster.json`.
+/// Finds the nodes' addresses in the ring (the cluster's replicated member list) and in `cluster.json`.
 extension RingKeeper {
-    /// Where clients reach the nodes of the cluster.
+    /// The URLs at which clients reach the nodes of the cluster.
     var clientURLs: [String] {
         var urls: [String] = []
         for id in newest?.active ?? configuration.nodes.map(\.id) {
@@ -92,7 +96,8 @@ extension RingKeeper {
             adminPort: node?.adminPort ?? listed?.knownAdminPort)
     }
 
-    /// Nil for a node that has moved: its own announcement is newer than the file.
+    /// Returns the node's entry in `cluster.json`. Returns nil for a node that has announced a new address, because
+    /// that announcement is newer than the file.
     private func fileEntry(of node: NodeID) -> ClusterConfig.Node? {
         self[node].map { $0.moved > 0 } == true ? nil : configuration.node(node)
     }

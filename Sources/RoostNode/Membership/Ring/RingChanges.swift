@@ -1,11 +1,13 @@
 import RoostChat
 import RoostCore
 
-/// Checks and proposes what operators and blank nodes ask for: joining, leaving, removing, and the number of copies.
+/// Checks and proposes the changes of the ring (the cluster's member list) that operators and new nodes ask for:
+/// joining, leaving, removing a node, and setting the number of replicas.
 struct RingChanges: NodePart {
     typealias Admission = @Sendable (Result<JoinGrant, RingRefusal>) -> Void
 
-    /// How long a node has to report on its replicas, in nanoseconds. The rest of the call must fit in too.
+    /// How long a node has to report on its replicas, in nanoseconds. The rest of the removal must also fit into the
+    /// caller's deadline.
     private static let reportTimeout: UInt64 = 2_500_000_000
 
     let life: NodeLife
@@ -22,7 +24,7 @@ struct RingChanges: NodePart {
             replicas: node.replicas, writer: node.writer)
     }
 
-    /// Handles a blank node's request to join.
+    /// Handles the request of a new node, which has no data yet, to join the cluster.
     func admit(_ member: RingMember, _ done: @escaping Admission) {
         var successor: NodeID?
         report { successor = $0.startup.successor }
@@ -53,8 +55,8 @@ struct RingChanges: NodePart {
             })
     }
 
-    private func grant(to node: NodeID, by answer: Result<Ring?, Rejection>) -> Result<JoinGrant, RingRefusal> {
-        guard case .success(let newest?) = answer else { return .failure(.unanswered) }
+    private func grant(to node: NodeID, by result: Result<Ring?, Rejection>) -> Result<JoinGrant, RingRefusal> {
+        guard case .success(let newest?) = result else { return .failure(.unanswered) }
         ring.learned(newest)
         guard let record = ring.record, newest[node]?.state == .active else {
             return .failure(RingRefusal("\(node) was removed meanwhile", retry: false))
@@ -84,8 +86,9 @@ struct RingChanges: NodePart {
         node == me || links.isUp(node) || gossip.swim.state(of: node)?.isActive == true
     }
 
-    /// Removes a node that is gone for good. A live node needs `force`, and then exits. Refused while a partition
-    /// needs the node for its majority, or has it together with a node that was removed before.
+    /// Removes a node that is gone for good. Removing a live node needs `force`, and that node then exits. The removal
+    /// is refused while a partition needs the node for its majority, or while a partition has both this node and an
+    /// already removed node among its voters.
     func remove(_ node: NodeID, force: Bool, through service: isolated Node) async -> Result<Void, RingRefusal> {
         if isAlive(node) && !force {
             return .failure(
@@ -95,9 +98,10 @@ struct RingChanges: NodePart {
         guard ring[node].map({ $0.state != .removed }) == true else {
             return Self.outcome(await service.propose(Command(RingChange.remove(node))))
         }
-        let need: RingRefusal? = await removalRule(for: node, in: ring, through: service)?.refusal
+        let need = await removalRule(for: node, in: ring, through: service)?.refusal
         let voters = await service.readAll(VotersRead())
-        // Nobody is advised to use `force` where that would be refused too.
+        // If `need` refuses the removal anyway, act as if it were forced, so that the operator is not advised to use
+        // `--force` in vain.
         if let refusal = Self.speaksAgainstRemoving(node, of: ring, voters: voters, force: force || need != nil) ?? need
         {
             return .failure(refusal)
@@ -111,8 +115,8 @@ struct RingChanges: NodePart {
         else {
             return nil
         }
-        let members: [NodeID] = ring.present.map(\.node)
-        let asked: [NodeID] = members.filter(links.isReachable)
+        let members = ring.present.map(\.node)
+        let asked = members.filter(links.isReachable)
         let read = ReplicaReportsRead()
         let outcomes: [CallOutcome] = await withCheckedContinuation { continuation in
             leaders.callEach(of: asked, read.request, deadline: now + Self.reportTimeout) {
@@ -126,7 +130,8 @@ struct RingChanges: NodePart {
             layout: ring.layout(foundedBy: record), isAlive: isAlive(node))
     }
 
-    /// Answers only after a write, because a full disk is not noticed before one.
+    /// Reports the state of this node's replicas to another node. It first writes to the disk, because a full disk is
+    /// only noticed by a write.
     func reportReplicas(to node: NodeID, call: UInt64) {
         guard !writer.isFull else { return links.answer(call, of: node, with: .failure(.unavailable)) }
         life.saveFacts(
@@ -136,14 +141,16 @@ struct RingChanges: NodePart {
             })
     }
 
-    /// - Parameter voters: what the leader of each partition says.
+    /// Returns a refusal if the node shares a partition with a removed node that is not replaced yet, or if a partition
+    /// has no leader to tell that.
+    /// - Parameter voters: the voters of each partition, as its leader reports them.
     private static func speaksAgainstRemoving(
         _ node: NodeID, of ring: Ring, voters: [Result<[NodeID], Rejection>], force: Bool
     ) -> RingRefusal? {
         var silent = 0
         var unreplaced: [NodeID: Int] = [:]
-        for answer in voters {
-            guard case .success(let nodes) = answer else {
+        for result in voters {
+            guard case .success(let nodes) = result else {
                 silent += 1
                 continue
             }
@@ -164,10 +171,10 @@ struct RingChanges: NodePart {
                 + "or remove it with --force", retry: true)
     }
 
-    /// Starts adding or removing replicas. Returns before that is finished.
-    /// - Parameter force: allows copies to share zones so that the loss of one stops partitions.
+    /// Sets the number of replicas of each partition. Returns before the replicas have been added or removed.
+    /// - Parameter force: allows replicas to share zones, even though the loss of one zone can then stop partitions.
     func setReplication(_ copies: Int, force: Bool, through service: isolated Node) async -> Result<Void, RingRefusal> {
-        // After `roost recover`, the log's ring is older than the nodes' for a moment.
+        // After `roost recover`, the ring in the log is for a moment older than the one that the nodes know.
         guard case .success(let newest?) = await service.read(RingRead()), newest.version >= ring.version,
             let record = ring.record
         else { return .failure(.unanswered) }
@@ -192,7 +199,7 @@ struct RingChanges: NodePart {
                 "\(copies) copies need \(copies) nodes, and the cluster has \(active.count): add nodes with --join first",
                 retry: false)
         }
-        // With three zones, none holds a majority of any number of copies.
+        // Three zones are enough for any number of replicas, because then no zone holds a majority of them.
         let zones = Set(active.map(\.effectiveZone)).count
         let needed = min(copies, 3)
         guard zones >= needed || !needsZones else {
@@ -200,7 +207,8 @@ struct RingChanges: NodePart {
                 "\(copies) copies need \(needed) zones to survive the loss of one, and the nodes are in \(zones): put "
                     + "them on other machines or set their zone, or use --force", retry: false)
         }
-        // Partitions would stop halfway, and two voters are less available than one.
+        // With a node down, partitions would stop halfway through the change, and two voters are less available than
+        // one.
         let down = active.map(\.node).filter { $0 != me && !links.isReachable($0) }.map(\.name)
         guard !down.isEmpty else { return nil }
         return RingRefusal("start \(down.joined(separator: ", ")) first, or remove what is gone for good", retry: true)

@@ -5,29 +5,33 @@ import RoostStorageAPI
 
 typealias NodeAddress = (node: NodeID, address: String)
 
-/// Tracks the newest ring, and keeps links, SWIM and replica placement in line with it.
+/// Tracks the newest version of the *ring*, the cluster's member list, which is changed through the log of partition 0.
+/// Keeps the links to other nodes, the members of SWIM gossip and the placement of replicas in line with it.
 final class RingKeeper: NodePart {
     let life: NodeLife
     private let links: Links
     private let gossip: Gossip
     private let leaders: LeaderCalls
     private let replicas: Replicas
-    /// Nil until the cluster is founded, like `newest`.
+    /// The record that founded the cluster. Until the cluster is founded, this and `newest` are nil.
     private(set) var record: FoundingRecord?
     private(set) var newest: Ring?
-    /// By partition: the nodes that should hold it, the one that should lead it first.
+    /// For each partition, the nodes that should hold it. The first of them is the preferred leader.
     private(set) var layout: [[NodeID]] = []
-    /// The ring lists, or listed, this node as leaving.
+    /// Whether the ring lists this node as leaving, or has done so before.
     private(set) var isLeaving = false
-    /// What `cluster.json` asked for at the start. Nil without a file, or once an operator has changed the number.
+    /// The number of replicas that `cluster.json` asked for when the node started. It is nil if there is no file, or
+    /// once an operator has changed the number.
     private(set) var replicationInFile: Int?
     private var isProposing = false
     /// The new addresses that peers have announced.
     private var announced: [NodeID: String] = [:]
-    /// Members that have called although the ring here lacks them, with their addresses. They may have a newer ring.
+    /// The nodes that have connected as members although this node's ring lacks them, with their addresses. They may
+    /// have a newer ring.
     private(set) var guests: [NodeID: String] = [:]
-    /// For two seconds after a restart the ring may be out of date. Meanwhile this node calls the nodes that only
-    /// `cluster.json` lists, and tells no node that it was removed, because it may have joined again.
+    /// True for two seconds after a restart, when the stored ring may be out of date. Meanwhile this node also dials
+    /// the nodes that only `cluster.json` lists. It tells no node that it was removed, because that node may have
+    /// joined again.
     private var doubtsRing: Bool
 
     init(_ life: NodeLife, _ links: Links, _ gossip: Gossip, _ leaders: LeaderCalls, _ replicas: Replicas) {
@@ -41,7 +45,8 @@ final class RingKeeper: NodePart {
 
     static func of(_ node: isolated Node) -> RingKeeper { node.ring }
 
-    /// The nodes of `cluster.json` before the founding, and those of the ring after it, with the address to dial first.
+    /// Returns the cluster's members, each with the address to dial first. They come from `cluster.json` before the
+    /// cluster is founded, and from the ring afterwards.
     static func members(_ facts: NodeFacts, _ configuration: ClusterConfig) -> [NodeAddress] {
         guard let record = facts.founded else { return configuration.nodes.map { ($0.id, $0.peerAddress) } }
         let ring = facts.ring ?? Ring(founding: record, configuration)
@@ -86,11 +91,12 @@ final class RingKeeper: NodePart {
         for node in links.linked { links.send(control: .ring(.record(newer)), to: node) }
     }
 
-    /// Brings links, SWIM and the wanted replicas in line.
+    /// Makes `ring` the current one, and updates the links, SWIM's members and the placement of replicas to match it.
     private func follow(_ ring: Ring, _ record: FoundingRecord) {
         newest = ring
         if ring[me]?.state == .leaving { isLeaving = true }
-        // A ring from an earlier release lists lower versions, but a node that still speaks only those gets no link.
+        // A stored ring may list protocol versions older than this build supports. They can be ignored, because a node
+        // that speaks only those gets no link.
         links.spoken = max(ring.speaks, PeerFrameCodec.oldest)
         guard ring.speaks <= configuration.speaks else {
             return life.fail(
@@ -117,7 +123,8 @@ final class RingKeeper: NodePart {
         guard !life.isStopped, newest != nil else { return }
         for node in removedPeers {
             report { $0.forget(node) }
-            (announced[node], guests[node]) = (nil, nil)
+            announced[node] = nil
+            guests[node] = nil
         }
         context.transport.peersChanged()
     }
@@ -135,7 +142,8 @@ final class RingKeeper: NodePart {
         }
     }
 
-    /// Tells the store whether other nodes could replace it. While replicas load, the last answer stands.
+    /// Tells the store whether it holds the only copy of a partition, which other nodes could not replace. While
+    /// replicas are being loaded, the previous value stays.
     func reviewCopies() {
         guard replicas.loading.isEmpty else { return }
         let isAlone =
@@ -148,7 +156,7 @@ final class RingKeeper: NodePart {
     func linkUp(_ link: LinkPeer) {
         // A link may come up before this node has started.
         guard let newest = newest ?? life.facts.ring else { return }
-        // A blank node that joined after the founding needs the ring to know that it is a member.
+        // A node without data that joined after the founding needs the whole ring to know that it is a member.
         let isBlank = link.clusterID == .zero
         links.send(control: .ring(isBlank ? .record(newest) : .version(newest.version)), to: link.node)
     }
@@ -157,7 +165,7 @@ final class RingKeeper: NodePart {
         if let newest, newest.version > version { links.send(control: .ring(.record(newest)), to: node) }
     }
 
-    /// One at a time: it does nothing while another one is unanswered.
+    /// Proposes a change of the ring. Does nothing while an earlier proposal has no result yet.
     func propose(_ command: Command, whenDone: @escaping @Sendable () -> Void = {}) {
         guard !exchange(&isProposing, with: true) else { return }
         leaders.call(
@@ -168,8 +176,8 @@ final class RingKeeper: NodePart {
             })
     }
 
-    /// The leader of partition 0 writes the initial ring to the log, which allows changes to it. After `roost recover`
-    /// it also restores a newer ring that the log has lost.
+    /// On the leader of partition 0, writes the initial ring to the log, which makes changes to it possible. After
+    /// `roost recover`, it also restores a newer ring that the log has lost.
     func ensureInLog() {
         guard let known = newest,
             replicas[0]?.onCore({ $0.isLeader && $0.state.ring?.version ?? 0 < known.version }) == true
@@ -177,8 +185,9 @@ final class RingKeeper: NodePart {
         propose(Command(known.version == 1 ? withVersions(known) : known))
     }
 
-    /// The founding record does not say what its members speak, but their links do. So a new cluster has all features
-    /// from the start, without waiting for each member's announcement.
+    /// Returns the initial ring with each member's version of the peer protocol filled in. The founding record lacks
+    /// those versions, but the links know them. So a new cluster has all features from the start, without waiting for
+    /// each member's announcement.
     private func withVersions(_ founding: Ring) -> Ring {
         var members = founding.members
         for place in members.indices {
@@ -190,7 +199,7 @@ final class RingKeeper: NodePart {
 
     // MARK: Addresses
 
-    /// What the transport needs for handshakes and dialling.
+    /// What the transport needs to know about this node and its peers, for handshakes and for dialling.
     var identity: LinkIdentity {
         var others: [NodeID: String] = [:]
         var alternatives: [NodeID: [String]] = [:]
@@ -210,7 +219,7 @@ final class RingKeeper: NodePart {
             hasLeft: self[me]?.state == .removed)
     }
 
-    /// Where a node may be, the likeliest first.
+    /// Returns the addresses at which a node may be, the likeliest first.
     private func addresses(of node: NodeID, inFile file: String?) -> [String] {
         var list = self[node]?.addresses(inFile: file) ?? file.map { [$0] } ?? []
         if let guest = guests[node], !list.contains(guest) { list.append(guest) }
@@ -221,13 +230,14 @@ final class RingKeeper: NodePart {
         return list
     }
 
-    /// This node listens elsewhere than the ring says.
+    /// Whether this node listens on another address than the ring says.
     private var hasMoved: Bool {
         guard let listed = self[me], let own = configuration.node(me) else { return false }
         return listed.state != .removed && listed.peerAddress != own.peerAddress
     }
 
-    /// A node that restarts at a new address tells the peers that would dial it, then updates the ring.
+    /// Notes the address that a peer has announced. A node that restarts at a new address first tells the peers that
+    /// would dial it, and then updates the ring.
     func found(_ node: NodeID, at address: String) {
         guard links.knows(node) else { return admit(guest: node, at: address) }
         let known = addresses(of: node, inFile: configuration.node(node)?.peerAddress)
@@ -236,7 +246,8 @@ final class RingKeeper: NodePart {
         context.logger.notice("\(node): has moved", metadata: ["address": "\(address)"])
     }
 
-    /// It stays a peer only if a ring lists it within five seconds.
+    /// Accepts as a peer a node that this node's ring lacks. The node is dropped again unless a ring lists it within
+    /// five seconds.
     private func admit(guest node: NodeID, at address: String) {
         guard guests.count < Ring.maxMembers, !configuration.planted.contains(.newMembersRefused) else { return }
         guests[node] = address
@@ -245,7 +256,7 @@ final class RingKeeper: NodePart {
         schedule(afterMilliseconds: 5_000) { if $0.guests[node] != nil { $0.dropRemovedPeers() } }
     }
 
-    /// Records this node's address and protocol version in the ring if they have changed.
+    /// Records this node's address, zone and protocol version in the ring if they have changed.
     func announceOwn() {
         guard life.phase == .serving, let listed = self[me], let own = configuration.node(me),
             hasMoved || listed.state != .removed && (listed.speaks, listed.zone) != (configuration.speaks, own.zone)

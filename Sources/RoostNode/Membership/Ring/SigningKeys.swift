@@ -3,8 +3,10 @@ import NIOCore
 package import RoostChat
 import RoostCore
 
-/// Token signing keys. The leader of partition 0 creates them; its replicas learn them from the log, and other nodes
-/// ask. A new key is used once every live node has it. An old key is removed when its tokens have expired.
+/// Keeps and rotates the keys that sign users' tokens.
+///
+/// The leader of partition 0 creates the keys. That partition's replicas learn them from the log, and other nodes ask
+/// for them. A new key is used once every live node has it. An old key is removed when its tokens have expired.
 package final class SigningKeys: NodePart {
     /// The nodes that have confirmed holding the keys with this digest.
     private struct Held {
@@ -21,10 +23,10 @@ package final class SigningKeys: NodePart {
     private let leaders: LeaderCalls
     private let replicas: Replicas
     private let gossip: Gossip
-    /// As this node knows them.
+    /// The keys that this node knows.
     package private(set) var keys: [SigningKey] = []
     private var held = Held()
-    /// Keys are being asked for, or a change of them is being proposed.
+    /// Whether this node is waiting for a read of the keys, or for a change of them that it has proposed.
     private var isBusy = false
 
     init(_ life: NodeLife, _ links: Links, _ leaders: LeaderCalls, _ replicas: Replicas, _ gossip: Gossip) {
@@ -39,8 +41,9 @@ package final class SigningKeys: NodePart {
 
     func learned(_ keys: [SigningKey]) { self.keys = keys }
 
-    /// The leader of partition 0 makes the first key; every replica of the partition learns it from the log. A node
-    /// without a replica, or with one that is being filled, asks for the keys.
+    /// Gets a key if this node has none. The leader of partition 0 creates the first key, and every replica of that
+    /// partition learns it from the log. A node without a replica, or with one that is still being filled, asks the
+    /// leader for the keys.
     func ensureKey() {
         guard keys.isEmpty, !isBusy else { return }
         guard replicas[0]?.onCore({ $0.isLeader && $0.state.signingKeys.isEmpty }) == true else { return askForKeys() }
@@ -56,20 +59,22 @@ package final class SigningKeys: NodePart {
         guard !exchange(&isBusy, with: true) else { return }
         leaders.ask(
             SigningKeysRead(),
-            callback { signing, answer in
+            callback { signing, result in
                 signing.isBusy = false
-                if case .success(let keys) = answer, !keys.isEmpty { signing.keys = keys }
+                if case .success(let keys) = result, !keys.isEmpty { signing.keys = keys }
             })
     }
 
-    /// Whether this node has exactly the keys that the leader of partition 0 has; if not, it asks for them.
+    /// Returns whether this node's keys have this digest, which comes from the leader of partition 0. If they do not,
+    /// it asks the leader for its keys.
     func holds(_ digest: UInt64) -> Bool {
         if SigningKey.digest(of: keys) == digest { return true }
         askForKeys()
         return false
     }
 
-    /// Runs once a second on the leader of partition 0: checks who has the keys, then advances the rotation.
+    /// On the leader of partition 0, checks which nodes have the current keys, and then takes the next step of a key
+    /// rotation. Called once a second.
     func tend(time: Int64) {
         guard life.phase == .serving, let keys = replicas[0]?.onCore({ $0.isLeader ? $0.state.signingKeys : [] }),
             !keys.isEmpty
@@ -85,13 +90,13 @@ package final class SigningKeys: NodePart {
         if alive.allSatisfy(held.nodes.contains), !isBusy { step(keys, time: time) }
     }
 
-    private func answered(_ answer: Result<Bool, Rejection>, by node: NodeID, about digest: UInt64) {
+    private func answered(_ result: Result<Bool, Rejection>, by node: NodeID, about digest: UInt64) {
         guard held.digest == digest else { return }
         held.asked.remove(node)
-        if answer == .success(true) { held.nodes.insert(node) }
+        if result == .success(true) { held.nodes.insert(node) }
     }
 
-    /// A node that restarts fetches the keys again.
+    /// Forgets that a node has the keys, when its link is lost. It may be restarting, and must then fetch them again.
     func forget(_ node: NodeID) {
         held.nodes.remove(node)
         held.asked.remove(node)
@@ -107,7 +112,7 @@ package final class SigningKeys: NodePart {
         }
     }
 
-    /// A key whose successor has been active for longer than a token lives.
+    /// Returns the oldest key if its successor has been active for longer than a token lives, plus the grace period.
     private func expiredKey(_ keys: [SigningKey], time: Int64) -> SigningKey? {
         let ordered = keys.filter { $0.activeAt > 0 }.sorted { ($0.activeAt, $0.id) < ($1.activeAt, $1.id) }
         guard ordered.count > 1 else { return nil }
