@@ -3,7 +3,8 @@ internal import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// Tells the parts when a device comes or goes, and does for devices what takes several parts.
+/// Tells the node's components when a device connects or disconnects, and does the work for devices that involves
+/// several components.
 extension Node {
     func attach(_ admitted: AdmittedSession, _ socket: any SessionSocket) -> any SessionEvents {
         let device = users.add(admitted, on: socket)
@@ -25,19 +26,20 @@ extension Node {
         return device
     }
 
-    /// The device's socket is gone, or it was closed from here.
+    /// Removes a device whose socket is gone, or whose session this node has closed.
     func detach(_ device: Device) {
         guard users.remove(device) else { return }
         gossip.withdraw(device)
         watchers.changed(device.user.id, isGone: true)
         watchers.end(device.slot)
-        // The device may reconnect elsewhere at once, so its leaders need its acknowledgements now.
+        // The device may reconnect elsewhere at once, so the partitions' leaders need its acknowledgements now.
         acks.send()
         streams.leave(device)
         if users.deviceCount == 0 { departure.checkDrained() }
     }
 
-    /// Called when an applied entry disables an account.
+    /// Ends a user's sessions when an applied log entry disables their account. If `everywhere` is set, the other nodes
+    /// are told too.
     func signOut(_ user: UserID, everywhere: Bool) {
         features.witness.heard(ofRevoked: user, generation: nil)
         isolation.forget(user)
@@ -45,7 +47,8 @@ extension Node {
         if everywhere { links.broadcast(stream: .revoked(RevokedUsers([user]))) }
     }
 
-    /// Called when an applied entry revokes some of a user's tokens.
+    /// Ends the affected sessions when an applied log entry revokes some of a user's tokens. If `everywhere` is set,
+    /// the other nodes are told too.
     func revoke(_ revoked: UserRevocations, everywhere: Bool) {
         features.witness.heard(ofRevoked: revoked.user, generation: revoked.revocations.generation)
         isolation.forget(revoked.user)
@@ -53,7 +56,8 @@ extension Node {
         if everywhere { links.broadcast(stream: .tokensRevoked([revoked])) }
     }
 
-    /// Sends each signal to its conversation's leader. Drops it if there is no leader.
+    /// Sends each signal (a transient event, such as typing) to its conversation's leader. Drops it if there is no
+    /// leader.
     func send(_ signals: [UserSignal]) {
         let leaders = signals.map { streams.leader(of: context.partition(of: $0.signal.conversation)) }
         for leader in Set(leaders.compactMap { $0 }).sorted() {
@@ -61,15 +65,19 @@ extension Node {
         }
     }
 
-    /// Has leaders tell the devices of the person's contacts, and every node those who watch their presence.
-    /// It serves only clusters without `News`.
+    /// Tells every node that a person's profile has changed. Leaders then tell the devices of the person's contacts,
+    /// and each node updates the sessions that watch the person's presence.
+    ///
+    /// This is needed only while the cluster speaks a peer protocol older than `News.since`. From that version on,
+    /// profile changes travel as `News`, which is repeated after a loss.
     func spread(_ person: Person) {
         guard links.spoken < News.since else { return }
         for node in links.nodes { links.send(signal: .profiles([person]), to: node) }
     }
 
-    /// Reads from the local replica if it has everything up to `head`, otherwise from the leader: a lagging replica
-    /// would show outdated messages. Nil if neither can be read right now.
+    /// Reads messages that a device has not received yet. It uses the local replica if that has the conversation up to
+    /// the seq `head`, and otherwise the leader, because a lagging replica would show outdated messages. `completion`
+    /// gets nil if neither can be read right now.
     func backlog<Read: PartitionRead>(
         _ read: Read, of conversation: ConversationID, head: UInt64,
         _ completion: @escaping @Sendable (Read.Answer?) -> Void
@@ -80,15 +88,17 @@ extension Node {
             replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })
         else { return askLeader() }
         replica.onCore {
-            $0.perform(read.answer(in: $0.replicaView)) { replica, answer in
-                let backlog = try? answer?.get()
-                // The local tables lack it, and may for a while if the disk is full.
+            $0.perform(read.answer(in: $0.replicaView)) { replica, result in
+                let backlog = try? result?.get()
+                // If the local tables lack the messages, ask the leader. They may lack them for a while if the disk is
+                // full.
                 if backlog == nil, !replica.isLeader { askLeader() } else { completion(backlog) }
             }
         }
     }
 
-    /// Whether the conversation is in the state applied here; then both users of a direct one are known to exist.
+    /// Returns whether a local replica has the conversation. For a direct conversation, that proves that both users
+    /// exist.
     func knowsConversation(_ conversation: ConversationID) -> Bool {
         replicas[of: conversation]?.onCore { $0.state.lastSeq(of: conversation) != nil } ?? false
     }

@@ -3,7 +3,7 @@ internal import RoostCore
 internal import RoostModel
 import RoostStorageAPI
 
-/// The node's part of `/metrics`.
+/// Gathers the metrics that the node contributes to the endpoint `/metrics`.
 extension Node {
     private typealias Family = MetricsView.Family
     private typealias Sample = MetricsView.Sample

@@ -5,7 +5,8 @@ package import RoostCore
 internal import RoostProtocol
 internal import RoostStorageAPI
 
-/// The transport's side: called on the core executor.
+/// Receives the events of the transport, which keeps the links to other nodes. The transport calls these methods on the
+/// node's event loop (the core executor).
 extension Node: LinkEvents {
     package nonisolated func identity() -> LinkIdentity { onCore { $0.ring.identity } }
     package nonisolated func linkUp(_ peer: LinkPeer) { whileRunning { $0.linked(peer) } }
@@ -29,7 +30,8 @@ extension Node: LinkEvents {
     }
 }
 
-/// Tells the parts when a peer comes or goes, and passes each frame to the part that it is for.
+/// Tells the node's components when a link to a peer comes up or goes down, and passes each frame to the component that
+/// it is for.
 extension Node {
     private func linked(_ link: LinkPeer) {
         let node = link.node
@@ -43,11 +45,12 @@ extension Node {
         if node != context.id { unlinked(node, "replaced by a newer one") }
         if links.isRelayed(node), !links.keepsDetour(to: link) { lostTouch(with: node) }
         links.linkUp(link)
-        // Whoever reads only notices and warnings has seen the node go, and must see it return.
+        // If the loss of this peer was logged, log its return as a notice, so that an operator who reads only notices
+        // and warnings sees both.
         context.logger.log(
             level: gossip.hasMet(node) ? .notice : .info,
             "\(node): link up", metadata: ["epoch": "\(link.epoch)", "store": "\(link.store)"])
-        // Send the time first, before any proposal needs a stamp.
+        // Send this node's time first, so that the peer knows it before it must put a timestamp on any proposal.
         links.send(control: .clock(WallClock(context.clock.wall())), to: node)
         ring.linkUp(link)
         startup.linkUp(link)
@@ -65,10 +68,10 @@ extension Node {
     private func unlinked(_ node: NodeID, _ reason: String) {
         guard links.isUp(node) else { return }
         links.linkDown(node)
-        // No warning if the node said goodbye, or has already been logged as dead.
+        // The loss is not logged as a warning if the peer said goodbye, or has already been logged as dead.
         let status = gossip.status(of: node)
         let expected = status == .left || status == .dead || ring[node]?.state == .removed || fitness.isDraining(node)
-        // Blank nodes end their links to each other when they join a cluster.
+        // Nodes that have no data yet end their links to each other when they join a cluster.
         let isOutside = life.phase == .founding || departure.isRemoved
         context.logger.log(level: expected || isOutside ? .debug : .warning, "\(node): link lost: \(reason)")
         fitness.linkDown(node)
@@ -81,13 +84,13 @@ extension Node {
         links.changed(to: node)
     }
 
-    /// The node can be reached again, on a link or through a relay.
+    /// Called when a peer can be reached again, on a direct link or through a third node that relays its frames.
     func gotInTouch(with node: NodeID) {
         streams.gotInTouch(with: node)
         for id in streams.partitions(ledBy: node) { leaders.resend(of: id) }
     }
 
-    /// Frames in transit to the node may have been lost.
+    /// Called when frames on their way to or from a peer may have been lost.
     func lostTouch(with node: NodeID) {
         subscriptions.end(node: node)
         streams.lostTouch(with: node)
@@ -118,13 +121,14 @@ extension Node {
         switch frame {
         case .raft(let envelopes):
             guard let store = links.store(of: node), !links.unheard.contains(node) else { return }
-            let isOverdue: Bool = links.isOverdue(node)
+            let isOverdue = links.isOverdue(node)
             for envelope in envelopes where store.replicaNumber(of: envelope.fromStore) != nil {
                 if let partition = replicas[envelope.partition], partition.me.store == envelope.toStore {
                     let sender = RaftPeer(node: node, store: envelope.fromStore)
                     partition.onCore {
                         $0.receive(.received(envelope.message, from: sender))
-                        // The odd frame that gets through a bad link must not keep its leader in office.
+                        // A leader behind a failing link must not stay in office because an occasional frame still gets
+                        // through.
                         if isOverdue, !$0.isLeader { $0.receive(.peerUnreachable(node)) }
                     }
                 } else {
@@ -180,7 +184,7 @@ extension Node {
         case .linkCheck(let check): links.received(check, from: node)
         case .detour: links.detourRequested(by: node)
         case .voiceCalls(let list): for news in list { features.switchboard.take(news) }
-        case .linkPing, .linkPong: break  // The transport's own.
+        case .linkPing, .linkPong: break  // The transport handles these frames itself.
         case .later: break
         }
     }
@@ -244,7 +248,8 @@ extension Node {
         links.send(reply: ReadReply(id: call.id, outcome: .notLeader(streams.leader(of: call.partition))), to: node)
     }
 
-    /// Answers a read that concerns this node and none of its partitions. Returns false if no part knows it.
+    /// Handles a read that is addressed to this node itself, and not to one of its partitions. Returns false if no
+    /// component knows the read.
     private func answer(_ call: ReadCall, from node: NodeID) -> Bool {
         if let read = call.request.read as? TestimoniesRead {
             links.answer(call.id, of: node, with: read.answer(read.partitions.map(leaders.witnesses.testimony)))

@@ -2,13 +2,14 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// One run of a node, from its start to its stop: who it is, how far it has got, and whether it can go on.
+/// The state of one run of a node, from its start to its stop: its identity, its phase, and whether it has failed.
 final class NodeLife {
     let context: NodeContext
     let handle = ActorHandle<Node>()
     var node: Node? { handle.target }
     var phase: NodeView.Phase = .founding
     var generator: SeededGenerator
+    /// The node's own persistent state outside any partition, such as its identity and the cluster that it belongs to.
     private(set) var facts: NodeFacts
     private(set) var hasFailed = false
     private(set) var isStopped = false
@@ -22,17 +23,19 @@ final class NodeLife {
         generator = SeededGenerator(seed: seed)
     }
 
-    /// Something was collected for `Node.endTurn`.
+    /// Schedules `Node.endTurn` behind the work that is already queued on the event loop. That method sends and writes,
+    /// in batches, whatever the node has collected until then.
     func needTurn() {
         guard !isTurnScheduled, let node else { return }
         isTurnScheduled = true
         context.clock.soon { node.onCore { $0.endTurn() } }
     }
 
-    /// Whatever is collected from here on needs another turn.
+    /// Notes that the scheduled `Node.endTurn` has taken its work, so whatever is collected from now on needs another
+    /// one.
     func closeTurn() { isTurnScheduled = false }
 
-    /// Changes the facts at once, and calls `synced` when they are on disk.
+    /// Changes `facts` in memory at once, and calls `synced` when they are on disk.
     func saveFacts(_ change: (inout NodeFacts) -> Void = { _ in }, synced: @escaping @Sendable () -> Void = {}) {
         change(&facts)
         context.storage.saveFacts(facts) { [handle] result in
@@ -40,7 +43,7 @@ final class NodeLife {
                 switch result {
                 case .success: synced()
                 case .failure(.full):
-                    // Retry. The caller must not proceed until the facts are on disk.
+                    // The disk is full, so try again later. The caller must not proceed until the facts are on disk.
                     node.schedule(afterMilliseconds: 1_000) { $0.life.saveFacts(synced: synced) }
                 case .failure(let error): node.storageFailed(error, doing: "writing the node's identity")
                 }
@@ -56,7 +59,8 @@ final class NodeLife {
         onFailure(line)
     }
 
-    /// Exits. The next start sets the database aside.
+    /// Marks the database as damaged, and ends the process. The next start moves that database aside and begins with an
+    /// empty one.
     func condemn(_ reason: String) {
         context.storage.store.condemn(reason)
         fail(

@@ -2,13 +2,14 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// One responsibility of a node, with the state that it needs.
+/// A component of a node, which has one responsibility and the state that it needs for that.
 ///
-/// A part is not `Sendable`, so the compiler confines it to its `Node`. It is given the parts below it and calls them
-/// directly. What concerns a part above it, it reports to the node.
+/// A part is not `Sendable`, so the compiler confines it to its `Node`. Parts are layered: a part is given the
+/// lower-level parts that it uses, and calls them directly. It reaches a higher-level part only through the node, with
+/// `report`.
 protocol NodePart: SendableMetatype {
     var life: NodeLife { get }
-    /// How a timer or an answer finds the part again.
+    /// Returns this part of the node. Timers and callbacks cannot capture a part, so they find it again in this way.
     static func of(_ node: isolated Node) -> Self
 }
 
@@ -20,7 +21,8 @@ extension NodePart {
 
     func report(_ news: (isolated Node) -> Void) { life.node?.onCore(news) }
 
-    /// A closure that returns to this part, to be called on the core executor. It does nothing once the node has stopped.
+    /// Returns a closure that runs `body` with this part. The closure must be called on the node's event loop (the core
+    /// executor), and does nothing once the node has stopped.
     func callback(_ body: @escaping @Sendable (Self) -> Void) -> @Sendable () -> Void {
         { [node = life.handle] in node.onCore { body(Self.of($0)) } }
     }
@@ -37,7 +39,8 @@ extension NodePart {
         schedule(after: UInt64(max(0, delay)) * 1_000_000, body)
     }
 
-    /// Runs `job` on a reader thread, then `body` on this part. A failure goes to `failed`, then to the node.
+    /// Runs `job` on one of the storage's reader threads, and then passes its value to `body` on the event loop. An
+    /// error is passed to `failed`, and then reported to the node.
     func readStorage<Value: Sendable>(
         doing what: String, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> Value,
         then body: @escaping @Sendable (Self, Value) -> Void,

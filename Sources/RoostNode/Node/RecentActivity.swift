@@ -1,7 +1,8 @@
 import DequeModule
 import RoostStorageAPI
 
-/// What a node's counters have done lately, so that one look at it shows whether it is struggling.
+/// Keeps samples of a node's counters for the last three minutes, so that a single status report shows whether the node
+/// is struggling.
 struct RecentActivity {
     struct Totals {
         var elections: UInt64 = 0
@@ -11,12 +12,12 @@ struct RecentActivity {
         var slowCommits: UInt64 = 0
     }
 
-    /// A sample is taken every 5 s.
+    /// The number of ticks between two samples, which makes 5 s.
     static let ticksASample: UInt64 = 50
     private static let maxSamples = 36
 
     private var samples: Deque<Totals> = [Totals()]
-    /// Ticks that were at least 100 ms late.
+    /// The number of ticks that were at least 100 ms late.
     var lateTicks: UInt64 = 0
 
     func totals(_ context: NodeContext) -> Totals {
@@ -37,7 +38,7 @@ struct RecentActivity {
         let lately = samples[max(0, samples.count - 2)]
         let commits = now.commits - lately.commits
         let slow = now.slowCommits - lately.slowCommits
-        // One bad moment is no trouble.
+        // Several late ticks or slow commits are needed, so that a single bad moment is not reported as trouble.
         return NodeView.Recent(
             elections: now.elections - oldest.elections,
             unavailableSends: now.unavailableSends - lately.unavailableSends,
