@@ -2,18 +2,21 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// Moves the base of each log here forward, and has the storage sweep away what is below it.
+/// Compacts the logs of this node's replicas. It moves each log's *base*, the last entry that Raft has dropped,
+/// forward. The storage then *sweeps*: in small steps, it deletes the rows up to the base that are no longer needed.
 ///
-/// Every replica compacts by itself, because any of them may lead next. To know whom to wait for, nodes tell each other
-/// how far their logs reach. They say only what has changed, so an idle cluster is silent.
+/// Every replica compacts by itself, because any of them may lead next. It holds entries back for a while for a member
+/// that is behind, so nodes tell each other how far their logs reach. They report only what has changed, so an idle
+/// cluster is silent.
 final class Compactor: NodePart {
-    /// Bytes of held entries that one read searches for deletions.
+    /// How many bytes of held entries one read searches for deletions of accounts.
     private static let searchedAtOnce = 256 << 10
     /// A linked peer counts as catching up for this long after its log has last grown, in nanoseconds.
     private static let progressTimeout: UInt64 = 30_000_000_000
-    /// Between two steps of the sweep, so that most commits of a busy node carry none.
+    /// The pause between two steps of the sweep, so that most commits of a busy node include no such step.
     private static let pauseMilliseconds = 4
-    /// The most partitions that share one step of the sweep, and so the pages that its commit writes.
+    /// The most partitions that take part in one step of the sweep. They share the database pages that its commit
+    /// writes.
     private static let sweptAtOnce: Int = 32
 
     let life: NodeLife
@@ -21,10 +24,11 @@ final class Compactor: NodePart {
     private let replicas: Replicas
     private let writer: Writer
     private var rules: [PartitionID: CompactionRule] = [:]
-    /// The last committed entry in each peer's logs, and what the peer knows of those here.
+    /// For each peer and partition, the last committed entry that the peer has reported, and when it did so.
     private var heard: [NodeID: [PartitionID: (index: UInt64, at: UInt64)]] = [:]
+    /// For each peer and partition, the last committed entry that this node has reported to the peer.
     private var told: [NodeID: [PartitionID: UInt64]] = [:]
-    /// Partitions whose base is to be written, which takes one step of their sweep.
+    /// The partitions that need another step of the sweep. Writing a partition's base to the storage performs one step.
     private var unswept = UniqueQueue<PartitionID>()
     private var isSweeping = false
     /// How many partitions have not finished the current step of the sweep.
@@ -43,13 +47,13 @@ final class Compactor: NodePart {
 
     static func of(_ node: isolated Node) -> Compactor { node.keeper.compactor }
 
-    /// A sweep may have been interrupted.
+    /// Begins to compact a replica that has just started, and resumes its sweep, which may have been interrupted.
     func started(_ partition: Partition) {
         rules[partition.id] = CompactionRule(hold: UInt64(configuration.durability.logHoldSeconds) * 1_000_000_000)
         if partition.onCore({ $0.raft.baseIndex > 0 }) { sweep(partition.id) }
     }
 
-    /// Called every tick.
+    /// Runs a round of compaction if one is due. Called every 100 ms.
     func tick(_ tick: UInt64) {
         let period = UInt64(configuration.durability.compactionMilliseconds + 99) / 100
         guard period > 0, tick % period == 0 else { return }
@@ -65,7 +69,7 @@ final class Compactor: NodePart {
     private func review(_ partition: Partition) {
         let id = partition.id
         guard let written = partition.onCore({ $0.compactable }) else { return }
-        let others: [NodeID] = partition.onCore { $0.memberNodes }.filter { $0 != me }
+        let others = partition.onCore { $0.memberNodes }.filter { $0 != me }
         let shared: UInt64 = others.map { heard[$0]?[id]?.index ?? 0 }.min() ?? written
         let advancing: UInt64 = others.compactMap { progress(of: $0, in: id) }.min() ?? written
         guard let target = rules[id]?.target(written: written, shared: shared, advancing: advancing, now: now) else {
@@ -75,7 +79,8 @@ final class Compactor: NodePart {
         if rules[id]?.unsearched(base: partition.onCore { $0.raft.baseIndex }) != nil { unsearched.append(id) }
     }
 
-    /// Goes no further than the tables on disk. Until the base is written, the disk merely has more log than Raft.
+    /// Drops a log's entries up to `index`, but only those whose effects are already stored in the tables on disk.
+    /// Until the new base is written, the disk merely has more entries than Raft uses.
     func compact(_ id: PartitionID, through index: UInt64) {
         let count = replicas[id]?.onCore { partition -> UInt64 in
             let former = partition.raft.baseIndex
@@ -103,7 +108,7 @@ final class Compactor: NodePart {
         }
     }
 
-    /// How far the peer's log reaches, if it is growing.
+    /// Returns how far the peer's log reaches, or nil unless the peer is linked and its log has grown lately.
     private func progress(of node: NodeID, in id: PartitionID) -> UInt64? {
         guard let (index, at) = heard[node]?[id], links.isUp(node), now < at + Self.progressTimeout else { return nil }
         return configuration.planted.contains(.baseNotKept) ? nil : index
@@ -116,11 +121,16 @@ final class Compactor: NodePart {
     }
 
     func linkUp(_ node: NodeID) { told[node] = nil }
-    func forget(_ node: NodeID) { (heard[node], told[node]) = (nil, nil) }
+    func forget(_ node: NodeID) {
+        heard[node] = nil
+        told[node] = nil
+    }
 
-    // MARK: Deletions among what is held
+    // MARK: Deleted accounts in held entries
 
-    /// Reads the log, instead of noting deletions as they are applied, so that a restart forgets none.
+    /// Searches the next partition's held entries for the deletion of an account. Entries up to such a deletion are
+    /// dropped without waiting for other members. The search reads the log, instead of noting deletions as they are
+    /// applied, so that a restart forgets none.
     private func searchNext() {
         isSearching = false
         while let id = unsearched.popFirst() {
@@ -155,7 +165,8 @@ final class Compactor: NodePart {
         if !isSweeping { sweepNext() }
     }
 
-    /// One step at a time. The partitions share it, and take turns if there are too many.
+    /// Starts the next step of the sweep. Only one step runs at a time. The partitions share it, and take turns if
+    /// there are too many.
     private func sweepNext() {
         while unfinished < Self.sweptAtOnce, let id = unswept.popFirst() {
             guard let base = replicas[id]?.onCore({ $0.isAbandoned ? nil : $0.raft.base }), base.index > 0 else {
@@ -190,7 +201,7 @@ final class Compactor: NodePart {
 }
 
 extension Partition {
-    /// The last entry that the tables on disk reflect. Nil without state.
+    /// The last entry that the tables on disk reflect, or nil if the replica has no valid state.
     var compactable: UInt64? {
         isAbandoned ? nil : isPlanted(.compactsUnwritten) ? state.appliedIndex : rows.writtenIndex
     }

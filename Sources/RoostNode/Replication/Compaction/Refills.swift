@@ -4,9 +4,10 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// Fills the replicas here that lack state, each with a snapshot from another replica. See `Refill`.
+/// Fills this node's replicas that lack state, each with a snapshot from another replica (its *source*). For each
+/// partition, a `Refill` decides the steps, and this class carries them out.
 final class Refills: NodePart {
-    /// Snapshots that are under way to this node. A source keeps only a few open.
+    /// The most snapshots that this node fetches at once. A source keeps only a few open.
     private static let atOnce = 2
 
     let life: NodeLife
@@ -15,7 +16,7 @@ final class Refills: NodePart {
     private let replicas: Replicas
     private let writer: Writer
     private var refills: [PartitionID: Refill] = [:]
-    /// Each refill's last call to its source, which may have been answered.
+    /// The id of each refill's last call to its source. The call may have ended already.
     private var calls: [PartitionID: UInt64] = [:]
     private var quietUntil: UInt64 = 0
 
@@ -29,7 +30,7 @@ final class Refills: NodePart {
 
     static func of(_ node: isolated Node) -> Refills { node.keeper.refills }
 
-    /// Ascending.
+    /// The partitions that are being filled, in ascending order.
     var partitions: [PartitionID] { refills.keys.sorted() }
     var installations: [Installation] { partitions.compactMap { refills[$0]?.installation } }
 
@@ -45,12 +46,16 @@ final class Refills: NodePart {
         advance(id)
     }
 
-    func end(_ id: PartitionID) { (refills[id], calls[id]) = (nil, nil) }
+    func end(_ id: PartitionID) {
+        refills[id] = nil
+        calls[id] = nil
+    }
 
-    /// Called every tick, and when a refill has ended.
+    /// Starts the next step of each refill that is ready for one. Called every 100 ms, and when a refill has ended.
     func advance() {
         for id in partitions {
-            // A call would wait for a lost source until it times out, and no other source would be asked meanwhile.
+            // Give up a call to a source that is unreachable. It would wait until it times out, and no other source
+            // would be asked meanwhile.
             if let source = refills[id]?.source, !links.isReachable(source), let call = calls.removeValue(forKey: id) {
                 leaders.giveUp([call])
             }
@@ -91,9 +96,9 @@ final class Refills: NodePart {
     // MARK: The steps
 
     private func open(_ partition: Partition, at node: NodeID, from index: UInt64) {
-        let done = callback { (me, answer: Result<SnapshotHeader?, Rejection>) in
-            if case .failure(.limitExceeded) = answer { me.noteRefusal(of: partition.id, by: node) }
-            guard let header = try? answer.get(), header.partition == partition.id, header.base.index >= index else {
+        let done = callback { (me, result: Result<SnapshotHeader?, Rejection>) in
+            if case .failure(.limitExceeded) = result { me.noteRefusal(of: partition.id, by: node) }
+            guard let header = try? result.get(), header.partition == partition.id, header.base.index >= index else {
                 return me.ended(partition) { $0.failed(now: $1) }
             }
             me.ended(partition) { $0.opened(header, now: $1) }
@@ -101,7 +106,7 @@ final class Refills: NodePart {
         calls[partition.id] = leaders.ask(OpenSnapshotRead(from: index), of: partition.id, at: node, done)
     }
 
-    /// At most once a minute.
+    /// Logs that a source has refused to make a snapshot, at most once a minute.
     private func noteRefusal(of id: PartitionID, by node: NodeID) {
         guard now >= quietUntil else { return }
         quietUntil = now + 60_000_000_000
@@ -110,7 +115,8 @@ final class Refills: NodePart {
     }
 
     private func begin(_ header: SnapshotHeader, in partition: Partition) {
-        // Only a source from another history can have another entry there.
+        // The snapshot's last entry must match the local log. It can differ only if the source's history has diverged
+        // from this replica's.
         guard partition.onCore({ $0.raft.term(at: header.base.index) }) == header.base.term else {
             return ended(partition) { $0.failed(now: $1) }
         }
@@ -120,15 +126,17 @@ final class Refills: NodePart {
         }
     }
 
-    /// The old rows of the log go in small steps. Whatever is left goes with the first piece.
+    /// Deletes the replica's old rows in small steps, before the snapshot is installed. Whatever is left is deleted
+    /// together with the first piece.
     private func sweep(for header: SnapshotHeader, in partition: Partition) {
         let id = partition.id
         readStorage(doing: "emptying partition \(id)") { store throws(StoreError) in
             try store.needsSweep(id)
         } then: { me, isNeeded in
             guard isNeeded else { return me.ended(partition) { $0.begun(header, now: $1) } }
-            // A header has no terms, so those that this replica remembers are stored with the sweep.
-            let base: RaftBase = header.base.remembering(partition.onCore { $0.raft.base.terms })
+            // A snapshot's header lacks the terms of earlier entries, so store the terms that this replica remembers
+            // with the log's new base.
+            let base = header.base.remembering(partition.onCore { $0.raft.base.terms })
             me.write(PartitionWrite(partition: id, base: base), of: partition) {
                 $0.sweep(for: header, in: partition)
             }
@@ -138,8 +146,8 @@ final class Refills: NodePart {
     }
 
     private func fetch(_ read: SnapshotPieceRead, from node: NodeID, _ partition: Partition) {
-        let done = callback { (me, answer: Result<ByteBuffer?, Rejection>) in
-            switch answer {
+        let done = callback { (me, result: Result<ByteBuffer?, Rejection>) in
+            switch result {
             case .success(let bytes?): me.check(bytes, of: read, from: node, partition)
             case .success(nil): me.ended(partition) { $0.closed(now: $1) }
             case .failure: me.ended(partition) { $0.failed(now: $1) }
@@ -148,7 +156,7 @@ final class Refills: NodePart {
         calls[partition.id] = leaders.ask(read, of: partition.id, at: node, done)
     }
 
-    /// On a reader thread, because a piece has thousands of rows.
+    /// Decodes and installs a piece. The decoding runs on a reader thread, because a piece has thousands of rows.
     private func check(_ bytes: ByteBuffer, of read: SnapshotPieceRead, from node: NodeID, _ partition: Partition) {
         let id = partition.id
         readStorage(doing: "checking a snapshot of partition \(id)") { _ in

@@ -3,8 +3,10 @@ internal import RoostChat
 internal import RoostCore
 import RoostStorageAPI
 
-/// Runs the `StallDetector`. While the disk is stalled, this node's replicas hand over their leaderships and leave its
-/// clients' reads to the new leaders. The node itself goes on serving, which needs no disk.
+/// Watches whether the node's disk is *stalled*, that is, hangs or is very slow. `StallDetector` makes the decision.
+///
+/// While the disk is stalled, this node's replicas hand over their leaderships, and leave its clients' reads to the new
+/// leaders. The node itself goes on serving its clients, which needs no disk.
 final class DiskMonitor: NodePart {
     let life: NodeLife
     private let replicas: Replicas
@@ -20,22 +22,23 @@ final class DiskMonitor: NodePart {
 
     static func of(_ node: isolated Node) -> DiskMonitor { node.disk }
 
-    /// A full disk has its own rules.
+    /// Whether the disk hangs or is very slow. A full disk does not count, because `Writer` handles that case.
     var isStalled: Bool { detector.isStalled && !writer.isFull }
 
     func tick() {
         let wasStalled = detector.isStalled
-        let metrics: StorageMetrics = context.storage.metrics()
-        // Loading the replicas at a start keeps all readers busy.
+        let metrics = context.storage.metrics()
+        // Waiting reads count only once the node is serving, because loading the replicas at a start keeps all readers
+        // busy.
         let progress = StallDetector.Progress(
             finishedWrites: metrics.commits, awaitsWrite: writer.writes.awaitsDisk, finishedReads: metrics.reads,
             awaitsRead: metrics.openReads > 0 && life.phase == .serving)
         guard !writer.isFull else { return }
         if detector.tick(progress) { probe() }
         if detector.isStalled != wasStalled { announce() }
-        // It is repeated, because replicas start and lose their leadership during a stall.
+        // The replicas are told on every tick of a stall, because they may start or lose their leadership during it.
         guard detector.isStalled || wasStalled else { return }
-        let isStalled: Bool = isStalled
+        let isStalled = isStalled
         let isWaiting = detector.isWaiting
         for partition in replicas.all { partition.onCore { $0.storageStalled(isStalled, isWaiting: isWaiting) } }
     }
@@ -43,7 +46,7 @@ final class DiskMonitor: NodePart {
     private func probe() {
         let read: @Sendable () -> Void = callback { monitor in
             monitor.detector.probe = .reading
-            // Only the time counts. Errors are reported by the reads that need the rows.
+            // Only the duration of this read matters. Errors are reported by the reads that need the rows.
             let ended: @Sendable () -> Void = monitor.callback { $0.detector.probe = .idle }
             monitor.context.storage.read({ store throws(StoreError) in try store.appliedIndex(0) }) { _ in ended() }
         }

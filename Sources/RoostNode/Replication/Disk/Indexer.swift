@@ -2,21 +2,22 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// Keeps the indexes of messages and names up to date, in the background.
+/// Keeps the search indexes of messages and of accounts' names up to date, in the background.
 final class Indexer: NodePart {
-    /// Bytes of text in one step. Other reads take their turn between two steps.
+    /// How many bytes of text one step indexes. Other reads take their turn between two steps.
     private static let indexedAtOnce = 64 << 10
-    /// Between two steps, so that an update does not take a core from messages for long.
+    /// The pause between two steps, so that an update does not take a CPU core away from messages for long.
     private static let pauseMilliseconds = 3
-    /// Seconds between two updates of the index. An update costs about the same for 1 message as for 50.
+    /// The seconds between two updates of the index. An update costs about the same for 1 message as for 50.
     private static let indexPeriod: UInt64 = 4
 
     let life: NodeLife
     private let writer: Writer
     private var isIndexing = false
-    /// Words that were removed are to leave the files, once in each period.
+    /// Whether the next step must purge removed words from the index's files. That is due once in each period.
     private var mustTidy = false
-    /// Names may still be filed by the rules of an older version, and no step that renews them is under way.
+    /// Whether a step of `renewNames` may start: some names may still be indexed by outdated rules, and no such step is
+    /// under way.
     private var mayRenewNames = true
 
     init(_ life: NodeLife, _ writer: Writer) {
@@ -25,15 +26,17 @@ final class Indexer: NodePart {
     }
     static func of(_ node: isolated Node) -> Indexer { node.indexer }
 
-    /// Called once a second.
-    /// - Parameter rank: of this node among all. They take turns, so that the others are undisturbed meanwhile.
+    /// Starts an update of the message index if one is due. Called once a second.
+    /// - Parameter rank: this node's position among all nodes. Nodes update their indexes in turn, so that the others
+    ///   are undisturbed meanwhile.
     func step(second: UInt64, rank: Int) {
         guard configuration.searches, (second + UInt64(rank)) % Self.indexPeriod == 0 else { return }
         mustTidy = true
         if !isIndexing { index() }
     }
 
-    /// Called every tick. Files a few accounts anew by their names, until an upgrade has left none.
+    /// Indexes the names of a few accounts again, until none is left that an older version indexed by other rules.
+    /// Called every 100 ms.
     func renewNames() {
         guard mayRenewNames, !writer.isFull, life.phase == .serving else { return }
         mayRenewNames = false
@@ -47,7 +50,7 @@ final class Indexer: NodePart {
         }
     }
 
-    /// Goes on until the index has caught up, on one reader thread at a time.
+    /// Indexes messages step by step until the index has caught up, on one reader thread at a time.
     private func index() {
         isIndexing = !writer.isFull
         guard isIndexing else { return }

@@ -1,7 +1,7 @@
-/// Decides whether a disk hangs or is too slow to lead with, and when it has recovered. Time is counted in the node's
-/// ticks of 100 ms, so a node that stood still does not blame its disk.
+/// Decides whether a disk is *stalled*, that is, hangs or is too slow for a leader, and when it has recovered. Time is
+/// counted in the node's ticks of 100 ms, so a node whose process was paused does not blame its disk.
 struct StallDetector: Sendable {
-    /// What the storage has done so far, and what is waiting for it.
+    /// How many writes and reads the storage has finished so far, and whether others are waiting for it.
     struct Progress: Sendable {
         var finishedWrites: UInt64 = 0
         var awaitsWrite: Bool = false
@@ -9,7 +9,7 @@ struct StallDetector: Sendable {
         var awaitsRead: Bool = false
     }
 
-    /// A probe writes a row, and then reads it back.
+    /// The stage of a probe, which tests the disk by writing a row and then reading it back.
     enum Probe: Sendable { case idle, writing, reading }
 
     /// A stall ends after this many ticks in which the disk was quick.
@@ -17,7 +17,8 @@ struct StallDetector: Sendable {
     /// The fewest ticks between two probes.
     private static let probeInterval: Int = 5
 
-    /// The ticks that one transaction may take. A read has a third longer, because it may wait for a thread.
+    /// How many ticks one transaction may take. A read may take a third longer, because it may have to wait for a
+    /// thread.
     private let timeout: Int
     private(set) var isStalled: Bool = false
     var probe: Probe = .idle {
@@ -33,11 +34,11 @@ struct StallDetector: Sendable {
     /// Whether a write or a probe is late right now.
     var isWaiting: Bool { quickTicks == 0 }
 
-    /// A disk has as long to answer as a leader has to be heard.
+    /// Creates a detector whose timeout is Raft's election timeout, but at least 600 ms.
     init(electionMilliseconds: Int) { timeout = max(6, electionMilliseconds / 100) }
 
-    /// Returns true if the caller must start a probe. That is so during a stall, to see it end, and when reads do not
-    /// finish, because a long read looks the same as one that hangs.
+    /// Records a tick, and returns true if the caller must start a probe. Probes run during a stall, to notice its end.
+    /// They also run when reads do not finish, because a long read looks the same as one that hangs.
     mutating func tick(_ progress: Progress) -> Bool {
         defer { last = progress }
         writeTicks = progress.awaitsWrite && progress.finishedWrites == last.finishedWrites ? writeTicks + 1 : 0

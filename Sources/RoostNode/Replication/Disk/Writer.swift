@@ -3,16 +3,17 @@ internal import RoostChat
 internal import RoostCore
 import RoostStorageAPI
 
-/// Gives the writes of a turn to the storage together, and retries those that a full disk has refused.
+/// Gathers the writes of one turn of the event loop, and gives them to the storage together. Retries the writes that a
+/// full disk has refused.
 final class Writer: NodePart {
     let life: NodeLife
     private let replicas: Replicas
-    /// The disk is full or read-only.
+    /// Whether the disk is full or read-only.
     private(set) var isFull = false
     private(set) var writes = WriteBacklog()
     private var retryAlarm = Alarm()
     private var rowsAlarm = Alarm()
-    /// Internal errors already logged, at most 100.
+    /// The internal errors that have been logged already, at most 100.
     private var saidErrors: Set<String> = []
 
     init(_ life: NodeLife, _ replicas: Replicas) {
@@ -21,7 +22,7 @@ final class Writer: NodePart {
     }
     static func of(_ node: isolated Node) -> Writer { node.writer }
 
-    /// Whether work in the background would hold up no other work of the storage.
+    /// Whether the storage is idle enough that background work would not delay other reads and writes.
     var hasTimeToSpare: Bool {
         let load = context.storage.metrics()
         return !isFull && load.queuedReads == 0 && load.queuedWrites < 64
@@ -35,7 +36,8 @@ final class Writer: NodePart {
         if !writes.isEmpty { life.needTurn() }
     }
 
-    /// State rows share a transaction with log entries if there are any, and otherwise wait a little.
+    /// Gives the gathered writes to the storage. Changed table rows that are due join the same transaction. If there
+    /// are no other writes, those rows wait for the timer of `scheduleRows`.
     func submit() {
         guard !writes.isEmpty else { return }
         replicas.flushRows()
@@ -84,8 +86,9 @@ final class Writer: NodePart {
         report { $0.reviewFitness() }
     }
 
-    /// Handles the result of a write. On `.full` the queue is full: the partition steps down and its writes are retried
-    /// in order. Any other error leaves the disk in an unknown state, so the process exits.
+    /// Handles the result of a write. The error `.full` means that the storage's queue is full: the partition's leader
+    /// steps down, and its writes are retried in order. Any other error leaves the disk in an unknown state, so the
+    /// process exits.
     private func written(_ write: PendingWrite, _ result: Result<Void, StoreError>) {
         writes.answered(write)
         switch result {
@@ -117,20 +120,22 @@ final class Writer: NodePart {
         if !writes.isEmpty { life.needTurn() }
     }
 
-    /// The state of the disk is unknown. Damaged rows were not overwritten, so the next start finds them again.
+    /// Ends the process after a failed write, because the state of the disk is unknown. Damaged rows were not
+    /// overwritten, so the next start finds them again.
     private func writeFailed(_ error: StoreError) {
         switch error {
         case .damagedState(_, let text):
             life.fail("writing to the database: \(text); the next start rebuilds the tables")
         case .internalError(let text):
             internalError("writing to the database: \(text)")
-            // Later writes would leave a gap in the log.
+            // The process must end, because later writes would leave a gap in the log.
             life.fail("writing to the database: internal error: \(text). Nothing of it was written")
         default: storageFailed(error, doing: "writing to the database")
         }
     }
 
-    /// Reports a bug, once per message. The caller has already failed, and the database is left alone.
+    /// Logs a bug, once for each distinct line. The operation that met the bug has already failed, and the database is
+    /// left as it is.
     func internalError(_ line: String) {
         context.counters.internalErrors.increment()
         guard saidErrors.count < 100, saidErrors.insert(line).inserted else { return }

@@ -1,4 +1,5 @@
-/// The users' reads that a replica has given to the storage, with what to do if they are given up.
+/// Tracks the users' reads that a replica has given to the storage and that have not finished. Each has a failure
+/// handler, which must be called if the replica gives the read up.
 struct OpenReads: Sendable {
     typealias Failure = @Sendable (isolated Partition) -> Void
 
@@ -11,10 +12,11 @@ struct OpenReads: Sendable {
         return lastTicket
     }
 
-    /// Returns false if the read was given up, so that its result must be ignored.
+    /// Removes a read that has finished. Returns false if the read was given up before, so that its result must be
+    /// ignored.
     mutating func end(_ ticket: UInt64) -> Bool { failures.removeValue(forKey: ticket) != nil }
 
-    /// Gives up all reads, and returns their failures with the oldest first.
+    /// Gives up all reads, and returns their failure handlers, the oldest first.
     mutating func takeAll() -> [Failure] {
         defer { failures.removeAll() }
         return failures.sorted { $0.key < $1.key }.map(\.value)

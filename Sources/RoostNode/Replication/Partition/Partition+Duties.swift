@@ -1,9 +1,10 @@
 import RoostChat
 internal import RoostCore
 
-/// Tells the leader's duties what happens, and performs their effects.
+/// Runs the leader's *duties*, the background jobs such as removing expired messages. Each duty is a state machine:
+/// this extension gives it events, and performs the effects that it returns.
 extension Partition {
-    /// Called on election: no duty serves in two terms.
+    /// Replaces all duties with new ones when this replica is elected, so that no duty runs in two terms.
     func renewDuties() {
         let seed = dutySeed ^ StableHash.mix(raft.term)
         let former = exchange(&duties, with: node.onCore { $0.features.duties(seed: seed) })
@@ -14,7 +15,8 @@ extension Partition {
         for assignment in duties { begin(assignment) }
     }
 
-    /// - Parameter place: of this replica among the node's.
+    /// Gives a tick to each duty for which one is due.
+    /// - Parameter place: the index of this replica among the node's replicas, which spreads their work over the ticks.
     func tickDuties(_ tick: UInt64, place: Int) {
         func offer(_ assignment: some AnyAssignment) { tell(assignment, .tick) }
         guard isLeader else { return }
@@ -27,7 +29,8 @@ extension Partition {
         for assignment in Self.filter(duties, heeding: &output, &state) { offer(assignment) }
     }
 
-    /// Changes neither value. They are `inout` and the call is not inlined, because Swift would otherwise copy both.
+    /// Returns the duties that want to know about the entries just applied. It changes neither `output` nor `state`.
+    /// They are `inout` and the function is not inlined, because Swift would otherwise copy both.
     @inline(never)
     private static func filter(
         _ duties: [any AnyAssignment], heeding output: inout ApplyOutput, _ state: inout PartitionState
@@ -37,7 +40,8 @@ extension Partition {
         return heeding
     }
 
-    /// A late answer finds its duty out of office.
+    /// Gives an event to a duty, and performs its effects. The event is dropped if this replica no longer leads or the
+    /// duty was replaced, as can happen with a late result.
     private func tell<Told: AnyAssignment>(_ assignment: Told, _ event: Told.Work.Event) {
         guard isLeader, let place = duties.firstIndex(where: { $0 === assignment }) else { return }
         let now = DutyTime(
@@ -60,7 +64,7 @@ extension Partition {
             node.onCore { _ = $0.leaders.call(.propose(command), partition: partition) { answer(then($0.result)) } }
         case .append(let command):
             guard command.since <= node.onCore({ $0.links.spoken }) else { return }
-            // No call has such an id: nobody waits for the answer.
+            // No real call has such a high id, so the entry's result goes to nobody.
             let origin = ProposalOrigin(node: context.id, id: .max - UInt64(place))
             append(ProposedCommand(command).encoded, command, origin: origin)
         case .call(let request, let partition, let then):

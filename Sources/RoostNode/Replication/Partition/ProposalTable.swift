@@ -9,25 +9,28 @@ struct ProposalOrigin: Hashable, Sendable {
     var id: UInt64
 }
 
-/// The proposals that a leader has taken and not answered yet, and those that it has lately refused.
+/// Tracks the proposals that a leader has received and that have no result yet, and those that it has lately refused.
 struct ProposalTable: Sendable {
     typealias Gathered = (command: ByteBuffer, limits: CommandLimits?, origin: ProposalOrigin)
 
-    /// In this turn.
+    /// The proposals that will be appended to the log together, at the end of this turn of the event loop.
     private var gathered: [Gathered] = []
-    /// In the log, and not applied yet.
+    /// The proposals that are in the log, but are not applied yet.
     private var appended: Deque<(index: UInt64, term: UInt64, origin: ProposalOrigin)> = []
-    /// These, and those that wait for a decision before they are gathered.
+    /// All proposals without a result: the gathered and appended ones, and those that must wait for a decision before
+    /// they are gathered.
     private var inProgress: Set<ProposalOrigin> = []
     var refusals = RecentRefusals()
+    /// The proposals that may add members to a conversation. They wait until each new member's account records that
+    /// they use this partition.
     var held = HeldProposals()
 
-    /// Those that are held count too.
+    /// Whether any proposal is gathered or held.
     var hasGathered: Bool { !gathered.isEmpty || !held.isEmpty }
     var hasAppended: Bool { !appended.isEmpty }
     func contains(_ origin: ProposalOrigin) -> Bool { inProgress.contains(origin) }
 
-    /// False if it is in progress already.
+    /// Marks a proposal as in progress. Returns false if it is in progress already.
     @discardableResult
     mutating func begin(_ origin: ProposalOrigin) -> Bool { inProgress.insert(origin).inserted }
     mutating func end(_ origin: ProposalOrigin) { inProgress.remove(origin) }
@@ -39,14 +42,19 @@ struct ProposalTable: Sendable {
         appended.append((index, term, origin))
     }
 
-    /// The first in the log, unless it is above `index`.
+    /// Removes and returns the first appended proposal, unless its entry comes after `index`.
     mutating func takeAppended(through index: UInt64) -> (index: UInt64, term: UInt64, origin: ProposalOrigin)? {
         appended.first.map { $0.index <= index } == true ? appended.removeFirst() : nil
     }
 
-    /// Ends all that are in progress. Returns those that were appended, gathered or held, in their order.
+    /// Forgets all proposals that are in progress. Returns those that were appended, gathered or held, in that order.
     mutating func removeAll() -> [ProposalOrigin] {
-        defer { (gathered, appended, inProgress, held) = ([], [], [], HeldProposals()) }
+        defer {
+            gathered = []
+            appended = []
+            inProgress = []
+            held = HeldProposals()
+        }
         return appended.map(\.origin) + gathered.map(\.origin) + held.origins
     }
 }

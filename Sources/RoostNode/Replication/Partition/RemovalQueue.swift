@@ -1,17 +1,21 @@
 internal import DequeModule
 import RoostChat
 
-/// Proposes the entries of retention for all partitions that this node leads. It has no more under way than would fill one
-/// entry, so however many partitions are behind, a sender's commit waits for little, and the disks set the pace.
+/// Proposes the log entries by which retention removes old messages, for all partitions that this node leads.
+///
+/// The entries under way never cover more messages than one full entry would. So however many partitions have a
+/// backlog, a sender's commit waits for little removal work, and the disks set the pace.
 final class RemovalQueue: NodePart {
-    /// After a full entry, in nanoseconds. It leaves the disk to messages.
+    /// The pause after a full entry, in nanoseconds, which leaves the disk to new messages. Smaller entries are
+    /// followed by a shorter pause.
     private static let pause: UInt64 = 10_000_000
 
     let life: NodeLife
     private let leaders: LeaderCalls
-    /// A duty waits for its answer before it adds another.
+    /// The entries that are not proposed yet. The queue stays short, because each partition's `RetentionDuty` waits for
+    /// the result of one entry before it adds another.
     private var waiting = Deque<(entry: RetentionDuty.Errand, answer: @Sendable (RetentionDuty.Answer) -> Void)>()
-    /// For how many more messages there may be entries under way.
+    /// How many more messages the entries under way may cover.
     private var room = RetentionDuty.messagesAnEntry
 
     init(_ life: NodeLife, _ leaders: LeaderCalls) {

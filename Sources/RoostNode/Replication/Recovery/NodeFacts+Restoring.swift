@@ -2,29 +2,32 @@ package import RoostCore
 package import RoostStorageAPI
 
 extension NodeFacts {
-    /// The facts of the one node to which a backup is restored. They found a new cluster of the configured nodes.
+    /// Creates the persistent identity of the one node to which a backup is restored. It makes that node the founder of
+    /// a new cluster of the configured nodes.
     /// - Parameters:
     ///   - former: the id of the backup's cluster.
     ///   - milliseconds: the time since 1970.
-    ///   - version: the peer protocol that the restored data needs, or nil if any will do.
+    ///   - version: the version of the peer protocol that the restored data needs, or nil if any will do.
     package init(
         restoring former: UUID128, at milliseconds: UInt64, to node: NodeID, of configuration: ClusterConfig,
         speaks version: UInt16?,
         using generator: inout some RandomNumberGenerator
     ) {
         let store = StoreID(generator.next())
-        // The stores that it names for the other nodes never existed, so their real ones join as learners.
-        let members: [FoundingMember] = configuration.nodes.sorted { $0.id < $1.id }.map {
+        // The other nodes get random database ids that never existed. So their real databases are not taken for voters,
+        // and join as Raft learners.
+        let members = configuration.nodes.sorted { $0.id < $1.id }.map {
             FoundingMember(
                 node: $0.id, store: $0.id == node ? store : StoreID(generator.next()), address: $0.peerAddress)
         }
-        let id: UUID128 = ClusterLineage.successor(
+        let id = ClusterLineage.successor(
             of: former, unique: .version4(using: &generator), milliseconds: milliseconds)
         let record = FoundingRecord(
             clusterID: id, cluster: configuration.cluster,
             configurationHash: configuration.foundingHash, partitions: UInt16(configuration.partitions),
             replication: UInt16(configuration.replication), members: members)
-        // No older node could read the data, so the cluster does not wait to learn what its nodes speak.
+        // No node with an older protocol could read the data, so the member list gets that version at once, without
+        // waiting for each node to announce its own.
         let ring: Ring? = version.map { version in
             var ring = Ring(founding: record, configuration)
             for place in ring.members.indices { ring.members[place].speaks = version }

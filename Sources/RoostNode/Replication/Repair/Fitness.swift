@@ -2,18 +2,18 @@ import Logging
 internal import RoostChat
 import RoostCore
 
-/// What a node should not be made to lead.
+/// A node's report of the partitions that it should not be made to lead, and of the state of its disk.
 struct Unfitness: Sendable, Equatable {
     var isFull = false
-    /// Whether its disk hangs. Other nodes are told this as a list of all partitions.
+    /// Whether the node's disk hangs. Other nodes learn of that as a `partitions` list that names every partition.
     var isStalled: Bool = false
-    /// Ascending.
+    /// The partitions that the node is unfit to lead, in ascending order.
     var partitions: [PartitionID] = []
-    /// Replicas that it should hold, and that have no vote there.
+    /// The number of replicas that the node should hold, but that are not filled yet and so have no vote.
     var unfilled = 0
 }
 
-/// Nodes tell each other which partitions they are unfit to lead, so that leadership goes to healthy replicas.
+/// Exchanges with the other nodes which partitions each is unfit to lead, so that leadership goes to healthy replicas.
 final class Fitness {
     private let context: NodeContext
     private let links: Links
@@ -21,7 +21,7 @@ final class Fitness {
     /// What was last announced to the other nodes.
     private var own = Unfitness()
     private var peers: [NodeID: Unfitness] = [:]
-    /// Peers that take no leadership.
+    /// The peers that are draining (shutting down or leaving), and so accept no leadership.
     private var draining: Set<NodeID> = []
 
     init(_ context: NodeContext, _ links: Links, _ replicas: Replicas) {
@@ -32,10 +32,12 @@ final class Fitness {
 
     // MARK: This node
 
-    /// Tells Raft and the other nodes what has changed.
+    /// Tells the local Raft groups and the other nodes how this node's fitness has changed.
+    /// - Parameter rebuilt: the partitions whose damaged tables have been rebuilt since the last call.
     func announce(_ said: Unfitness, rebuilt: [PartitionID]) {
         let unfit = said.partitions
-        // Tell the group directly: a rebuild shorter than a tick never shows up in the comparison below.
+        // Tell a rebuilt partition directly that it is fit, because a rebuild that is shorter than a tick never shows
+        // up in the comparison below.
         for id in rebuilt where !unfit.contains(id) { replicas[id]?.onCore { $0.receive(.fitness(true)) } }
         guard said != own else { return }
         let before = Set(exchange(&own, with: said).partitions)
@@ -47,7 +49,7 @@ final class Fitness {
 
     private func announce(to node: NodeID) {
         let unfilled = UInt32(clamping: own.unfilled)
-        let partitions: [PartitionID] = own.isStalled ? context.allPartitions : own.partitions
+        let partitions = own.isStalled ? context.allPartitions : own.partitions
         links.send(control: .repair(.unfit(isFull: own.isFull, partitions: partitions, unfilled: unfilled)), to: node)
     }
 
@@ -57,10 +59,10 @@ final class Fitness {
     var drainingPeers: [NodeID] { draining.sorted() }
     func isDraining(_ node: NodeID) -> Bool { draining.contains(node) }
 
-    /// Whether the other nodes would serve this node's clients no better, because there are none, or too many of their
-    /// disks fail too.
+    /// Whether the other nodes would serve this node's clients no better. That is so if there are none, or if too many
+    /// of them have a full disk or are unfit to lead any partition.
     var areOthersNoBetter: Bool {
-        let failing: Int = links.linked.count {
+        let failing = links.linked.count {
             peers[$0].map { $0.isFull || $0.partitions.count == context.partitionCount } ?? false
         }
         return links.count == 1 || failing > 0 && 2 * (links.linked.count - failing) <= links.count
@@ -79,7 +81,7 @@ final class Fitness {
         announce(to: node)
     }
 
-    /// If the peer is still draining, it says so again on the next link.
+    /// Forgets that the peer is draining. If it still is, it says so again on its next link.
     func linkDown(_ node: NodeID) { if draining.remove(node) != nil { replicas.tell(.drainingEnded(node)) } }
 
     func forget(_ node: NodeID) {
@@ -87,7 +89,7 @@ final class Fitness {
         draining.remove(node)
     }
 
-    /// The peer must not become leader, even by a transfer that has already begun.
+    /// Notes that a peer is draining. It must not become leader, even by a transfer that has already begun.
     func drains(_ node: NodeID) {
         draining.insert(node)
         replicas.tell(.draining(node))
@@ -101,7 +103,7 @@ final class Fitness {
         for partition in replicas.all { tellUnfit(partition) }
     }
 
-    /// Tells a group which peers are unfit to lead it.
+    /// Tells a partition's Raft group which peers are unfit to lead it.
     func tellUnfit(_ partition: Partition) {
         let nodes = peers.keys.sorted().filter { !isFit($0, partition.id) }
         partition.onCore { if $0.raft.unfitNodes != nodes { $0.receive(.peersUnfit(nodes)) } }

@@ -3,23 +3,26 @@ internal import RoostChat
 internal import RoostCore
 import RoostStorageAPI
 
-/// What a replica can say about rows that are damaged at another one.
+/// The reply to another replica that has asked for good copies of log entries whose rows are damaged there.
 ///
-/// It sends only committed entries, which are unique per index. If none of the requested ones is committed, it sends
-/// the last one that is, so that the asker can detect an abandoned branch.
+/// The reply has only committed entries, because those are the same on all replicas. If none of the requested entries
+/// is committed, it has the last committed entry instead. From that, the asker can detect that its own entries are on
+/// an abandoned branch of the log.
 struct RepairAnswer: Sendable {
     private(set) var messages: [RepairMessage] = []
-    /// Requested rows that are damaged here too.
+    /// The requested rows that are damaged on this node too.
     private(set) var damage: [LogDamage] = []
 
-    /// Blocks. `committed` is nil if the replica is not running.
+    /// Reads the requested entries from the store, which blocks the calling thread.
+    /// - Parameter committed: the replica's commit index, or nil if the replica is not running.
     init(_ asked: [UInt64], of id: PartitionID, committed: UInt64?, in store: any NodeStore) throws(StoreError) {
         let base = try store.base(of: id)
         let applied = try? store.appliedIndex(id)
         let limit = max(base.index, committed ?? applied ?? 0)
         var indices = asked.prefix(RepairTable.batch).filter { $0 > 0 && $0 <= limit }
         if indices.isEmpty && limit > 0 { indices = [limit] }
-        // Without state, what is left below the base may be of an abandoned branch, or half a snapshot.
+        // The base is the index up to which the log is compacted. If the tables have not reached it, the rows that are
+        // left below it may be from an abandoned branch, or from a partly installed snapshot.
         let hasState = applied ?? 0 >= base.index
         var rows: [RepairRow] = []
         var gone: [UInt64] = []
@@ -36,7 +39,8 @@ struct RepairAnswer: Sendable {
                 damage.append(own)
             }
         }
-        // If the base has moved meanwhile, an entry that was read may be a remnant. The question will be repeated.
+        // If the log was compacted meanwhile, an entry that was read may be only the remnant that compaction leaves.
+        // Send nothing, since the other replica will ask again.
         guard try store.base(of: id).index == base.index else { return }
         messages = [.rows(partition: id, rows: rows.filter { $0.entry.index > base.index })]
         guard hasState, indices.contains(where: { $0 <= base.index }) else { return }

@@ -3,12 +3,14 @@ internal import RoostChat
 package import RoostCore
 import RoostStorageAPI
 
-/// Repairs a replica that is its partition's only voter, and so has nobody to fetch a good copy from. The replica stays
-/// stopped while the store corrects what it can and gives up the rest.
+/// Repairs a damaged replica that is its partition's only voter, and so has nobody to fetch a good copy from. The
+/// replica stays stopped during this *salvage*, in which the store corrects the rows that it can and gives up the rest.
 final class Salvager: NodePart {
-    /// After so many in a row that have left damage, the replica waits for another one like any other.
+    /// The most salvages in a row that may leave damage behind. After that, the replica waits for a repair from another
+    /// replica, like any other damaged one.
     private static let maxAttempts: Int = 3
-    /// A salvage that finds nothing so soon after the last one is followed by a pause, in nanoseconds.
+    /// The pause, in nanoseconds, after a salvage that has failed, or that has found nothing shortly after the previous
+    /// one.
     private static let pause: UInt64 = 1_000_000_000
 
     let life: NodeLife
@@ -16,7 +18,7 @@ final class Salvager: NodePart {
     private let writer: Writer
     private let ring: RingKeeper
     private let repairs: Repairs
-    /// The salvages of each partition since its replica last started.
+    /// The number of salvages of each partition since its replica last started.
     private var attempts: [PartitionID: Int] = [:]
     private var endedAt: [PartitionID: UInt64] = [:]
 
@@ -30,25 +32,28 @@ final class Salvager: NodePart {
 
     static func of(_ node: isolated Node) -> Salvager { node.keeper.salvager }
 
-    /// Any partition that can be salvaged here. A salvage also finds the damaged rows of the others.
+    /// Some partition of which this node has the only copy, if there is one. Salvaging it also finds the damaged rows
+    /// of the other partitions.
     var anyOnlyCopy: PartitionID? { replicas.all.first { $0.onCore { $0.isOnlyCopy } }?.id }
 
-    /// Returns true if the partition that was just loaded is salvaged first. It is loaded again afterwards.
-    /// - Parameter reported: the damage for which its replica was stopped.
+    /// Starts to salvage a partition that was just loaded, if it is damaged and has no other copy. Returns true in that
+    /// case, and the partition is loaded again afterwards.
+    /// - Parameter reported: the damage for which the partition's replica was stopped, if any.
     func takesOver(_ id: PartitionID, _ restored: RestoredPartition, reported: String?, founding: RaftConfiguration)
         -> Bool
     {
         let attempt = attempts.removeValue(forKey: id) ?? 0
         let group = restored.allConfigurations.last ?? founding
         let isOnlyVoter = group.voters.count == 1 && isLocalReplica(group.voters[0], of: id)
-        // A row that is missing may be the configuration that says so.
+        // A missing log entry may be the configuration that made this replica the only voter.
         guard isOnlyVoter || !restored.missing.isEmpty && ring.holders(of: id) == [me], attempt < Self.maxAttempts,
             !configuration.planted.contains(.onlyCopyNotSalvaged),
             let damage = reported ?? restored.damage(of: id), replicas.beginLoading(id)
         else { return false }
         attempts[id] = attempt + 1
         context.logger.error("\(damage); there is no other copy of partition \(id), so it is salvaged")
-        // It may also have made a learner a voter.
+        // A missing entry may also have made a learner a voter. Then another copy may exist, so no rows may be given
+        // up.
         let mayGiveUp = isOnlyVoter && (restored.missing.isEmpty || group.learners.isEmpty)
         let count = context.partitionCount
         readStorage(doing: "salvaging partition \(id)") { store throws(StoreError) in
@@ -61,8 +66,9 @@ final class Salvager: NodePart {
         return true
     }
 
-    /// A replica that is being filled can begin with an old configuration. That may name an earlier replica on this
-    /// node, which has since been given back or lost with its disk.
+    /// Returns whether `peer` is this node's current replica of the partition. A replica that is being filled can begin
+    /// with an old configuration. That may name an earlier replica on this node, which has since been deleted or lost
+    /// with its disk.
     private func isLocalReplica(_ peer: RaftPeer, of id: PartitionID) -> Bool {
         guard peer.node == me, let number = life.facts.store.replicaNumber(of: peer.store) else { return false }
         return number >= life.facts.lowestReplicaNumber(in: id)
@@ -82,7 +88,8 @@ final class Salvager: NodePart {
         context.counters.repairedRows.increment(by: UInt64(losses.isEmpty ? rows : plan.correctedRows))
         context.logger.notice("partition \(id): rows corrected: \(plan.correctedRows), given up: \(plan.abandonedRows)")
         for loss in losses { context.logger.error("lost for good: \(loss)") }
-        // The replica tells the node which keys are left when it starts.
+        // Partition 0 holds the keys that sign tokens, and some may be lost. Forget them all: when the replica starts,
+        // it tells the node which are left.
         if id == 0, plan.abandonedRows > 0 { report { $0.signing.learned([]) } }
         let isRepeated = endedAt.updateValue(now, forKey: id).map { now < $0 + 2 * Self.pause } ?? false
         resume(id, after: rows == 0 && isRepeated ? Self.pause : 0)
@@ -96,7 +103,7 @@ final class Salvager: NodePart {
         }
     }
 
-    /// Twice a second, acts on the damage that the store has met with no caller to tell.
+    /// Acts on damage that the store has found but could not report to any caller. Called twice a second.
     func tick() {
         let store = context.storage.store
         for partition in replicas.all where store.distrust(of: partition.id) != nil {
@@ -120,6 +127,7 @@ extension RestoredPartition {
 }
 
 extension PlantedFaults {
-    /// A replica without other copies waits for one of them to repair it.
+    /// A deliberate bug for simulations: a damaged replica that has no other copies is not salvaged, but waits for
+    /// another replica to repair it.
     package static let onlyCopyNotSalvaged = Self(bit: 94)
 }

@@ -3,7 +3,8 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// Scrubbing: slowly reads every row, to find damage in rarely read data before a second copy is lost too.
+/// Slowly reads every row of the database, to find and repair damage in rarely read data before a second copy is lost
+/// too.
 final class Scrub: NodePart {
     let life: NodeLife
     private let replicas: Replicas
@@ -11,7 +12,7 @@ final class Scrub: NodePart {
     private let repairs: Repairs
     private let keeper: ReplicaKeeper
     private(set) var scrubber: Scrubber
-    /// The size of the database at the last step.
+    /// The size of the database in bytes, as of the last step.
     private(set) var bytes: UInt64 = 0
 
     init(_ life: NodeLife, _ replicas: Replicas, _ writer: Writer, _ repairs: Repairs, _ keeper: ReplicaKeeper) {
@@ -26,13 +27,13 @@ final class Scrub: NodePart {
 
     static func of(_ node: isolated Node) -> Scrub { node.scrub }
 
-    /// Runs once a second, unless storage is busy.
+    /// Checks the next batch of rows, unless the storage is busy. Called once a second.
     func step() {
         guard writer.hasTimeToSpare, let step = scrubber.nextStep(wall: context.clock.wall(), size: bytes)
         else { return }
         readStorage(doing: "checking the database") { store throws(StoreError) -> (ScrubStep, UInt64) in
             var found = try store.scrub(step.place, limit: step.limit, maxBytes: Scrubber.maxBytes)
-            // An empty table is not worth a second.
+            // Move on from an empty table at once, instead of spending a whole step of one second on it.
             while found.rows == 0, found.isClean, let next = found.next {
                 found = try store.scrub(next, limit: step.limit, maxBytes: Scrubber.maxBytes)
             }
@@ -58,11 +59,11 @@ final class Scrub: NodePart {
             if replicas[damage.partition]?.onCore({ $0.needsRow(damage.index) }) == true { repairs.damaged(damage) }
         }
         for (partition, text) in found.states {
-            // A row with a damaged key may name no partition that exists.
+            // A row with a damaged key may name a partition that does not exist.
             let isKnown = partition.map { Int($0.value) < context.partitionCount } ?? false
             keeper.rebuildState(of: isKnown ? partition : keeper.salvager.anyOnlyCopy ?? partition, because: text)
         }
-        // The correct values are still in memory.
+        // A damaged Raft term and vote can simply be written again, because the correct values are still in memory.
         for id in found.hardStates {
             guard let partition = replicas[id] else { continue }
             context.logger.error("partition \(id): its term and vote on disk are damaged; they are written again")
@@ -78,7 +79,7 @@ final class Scrub: NodePart {
         }
     }
 
-    /// Counts a damaged row. The closure counts its repair.
+    /// Counts a damaged row, and returns a closure that counts its repair.
     private func countRepair() -> @Sendable () -> Void {
         context.counters.damagedRows.increment()
         return callback { $0.context.counters.repairedRows.increment() }

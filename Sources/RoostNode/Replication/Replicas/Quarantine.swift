@@ -3,15 +3,18 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// Stops the replicas here that must not take part any more, and leaves their data as it is (decision 0043).
+/// Stops the local replicas that must not take part in their Raft groups any more, and leaves their data as it is
+/// (docs/internals/decisions/0043-two-histories.md).
 ///
-/// A replica whose history has lost against another is *set aside*, until an operator chooses. One that has broken a rule
-/// of Raft or of applying stays stopped until the process ends.
+/// A partition has *two histories* if its replicas have committed conflicting entries, as can happen when a node is
+/// started on an old copy of its data. A replica whose history is outvoted is *set aside*, until an operator chooses
+/// between the two. A replica that has broken an invariant of Raft or of applying entries stays stopped until the
+/// process ends.
 final class Quarantine: NodePart {
     let life: NodeLife
     private let links: Links
     private let replicas: Replicas
-    /// The rule that each stopped replica has broken.
+    /// The invariant that each stopped replica has broken.
     private var breachesByPartition: [PartitionID: String] = [:]
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas) {
@@ -26,15 +29,17 @@ final class Quarantine: NodePart {
 
     func contains(_ id: PartitionID) -> Bool { breachesByPartition[id] != nil || life.facts.setAside.contains(id) }
 
-    /// Whether the partition's rows here must neither be given to another replica nor be replaced by its rows.
+    /// Whether this node's rows of the partition must neither be used to repair another replica, nor be repaired from
+    /// one.
     func isolates(_ id: PartitionID) -> Bool { contains(id) || replicas[id]?.hasDiverged == true }
 
     // MARK: Two histories
 
-    /// Partitions that are set aside, or whose replica cannot follow a leader because of its history. Ascending.
+    /// The partitions that are set aside, or whose replica cannot follow a leader because of its history, in ascending
+    /// order.
     var diverged: [PartitionID] { (life.facts.setAside + replicas.all.filter(\.hasDiverged).map(\.id)).sorted() }
 
-    /// Twice a second.
+    /// Exchanges histories with each peer that is known to have a conflicting one. Called twice a second.
     func askRivals() {
         for partition in replicas.all {
             for rival in partition.onCore({ inPlace(&$0.raft) { $0.rivalPeers } }) {
@@ -44,7 +49,7 @@ final class Quarantine: NodePart {
     }
 
     func tellHistory(of partition: Partition, to node: NodeID, asks: Bool) {
-        let history: RaftHistory = partition.onCore { $0.raft.history }
+        let history = partition.onCore { $0.raft.history }
         links.send(
             control: .repair(.history(partition: partition.id, store: partition.me.store, history, asks: asks)),
             to: node)
@@ -57,9 +62,10 @@ final class Quarantine: NodePart {
         if partition.onCore({ $0.raft.isOutvoted }) { setAside(partition, for: peer.node) }
     }
 
-    /// - Parameter node: one that has the other history.
+    /// Stops a replica whose history was outvoted, and records that on disk.
+    /// - Parameter node: a node that has the other history.
     func setAside(_ partition: Partition, for node: NodeID) {
-        let id: PartitionID = partition.id
+        let id = partition.id
         guard replicas[id] === partition else { return }
         context.logger.error("partition \(id): \(node) has another history, and the replica here is set aside")
         partition.onCore { $0.flushState(urgent: true) }
@@ -69,13 +75,13 @@ final class Quarantine: NodePart {
 
     // MARK: Broken rules
 
-    /// One line for each stopped replica.
+    /// One line for each stopped replica, which names the invariant that it has broken.
     var breaches: [String] {
         breachesByPartition.sorted { $0.key < $1.key }.map { "partition \($0.key): \($0.value)" }
     }
 
     func stop(_ partition: Partition, forBreach breach: String) {
-        // Retiring the replica makes it report the same breach again.
+        // Stopping a replica makes it report the same breach again, so ignore a repeated report.
         guard replicas[partition.id] === partition, breachesByPartition[partition.id] == nil else { return }
         breachesByPartition[partition.id] = breach
         context.counters.internalErrors.increment()
@@ -94,7 +100,7 @@ final class Quarantine: NodePart {
 
     var problems: [String] {
         var lines: [String] = []
-        let count: Int = diverged.count
+        let count = diverged.count
         if count > 0 {
             lines.append(
                 """
@@ -119,12 +125,12 @@ extension Partition {
 }
 
 extension Node {
-    /// Whether `problems` reports two histories.
+    /// Whether this node reports to operators that a partition has two histories.
     package var reportsTwoHistories: Bool { !keeper.quarantine.diverged.isEmpty }
 
-    /// Partitions whose history here is, or may be, another one than their leader's.
+    /// The partitions whose history on this node differs, or may differ, from their leader's.
     var unconfirmedPartitions: Set<PartitionID> {
-        let running: [Partition] = replicas.all.filter { !$0.onCore { inPlace(&$0.raft) { $0.isHistoryConfirmed } } }
+        let running = replicas.all.filter { !$0.onCore { inPlace(&$0.raft) { $0.isHistoryConfirmed } } }
         return replicas.loading.union(life.facts.setAside).union(running.map(\.id))
     }
 }

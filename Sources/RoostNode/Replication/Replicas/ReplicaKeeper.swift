@@ -3,10 +3,14 @@ internal import RoostChat
 import RoostCore
 import RoostStorageAPI
 
-/// Loads, rebuilds and deletes local replicas. Only the founding or a leader creates one, and only a committed entry
-/// removes it.
+/// Loads, rebuilds and deletes this node's replicas. A replica is created only by the cluster's founding or by its
+/// partition's leader, and is removed only by a committed log entry.
+///
+/// Each replica has an *identity*, which is the id of this node's database combined with a number. The number rises
+/// when the node gets a new replica of a partition that it has held before.
 final class ReplicaKeeper: NodePart {
-    /// The log is deleted from its end in small steps, so that the rest is always a valid log.
+    /// How many log entries one write deletes. A log is deleted from its end in small steps, so that the rest is always
+    /// a valid log.
     private static let rowsAStep: UInt64 = 1_000
 
     let life: NodeLife
@@ -20,17 +24,19 @@ final class ReplicaKeeper: NodePart {
     let refills: Refills
     let quarantine: Quarantine
     let salvager: Salvager
-    /// By partition.
+    /// For each partition, the Raft configuration with which the cluster was founded.
     private var founding: [RaftConfiguration] = []
     /// The replica identities under which leaders have addressed this node.
     private var wanted: [PartitionID: StoreID] = [:]
-    /// Replicas that failed to load. Leaders' messages do not trigger another attempt until the pause is over.
+    /// The partitions whose replica failed to load. Leaders' messages do not trigger another attempt until a pause is
+    /// over.
     private var resting: Set<PartitionID> = []
-    /// Partitions whose tables are being emptied.
+    /// The partitions whose tables are being emptied.
     private var clearing: Set<PartitionID> = []
-    /// Damage in tables that the log cannot rebuild. They stay as they are until a snapshot replaces them.
+    /// The damage that was found in each partition's tables, until the partition is loaded again. Tables that the log
+    /// cannot rebuild stay as they are until a snapshot replaces them.
     private var damagedTables: [PartitionID: String] = [:]
-    /// Partitions being rebuilt, and the index that each must reach before it may lead.
+    /// The partitions whose tables are being rebuilt, and the log index that each must reach before it may lead.
     private(set) var rebuilding: [PartitionID: UInt64] = [:]
 
     init(
@@ -57,16 +63,18 @@ final class ReplicaKeeper: NodePart {
 
     private func number(of store: StoreID) -> UInt64? { life.facts.store.replicaNumber(of: store) }
 
-    // MARK: Coming
+    // MARK: Starting replicas
 
-    /// Loads the replicas that this node has or that the record gives it, and resumes interrupted deletions.
+    /// Loads the replicas that this node has on disk or that the founding record assigns to it, and resumes interrupted
+    /// deletions.
     func start(_ record: FoundingRecord) {
         founding = record.configurations
         for id in deleting { continueDeleting(id) }
         for id in context.allPartitions { load(id) }
     }
 
-    /// Handles a message for a replica that does not exist here under that identity: a leader has just added it.
+    /// Handles a Raft message for a replica that does not exist here under that identity. If a leader sent it, the
+    /// leader has just added the replica, so this node starts it.
     func consider(_ envelope: RaftEnvelope) {
         let id = envelope.partition
         guard envelope.message.isOfLeader, Int(id.value) < founding.count,
@@ -75,7 +83,8 @@ final class ReplicaKeeper: NodePart {
         else { return }
         if let given = life.facts.givenBack(in: id), number < given.number || given.isBeingDeleted { return }
         if let partition = replicas[id] {
-            // The removal of the older one is committed, or the leader could not have made this one.
+            // A higher number replaces the running replica. The leader could not have added the new one unless the old
+            // one's removal was committed.
             guard let own = self.number(of: partition.me.store), number > own else { return }
             restart(partition, after: PartitionWrite(partition: id))
         }
@@ -83,7 +92,8 @@ final class ReplicaKeeper: NodePart {
         load(id)
     }
 
-    /// Its last rows must be written before it is loaded, or the tables would get ahead of the new replica's state.
+    /// Stops a replica, writes `last`, and then loads the replica again. Its pending rows must be on disk before it is
+    /// loaded, or the tables would get ahead of the new replica's state.
     func restart(_ partition: Partition, after last: PartitionWrite) {
         let id = partition.id
         end(partition)
@@ -94,9 +104,9 @@ final class ReplicaKeeper: NodePart {
         }
     }
 
-    /// Loads the partition off the core executor and starts its replica. Rows without which it cannot start are asked
-    /// of other replicas first; damaged tables are rebuilt. Nothing is loaded that is about
-    /// to be cleared or deleted.
+    /// Loads a partition on a reader thread, and starts its replica. Log entries without which it cannot start are
+    /// first fetched from other replicas, and damaged tables are rebuilt. A partition that is about to be cleared or
+    /// deleted is not loaded.
     func load(_ id: PartitionID) {
         guard Int(id.value) < founding.count, replicas[id] == nil, life.facts.givenBack(in: id)?.isBeingDeleted != true,
             !clearing.contains(id), !quarantine.contains(id),
@@ -168,8 +178,9 @@ final class ReplicaKeeper: NodePart {
         if restored.lacksState { refills.start(id, resuming: restored.installation) }
     }
 
-    /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
-    /// data, the founding placed it elsewhere, and no leader has asked for it.
+    /// Returns the local replica's identity, as its log and the leader's messages give it. Returns nil if this node
+    /// should have no replica: there is no data, the founding placed the partition elsewhere, and no leader has asked
+    /// for a replica.
     private func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
         let given = life.facts.lowestReplicaNumber(in: id)
         let founder = RaftPeer(node: me, store: life.facts.store)
@@ -190,8 +201,9 @@ final class ReplicaKeeper: NodePart {
 
     // MARK: Damaged tables
 
-    /// A state row is damaged. Stops the replica, and has its tables built anew: from the log if that is whole, and
-    /// otherwise from a snapshot. The other replicas keep serving.
+    /// Stops a replica whose tables have a damaged row, and has the tables rebuilt: from the log if that was never
+    /// compacted, and otherwise from a snapshot. The other replicas keep serving. If `id` is nil, all local replicas
+    /// are rebuilt.
     func rebuildState(of id: PartitionID?, because damage: String) {
         guard let id else {
             for partition in replicas.all { rebuildState(of: partition.id, because: damage) }
@@ -213,7 +225,7 @@ final class ReplicaKeeper: NodePart {
         }
     }
 
-    /// The partitions whose rebuilding has ended since the last call, ascending.
+    /// Returns the partitions whose rebuilding has ended since the last call, in ascending order.
     func takeRebuilt() -> [PartitionID] {
         let done = rebuilding.filter { id, target in
             replicas[id]?.onCore { $0.state.appliedIndex >= min(target, $0.raft.lastIndex) } ?? false
@@ -222,9 +234,10 @@ final class ReplicaKeeper: NodePart {
         return done.keys.sorted()
     }
 
-    // MARK: Going
+    // MARK: Removing replicas
 
-    /// Replicas that are unwanted or missing from their configuration ask whether they were removed.
+    /// Asks other nodes whether a local replica was removed from its Raft group. It does so for each replica that no
+    /// longer belongs on this node, or that is missing from its own configuration.
     func askForRemovals() {
         for partition in replicas.all {
             let id = partition.id
@@ -242,11 +255,12 @@ final class ReplicaKeeper: NodePart {
         }
     }
 
-    /// Answers such a question.
+    /// Handles a peer's question whether its replica was removed from the partition's Raft group.
     func asked(whetherRemoved peer: RaftPeer, from id: PartitionID) {
         guard let partition = replicas[id] else { return }
         if partition.onCore({ $0.raft.isTombstone(peer) }) {
-            // The peer must not delete a history that this replica lacks.
+            // Send this replica's history first. If the peer has committed entries that conflict with it, the peer must
+            // keep its data.
             quarantine.tellHistory(of: partition, to: peer.node, asks: false)
             links.send(control: .ring(.wasRemoved(partition: id, store: peer.store)), to: peer.node)
         } else if !ring.holders(of: id).contains(peer.node) {
@@ -254,7 +268,8 @@ final class ReplicaKeeper: NodePart {
         }
     }
 
-    /// Handles the answer that a replica was removed.
+    /// Handles the reply that a local replica was removed. The replica is deleted, unless its history conflicts with
+    /// another one. Then it is stopped, and its data is kept.
     func wasRemoved(_ store: StoreID, from id: PartitionID, says node: NodeID) {
         guard let partition = replicas[id], partition.me.store == store else { return }
         if partition.onCore({ $0.raft.hasDiverged || $0.raft.hasRival(on: node) }) {
@@ -271,14 +286,15 @@ final class ReplicaKeeper: NodePart {
         report { $0.streams.leaderUnknown(of: partition.id) }
     }
 
-    /// Deletes a replica that a committed entry has removed. Syncs that fact first, so that a restart does not mistake
-    /// the remains for a replica.
+    /// Deletes a replica that a committed entry has removed. The removal is first recorded on disk, so that a restart
+    /// does not mistake the remaining rows for a replica.
     func giveBack(_ id: PartitionID) {
         guard let partition = replicas[id] else { return }
         let given = GivenBack(partition: id, number: (number(of: partition.me.store) ?? 0) + 1, isBeingDeleted: true)
         let last = partition.onCore { $0.raft.lastIndex }
         end(partition)
-        (wanted[id], rebuilding[id]) = (nil, nil)
+        wanted[id] = nil
+        rebuilding[id] = nil
         repairs.forget(id)
         context.logger.debug("partition \(id): its replica was removed from here")
         life.saveFacts({ $0.set(given) }, synced: callback { $0.delete(id, last: last) })
@@ -308,7 +324,8 @@ final class ReplicaKeeper: NodePart {
 }
 
 extension RestoredPartition {
-    /// That of the base, and those after it.
+    /// The Raft configuration at the point up to which the log is compacted, followed by the configurations in later
+    /// entries.
     var allConfigurations: [RaftConfiguration] {
         ([base.configuration] + configurations).compactMap { $0?.configuration }
     }

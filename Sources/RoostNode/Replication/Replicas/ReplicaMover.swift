@@ -1,11 +1,12 @@
 import Logging
 import RoostCore
 
-/// Moves replicas and leaderships to where the ring wants them. That refills nodes that lost their disk too.
+/// Moves replicas and leaderships to the nodes on which the ring (the cluster's member list) places them. This also
+/// refills nodes that have lost their disk.
 final class ReplicaMover: NodePart {
-    /// How many replicas this node fills at a time, so that sends are not slowed down.
+    /// How many new replicas this node fills with data at a time, so that sending messages is not slowed down.
     private static let fillsAtOnce = 8
-    /// The most rounds of balancing that leave out a node which keeps failing to take over.
+    /// The most rounds of `balanceLeaders` that skip a node which keeps failing to take over leaderships.
     private static let longestPause: Int = 32
 
     let life: NodeLife
@@ -14,14 +15,18 @@ final class ReplicaMover: NodePart {
     private let ring: RingKeeper
     private let gossip: Gossip
     private let fitness: Fitness
-    /// The last logged counts: replicas being filled from here, by node, and unfilled local replicas.
+    /// For each node, how many of its replicas this node was filling at the last check. It is kept so that only changes
+    /// are logged.
     private var saidFilling: [NodeID: Int] = [:]
+    /// The number of local replicas that were not filled yet at the last check.
     private var saidUnfilled = 0
     /// The leaderships that the last round of balancing handed over.
     private var handedOver: [(partition: PartitionID, node: NodeID)] = []
-    /// Each failed handover costs an election, so it doubles the rounds that its node is left out.
+    /// For each node that has failed to take over a leadership, for how many rounds it is skipped, and how many of
+    /// those are left. Each failure costs an election, so it doubles the pause.
     private var pauses: [NodeID: (rounds: Int, left: Int)] = [:]
-    /// Some group is between two steps, where it may need every one of its voters.
+    /// Whether some Raft group is between two steps of a change of its members. It may need every one of its voters
+    /// then, so the next step follows on the next tick.
     private var isMoving: Bool = false
 
     init(
@@ -38,8 +43,9 @@ final class ReplicaMover: NodePart {
 
     static func of(_ node: isolated Node) -> ReplicaMover { node.mover }
 
-    /// Adjusts the membership of every group that this node leads: twice a second, and every tick while one changes.
-    /// - Parameter isLoading: replicas here may be missing only because they are being loaded or repaired.
+    /// Adjusts the members of every Raft group that this node leads. It acts twice a second, and on every tick of 100
+    /// ms while a group is changing.
+    /// - Parameter isLoading: whether local replicas may be missing only because they are being loaded or repaired.
     func mend(tick: UInt64, isLoading: Bool) {
         guard exchange(&isMoving, with: false) || tick % 5 == 0 else { return }
         let stores = links.others.reduce(into: [NodeID: StoreID]()) { $0[$1] = links.store(of: $1) }
@@ -58,7 +64,7 @@ final class ReplicaMover: NodePart {
         if !isLoading { logUnfilled() }
     }
 
-    /// Moves leadership to the replica that the layout prefers, if that is healthy.
+    /// Moves each leadership to the node that the ring prefers for the partition, if that node is healthy.
     func balanceLeaders() {
         guard life.phase == .serving else { return }
         reviewHandovers()
@@ -85,17 +91,18 @@ final class ReplicaMover: NodePart {
     private func reviewHandovers() {
         pauses = pauses.filter { links.knows($0.key) }.mapValues { ($0.rounds, max(0, $0.left - 1)) }
         for (node, attempts) in Dictionary(grouping: exchange(&handedOver, with: []), by: \.node) {
-            let hasTakenOver: Bool = attempts.contains {
+            let hasTakenOver = attempts.contains {
                 replicas[$0.partition]?.onCore { $0.raft.leader?.node } == node
             }
-            let rounds: Int = min(Self.longestPause, pauses[node].map { 2 * $0.rounds } ?? 1)
+            let rounds = min(Self.longestPause, pauses[node].map { 2 * $0.rounds } ?? 1)
             pauses[node] = hasTakenOver ? nil : (rounds, rounds)
         }
     }
 
     // MARK: Progress
 
-    /// Replicas that should be here and do not count: blank, being filled, or not made yet.
+    /// The number of replicas that this node should hold, but that have no vote yet because they are empty, being
+    /// filled, or not created.
     var unfilled: Int {
         context.allPartitions.count {
             ring.holders(of: $0).contains(me) && replicas[$0]?.onCore { $0.isFilled } != true
@@ -123,7 +130,7 @@ final class ReplicaMover: NodePart {
         return found.values.sorted { $0.node < $1.node }
     }
 
-    /// The start and end of a refill, on the leaders.
+    /// Logs when this node, as a leader, starts and finishes filling another node's replicas.
     private func logFilling() {
         let now = Dictionary(uniqueKeysWithValues: filling.map { ($0.node, $0.replicas) })
         for node in Set(now.keys).union(saidFilling.keys).sorted()
@@ -137,7 +144,7 @@ final class ReplicaMover: NodePart {
         saidFilling = now
     }
 
-    /// The same on the node that is filled.
+    /// Logs when this node's own replicas start and finish being filled.
     private func logUnfilled() {
         let missing = unfilled
         if missing == 0, saidUnfilled > 0 {

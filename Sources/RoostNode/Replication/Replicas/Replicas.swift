@@ -2,25 +2,27 @@ internal import RoostChat
 import RoostCore
 import RoostModel
 
-/// The replicas that run on this node, the budgets that they share, and what they have collected in this turn.
+/// Holds the replicas that run on this node, and the budgets for caches and catch-up traffic that they share. At the
+/// end of each turn of the event loop, it has them pass on the proposals and table rows that they have collected.
 final class Replicas {
-    /// Two rounds of each cache's hand: enough to evict every small value that is written.
+    /// The most eviction steps in one trim. They move each cache's clock hand around twice, which is enough to evict
+    /// every small value that is already on disk.
     private static let evictionSteps = 32
 
     private let life: NodeLife
     private var running: [PartitionID: Partition] = [:] {
         didSet { all = running.values.sorted { $0.id < $1.id } }
     }
-    /// Ascending.
+    /// The running replicas, sorted by partition.
     private(set) var all: [Partition] = []
-    /// Those that cannot start until a read or a write has ended.
+    /// The partitions whose replica cannot start until a read or a write of the storage has ended.
     private(set) var loading: Set<PartitionID> = []
     private var marked: [Partition] = []
-    /// Partitions whose state rows are not with the writer yet.
+    /// The partitions with changed table rows that are due, but that the writer does not have yet.
     private var unflushed: Set<PartitionID> = []
     private var rowPace: RowPace = RowPace()
     private var catchUp: CatchUpBudget
-    /// As of the last trim.
+    /// The estimated size of all replicas' caches, as of the last trim.
     private(set) var cachedBytes = 0
     private var rowsRead: UInt64 = 0
 
@@ -32,24 +34,26 @@ final class Replicas {
     subscript(id: PartitionID) -> Partition? { running[id] }
     subscript<Kind>(of key: Identifier<Kind>) -> Partition? { running[life.context.partition(of: key)] }
 
-    /// The conversation's replica here, if that leads.
+    /// Returns the local replica of the conversation's partition, if it is the leader.
     func leading(_ conversation: ConversationID) -> Partition? {
         self[of: conversation].flatMap { $0.onCore { $0.isLeader } ? $0 : nil }
     }
 
     var led: [Partition] { all.filter { $0.onCore { $0.isLeader } } }
 
-    /// Spreads work over the ticks, so that each partition has its turn once in `period` of them.
+    /// Returns the replicas whose turn it is in this tick. Each replica has its turn once in `period` ticks, which
+    /// spreads their work.
     func due(at tick: UInt64, period: UInt64) -> [Partition] {
         stride(from: Int(tick % period), to: all.count, by: Int(period)).map { all[$0] }
     }
 
     func tell(_ event: RaftGroup.Event) { for partition in all { partition.onCore { $0.receive(event) } } }
 
-    /// How long entries for a replica that is far behind must wait, in nanoseconds. All groups share one rate.
+    /// Charges `bytes` to the rate limit for replicas that are far behind, which all partitions share. Returns how long
+    /// the next transfer must wait, in nanoseconds.
     func paceCatchUp(bytes: Int) -> UInt64 { catchUp.charge(bytes: bytes, now: life.context.clock.now()) }
 
-    /// False if it is loading already.
+    /// Marks a partition as loading. Returns false if it is loading already.
     @discardableResult
     func beginLoading(_ id: PartitionID) -> Bool { loading.insert(id).inserted }
     func endLoading(_ id: PartitionID) { loading.remove(id) }
@@ -65,17 +69,21 @@ final class Replicas {
 
     // MARK: Caches
 
-    /// All share it, so that one with a huge channel can have more than the others.
+    /// The most bytes that all replicas' caches may use together. The limit is shared, so that a partition with a huge
+    /// channel can use more than the others.
     private var cacheLimit: Int { life.context.configuration.durability.cacheBytes }
 
-    /// Called at the end of a turn. At 64 bytes a row, it trims once the caches have grown by a sixty-fourth.
+    /// Trims the caches once the rows that were read since the last trim, at an assumed 64 bytes each, make a
+    /// sixty-fourth of the limit. Called at the end of each turn.
     func trimIfGrown() { if life.context.counters.stateRowsRead.value - rowsRead > cacheLimit / (64 * 64) { trim() } }
 
-    /// Cached values grow without any read too, but slowly.
+    /// Trims the caches every 5 s, and on every tick while they are over the limit. Cached values also grow without any
+    /// read, but slowly.
     func trim(tick: UInt64) { if tick % 50 == 0 || cachedBytes > cacheLimit { trim() } }
 
     private func trim() {
-        // A failed load that no answer depended on is noticed here at the latest.
+        // Skip the replicas that have met a damaged row, and have them rebuilt. A failed load on which no result
+        // depended is noticed here at the latest.
         let trusted = all.filter { partition in partition.onCore { !$0.abandonsDistrusted() } }
         rowsRead = life.context.counters.stateRowsRead.value
         for step in 0...Self.evictionSteps {
@@ -88,7 +96,8 @@ final class Replicas {
     // MARK: The end of the turn
 
     var hasMarked: Bool { !marked.isEmpty }
-    /// On a quiet node, rows that are due wait for the next tick.
+    /// Whether rows must be given to the writer in this turn. On a quiet node (a single node with few writes), even
+    /// rows that are due wait for the next tick.
     var hasRowsDue: Bool { !unflushed.isEmpty && !rowPace.isQuiet }
 
     func mark(_ partition: Partition) {
@@ -112,7 +121,7 @@ final class Replicas {
         if hasRowsDue { flushDueRows() }
     }
 
-    /// Called every tick.
+    /// Gives the changed table rows of the replicas that `RowPace` selects to the writer. Called every 100 ms.
     /// - Parameter isAlone: whether the cluster has no other node.
     func flushRows(tick: UInt64, isAlone: Bool) {
         let wasQuiet = rowPace.isQuiet
