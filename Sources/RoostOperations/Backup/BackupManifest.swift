@@ -4,41 +4,44 @@ internal import NIOCore
 internal import RoostCore
 internal import RoostServer
 
-/// Names everything that one backup consists of.
+/// Describes one backup, and lists the *objects* (immutable files, named by their hash) that it consists of.
 package struct BackupManifest: Codable, Sendable {
-    /// One partition.
+    /// The objects of one partition.
     struct Part: Codable {
-        /// Of the last entry in the snapshot.
+        /// The log index of the last entry in the snapshot. `term` and `lastStamp` describe the same point of the log.
         var index: UInt64 = 0
         var term: UInt64 = 0
         var lastStamp: Int64 = 0
-        /// A `SnapshotPiece` each.
+        /// The objects of the partition's snapshot. Each holds one `SnapshotPiece`.
         var snapshot: [ObjectName] = []
-        /// Lists of `AccountRecord`, with all that were created or deleted after the snapshot.
+        /// Objects that each hold a list of `AccountRecord`s. They include all accounts that were created or deleted
+        /// after the snapshot.
         var accounts: [ObjectName] = []
-        /// Lists of `SavedBlob`. One that has changed during the backup comes twice.
+        /// Objects that each hold a list of `SavedBlob`s, which describe uploaded files. A blob that has changed during
+        /// the backup is listed twice.
         var blobs: [ObjectName] = []
     }
 
-    /// Formats 3 to 6 have the files of format 2, with rows and entries that earlier versions cannot read. A backup's
-    /// format is the version of the peer protocol that its cluster speaks, so that a half upgraded one can go back.
+    /// The newest format. Formats 3 to 6 have the same files as format 2, but with rows and log entries that readers of
+    /// earlier formats do not understand. A backup's format is the version of the peer protocol that its cluster
+    /// speaks, so that a partly upgraded cluster can still be downgraded.
     static let format = 6
     /// The first format that has snapshots.
     static let oldestFormat: Int = 2
 
     var format = Self.format
     package var number: Int
-    /// It shares no objects with an earlier backup.
+    /// Whether the backup shares no objects with an earlier one.
     package var isFull: Bool
     var cluster: DataClient.Cluster
-    /// Everything that was accepted before this time is in the backup. RFC 3339.
+    /// The time of the backup, in RFC 3339 format. Everything that was accepted before this time is in the backup.
     package var moment = ""
-    /// What was written for it.
+    /// How many bytes were written for this backup, not counting shared objects.
     package var bytes = 0
     package var newBlobs = 0
-    /// By partition.
+    /// One part for each partition, in the order of their numbers.
     var parts: [Part] = []
-    /// In format 1, which has no `parts`.
+    /// The contents of a backup of format 1, which has no `parts`. It is nil in later formats.
     var increment: LogIncrement?
 
     private enum CodingKeys: String, CodingKey { case format, number, isFull, cluster, moment, bytes, newBlobs, parts }
@@ -56,7 +59,8 @@ package struct BackupManifest: Codable, Sendable {
     }
 }
 
-/// The name of an object, which never changes: `7/` and its SHA-256 if backup 7 wrote it. Format 1 has no numbers.
+/// The name of an object in a backup. An object that backup 7 wrote is named `7/` followed by the SHA-256 of its
+/// contents, which never change. In format 1, the name is only the hash.
 struct ObjectName: Hashable, Sendable, LosslessStringConvertible {
     static let maxNumber = 999_999_999
 
@@ -78,7 +82,7 @@ struct ObjectName: Hashable, Sendable, LosslessStringConvertible {
     var description: String { backup.map { "\($0)/\(digest)" } ?? digest }
     var key: String { backup == nil ? "objects/\(digest.prefix(2))/\(digest)" : "snapshots/\(self)" }
 
-    /// That of a backup, as it is written in keys.
+    /// Parses the number of a backup, as it is written in the keys of stored files. Returns nil for any other spelling.
     static func number(_ text: Substring) -> Int? {
         Int(text).flatMap { (1...maxNumber).contains($0) && "\($0)" == text ? $0 : nil }
     }

@@ -4,7 +4,7 @@ internal import RoostFiles
 internal import RoostNode
 internal import RoostServer
 
-/// A directory or a bucket, as values under keys that look like paths.
+/// The local directory or S3 bucket that holds backups. It stores values under keys that look like paths.
 struct BackupMedium: Sendable {
     private static let maxValueBytes = 1 << 30
 
@@ -33,7 +33,7 @@ struct BackupMedium: Sendable {
                 return try await bucket.get(key, maxBytes: Self.maxValueBytes).map { Data($0.readableBytesView) }
             }
             guard try Disk.exists(path) else { return nil }
-            // A pipe or a device might never end.
+            // Accept only regular files, because reading a pipe or a device might never end.
             let file = URL(fileURLWithPath: path).resolvingSymlinksInPath()
             let found = try file.resourceValues(forKeys: [.isRegularFileKey, .fileSizeKey])
             guard found.isRegularFile == true, found.fileSize ?? 0 <= Self.maxValueBytes
@@ -49,7 +49,7 @@ struct BackupMedium: Sendable {
         }
     }
 
-    /// Passes on the keys in `folder` and in the folders in it, some at a time. `body` may remove them.
+    /// Passes the keys in `folder` and its subfolders to `body`, in batches. `body` may remove those keys.
     func list(_ folder: String, _ body: ([String]) async throws -> Void) async throws {
         try await access(folder) { path in
             if let bucket { return try await bucket.list(folder + "/", body) }
@@ -67,7 +67,7 @@ struct BackupMedium: Sendable {
         }
     }
 
-    /// Once it returns, the keys stay removed after a power cut.
+    /// Removes the values of these keys. Once it has returned, they stay removed even after a power cut.
     func remove(_ keys: [String]) async throws {
         _ = try await concurrently(keys) { key in
             try await access(key) { path in
@@ -79,14 +79,15 @@ struct BackupMedium: Sendable {
         guard bucket == nil else { return }
         for folder in Set(keys.map { $0.split(separator: "/").dropLast().joined(separator: "/") }) {
             try await access(folder) { path in
-                // A run that builds on this one may be about to write into one of the folders at the top.
+                // Empty folders are removed too, except at the top level, where the next backup may be about to write.
                 let isGone = folder.contains("/") && (rmdir(path) == 0 || errno == ENOENT)
                 if !isGone { try Disk.sync(folder: path) }
             }
         }
     }
 
-    /// Returns false, without running `body`, if another process is inside. A bucket has no lock.
+    /// Runs `body` while holding a lock on the directory. Returns false, without running `body`, if another process
+    /// holds the lock. A bucket has no lock, so there `body` always runs.
     func exclusively(_ body: () async throws -> Bool) async throws -> Bool {
         let folder = bucket == nil ? open(location, O_RDONLY | O_CLOEXEC) : -1
         defer { if folder >= 0 { flock(folder, LOCK_UN); close(folder) } }

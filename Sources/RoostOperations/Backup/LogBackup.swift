@@ -4,25 +4,27 @@ internal import RoostCore
 internal import RoostServer
 internal import RoostStorage
 
-/// The manifest of format 1, which version 1.0 writes: what one backup adds to the logs of those before it.
+/// The manifest of a backup of format 1, which Roost 1.0 writes. It lists what this backup adds to the partitions' logs
+/// in the backups before it. The data itself is in *objects*, which are files named by their hash.
 struct LogIncrement: Decodable {
     struct Log: Decodable {
-        /// Objects with the next entries.
+        /// The objects with the log entries that follow those of the previous backup.
         var segments: [ObjectName]
         var lastIndex: UInt64
-        /// Objects with later entries that other partitions may depend on. They count only for this backup.
+        /// Objects with entries after `lastIndex` that other partitions may depend on. They are used only when this
+        /// backup is restored, and not for later ones.
         var prerequisites: [ObjectName]
     }
 
     var number: Int
-    /// The manifest of the backup before.
+    /// The name of the previous backup's manifest.
     var previous: ObjectName?
     var isFull: Bool
     var cluster: DataClient.Cluster
     var moment: String
-    /// By partition.
+    /// One log for each partition, in the order of their numbers.
     var logs: [Log]
-    /// The objects of each new attachment, by its id.
+    /// The objects of each new attachment, by the attachment's id.
     var files: [String: [ObjectName]]
     var bytes: Int
 
@@ -37,7 +39,7 @@ struct LogIncrement: Decodable {
 struct LogBackup: BackupContents {
     private let store: BackupStore
     private let last: LogIncrement
-    /// From a full backup to `last`.
+    /// The backups from the last full one up to `last`, oldest first.
     private let chain: [LogIncrement]
     private let blobs: [String: [ObjectName]]
 
@@ -64,13 +66,15 @@ struct LogBackup: BackupContents {
 
     func install(_ partition: PartitionID, into database: SQLiteStore, voter: RaftPeer) {}
 
-    /// The replay strips the text of messages which were deleted after an earlier backup had copied them.
+    /// Replays the partition's whole log, and returns the objects of the attachments by their ids. The replay strips
+    /// the text of messages that were deleted after an earlier backup had copied them.
     func complete(_ replay: inout LogReplay) async throws -> [String: [ObjectName]] {
         try await readLog(of: replay.state.partition) { try replay.append($0) }
         return blobs
     }
 
-    /// Passes on a partition's entries, an object at a time. Checksums do not show that they form a log.
+    /// Passes a partition's log entries to `body`, one object at a time. It checks their indexes and terms, because the
+    /// objects' checksums do not show that the entries form a valid log.
     private func readLog(of partition: PartitionID, _ body: ([RaftEntry]) throws -> Void) async throws {
         let number = Int(partition.value)
         let segments = chain.flatMap { $0.logs[number].segments }
@@ -88,7 +92,8 @@ struct LogBackup: BackupContents {
                 guard entry.kind != .command || entry.stamped != nil else {
                     throw NodeRunError(.configuration, "the backup was made by a newer version of roost: use that one")
                 }
-                (index, term) = (entry.index, entry.term)
+                index = entry.index
+                term = entry.term
             }
             try body(entries)
         }

@@ -3,14 +3,15 @@ internal import NIOCore
 internal import RoostCore
 internal import RoostServer
 
-/// Writes the objects of one backup, except those that it can share with the backup before.
+/// Writes the *objects* of one backup, which are immutable files named by their hash. An object that the previous
+/// backup already has can be shared instead of being written again.
 struct ObjectWriter: Sendable {
-    /// On average, of an object that holds a list.
+    /// The average size of an object that holds a part of a list.
     private static let listBytes: UInt64 = 128 << 10
 
     let store: BackupStore
     private let number: Int
-    /// By digest.
+    /// The stored objects that can be shared, by the hash of their contents.
     private var stored: [String: ObjectName] = [:]
     private(set) var bytes = 0
 
@@ -34,7 +35,8 @@ struct ObjectWriter: Sendable {
         return name
     }
 
-    /// An item itself decides whether an object ends after it, so that a change leaves the other objects as they were.
+    /// Writes a list as one or more objects. The hash of each item decides whether an object ends after it, so that
+    /// changing one item leaves the other objects as they were, and they can be shared.
     mutating func add(list: [some WireValue]) async throws -> [ObjectName] {
         var names = [ObjectName]()
         var buffer = ByteBuffer()

@@ -5,14 +5,16 @@ internal import RoostCore
 internal import RoostServer
 internal import RoostStorage
 
-/// One partition on its way into a backup.
+/// Copies one partition into a backup: its snapshot, the accounts that have changed since the snapshot, and its blobs
+/// (uploaded files).
 struct PartitionCopy: Sendable {
-    /// Each new leader costs one, and so does each replica that fails midway.
+    /// The most attempts to copy the snapshot. Each change of leader costs one attempt, and so does each replica that
+    /// fails midway.
     private static let maxAttempts = 20
 
     private let partition: PartitionID
     private let client: DataClient
-    /// In the backup that this one builds on.
+    /// The same partition in the earlier backup that this one builds on.
     private let earlier: BackupManifest.Part
     private var census = AccountCensus()
     private(set) var writer: ObjectWriter
@@ -40,9 +42,11 @@ struct PartitionCopy: Sendable {
             do {
                 _ = try await client.ask(CloseSnapshotRead(header), of: partition, at: source.replica)
             } catch is DataClient.Refusal {
-                // The snapshot expires by itself.
+                // A failure to close the snapshot is harmless, because it expires by itself.
             }
-            (part.index, part.term, part.lastStamp) = (header.base.index, header.base.term, header.lastStamp)
+            part.index = header.base.index
+            part.term = header.base.term
+            part.lastStamp = header.lastStamp
             if isWhole { return }
             source.lost()
             expected = part.snapshot + expected.dropFirst(part.snapshot.count)
@@ -51,15 +55,16 @@ struct PartitionCopy: Sendable {
             .unavailable, "the replicas of partition \(partition) keep failing, or --rate is too low: see roost doctor")
     }
 
-    /// Returns false if the snapshot is lost on the way.
-    /// - Parameter expected: stored pieces that may come again, in their order. The node does not send the one that is
-    ///   expected next.
+    /// Copies the pieces of a snapshot. Returns false if the replica loses the snapshot before all are copied.
+    /// - Parameter expected: pieces that are already stored and may occur again, in their order. The node is told the
+    ///   hash of the piece that is expected next, and does not send a piece that matches it.
     private mutating func copyPieces(
         of header: SnapshotHeader, at replica: DataClient.Replica, expecting expected: [ObjectName]
     ) async throws -> Bool {
         let places = Dictionary(zip(expected, 0...)) { first, _ in first }
         var next = 0
-        (part.snapshot, census) = ([], AccountCensus())
+        part.snapshot = []
+        census = AccountCensus()
         for number in 0..<header.pieces {
             let guess = census.isComplete && next < expected.count ? expected[next] : nil
             let read = SnapshotPieceRead(number, of: header)
@@ -82,7 +87,8 @@ struct PartitionCopy: Sendable {
 
     // MARK: What other partitions depend on
 
-    /// Call it after all snapshots: a later one may have messages of a user who is newer than this one.
+    /// Copies the accounts that were created or deleted after this partition's snapshot. Call it after the snapshots of
+    /// all partitions are copied, because a later snapshot may have messages of a user whom this one lacks.
     mutating func copyNewAccounts() async throws {
         try await copyNewDeletions()
         var page = [AccountRecord]()
@@ -98,17 +104,18 @@ struct PartitionCopy: Sendable {
         }
     }
 
-    /// A later snapshot may show the cleanup of an account that this one still has.
+    /// Copies the accounts that were deleted after this partition's snapshot. Another partition's later snapshot may
+    /// already show the cleanup of such an account.
     private mutating func copyNewDeletions() async throws {
         var next: DeletionsRead? = DeletionsRead(after: part.index)
         while let read = next {
-            let found: Deletions = try await client.ask(read, of: partition)
+            let found = try await client.ask(read, of: partition)
             part.accounts += try await writer.add(list: found.accounts)
             next = found.next
         }
     }
 
-    /// Adds those that it lacks so far. Returns how many had to be fetched.
+    /// Adds the partition's blobs that this backup lacks so far. Returns how many had to be fetched from the cluster.
     mutating func copyBlobs(unreadable: inout Set<String>) async throws -> Int {
         var known: [SavedBlob] = []
         for name in earlier.blobs {
@@ -116,7 +123,7 @@ struct PartitionCopy: Sendable {
                 known += try await writer.store.list(name)
                 writer.share(name)
             } catch let error as NodeRunError where error.exitCode == NodeRunError.Code.damaged.rawValue {
-                // The blobs of that list are copied again.
+                // The earlier backup's list is damaged, so the blobs that it names are copied again.
             }
         }
         var saved: [SavedBlob] = []
@@ -126,7 +133,8 @@ struct PartitionCopy: Sendable {
             let changed = try await archive.backUp(partition, from: client, into: &copies)
             part.blobs += try await copies.writer.add(list: changed)
         }
-        (writer, unreadable) = (copies.writer, copies.unreadable)
+        writer = copies.writer
+        unreadable = copies.unreadable
         return copies.newCount
     }
 }

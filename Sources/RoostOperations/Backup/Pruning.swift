@@ -1,18 +1,21 @@
 internal import RoostServer
 
-/// `roost backup --keep`: removes older backups, and then the objects that no other backup needs.
+/// Implements `roost backup --keep`. It removes older backups, and then the objects (data files) that no remaining
+/// backup needs.
 ///
-/// It takes no lock. A run that began before the newest backup was finished will not count. One that began afterwards
-/// shares only objects that the newest needs, and writes its own under a higher number, where nothing is removed.
+/// It needs no lock against other runs of `roost backup`. A run that began before the newest backup was finished will
+/// not be accepted as a backup. A run that began afterwards shares only objects that the newest backup needs, and
+/// writes its own under a higher backup number, where nothing is removed.
 package struct Pruning {
     private let store: BackupStore
     private let newest: BackupManifest
-    /// Hashes of keys, to save memory. A collision only keeps an object longer.
+    /// The objects that must be kept. Only the hashes of their keys are stored, to save memory. A collision merely
+    /// keeps an object longer.
     private var needed: Set<Int> = []
     private var keepsFormat1 = false
 
-    /// Returns the numbers of the backups that it has removed.
-    /// - Parameter newest: the backup that this run has finished. It is one of the `count`.
+    /// Keeps the newest `count` backups, and removes the others. Returns the numbers of the removed backups.
+    /// - Parameter newest: the backup that this run has finished. It is one of those that are kept.
     package static func keep(_ count: Int, through newest: BackupManifest, in store: BackupStore) async throws -> [Int]
     {
         var pruning = Pruning(store: store, newest: newest)
@@ -24,13 +27,15 @@ package struct Pruning {
     }
 
     private mutating func run(keeping count: Int) async throws -> [Int] {
-        // In a tie, the other backup may need any object. The next run catches up.
+        // Each run writes a claim to its backup's number. If two runs have claimed this number, the other backup may
+        // need any object, so nothing is removed until the next run.
         var claims = 0
         try await store.medium.list("claims/\(newest.number)") { claims += $0.count { !$0.hasSuffix(".tmp") } }
         guard claims <= 1 else { return [] }
 
         let numbers = try await store.numbers().filter { $0 <= newest.number }
-        // Even if a later run has removed it meanwhile: that one shares its objects.
+        // Keep the newest backup's objects even if a later run has removed that backup meanwhile, because the later
+        // backup shares them.
         try await mark(newest)
         guard try await hasAllThatIsNeeded() else {
             if try await store.numbers().last != newest.number { return [] }
@@ -41,7 +46,7 @@ package struct Pruning {
             mark([name])
             if number < newest.number { try await mark(store.manifest(name)) }
         }
-        // Backups of format 1 build on each other, so they go together, and the newest first.
+        // Backups of format 1 build on each other, so they are removed only all together, and the newest first.
         let old = keepsFormat1 ? [] : Array(numbers.dropLast(max(1, count)))
         for number in old.reversed() { try await store.medium.remove(["backups/\(number)"]) }
         for folder in ["snapshots", "claims"] + (keepsFormat1 ? [] : ["objects"]) {
@@ -50,7 +55,8 @@ package struct Pruning {
         return old
     }
 
-    /// The newest backup has not read what it shares, and an older one may be the last that is whole.
+    /// Returns whether all objects that are marked as needed exist. The newest backup has not read the objects that it
+    /// shares, so an older backup may be the last one that is complete.
     private func hasAllThatIsNeeded() async throws -> Bool {
         var missing = needed
         try await store.medium.list("snapshots") { missing.subtract($0.lazy.map(\.hashValue)) }
@@ -67,7 +73,8 @@ package struct Pruning {
 
     private mutating func mark(_ names: [ObjectName]) { needed.formUnion(names.lazy.map(\.key.hashValue)) }
 
-    /// Only what a backup has written is, including the drafts that a killed one leaves.
+    /// Returns whether the file with this key can be removed. That is true only for unneeded files that a backup has
+    /// written, including the temporary files that a killed run leaves.
     private func isGarbage(_ key: String) -> Bool {
         let path = key.split(separator: "/")
         guard path.count == 3, !needed.contains(key.hashValue), path[2].count == 64 || key.hasSuffix(".tmp"),

@@ -2,9 +2,11 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostStorage
 
-/// A restore cannot know what was revoked after the backup. It ends agents' tokens, reset links, device links and all
-/// links that create an account, as it ends logins. It names what else works again, such as API keys and incoming
-/// webhooks, because programs would fail if those ended.
+/// Revokes credentials in restored data, and tells the operator about those that remain valid.
+///
+/// A restore cannot know what was revoked after the backup. Just as it ends all logins, it revokes agents' tokens,
+/// password reset links, device links and all links that create an account. Other credentials, such as API keys and
+/// incoming webhooks, work again and are only listed, because programs would fail if those were revoked.
 struct RestoredCredentials {
     private static let undone: [String] = [
         "all else is as it was at the backup. Repeat what was done since:",
@@ -36,7 +38,7 @@ struct RestoredCredentials {
             keys.append("  key \(key.id) \(ImportReport.quoted(key.name))")
         }
         hooks += replay.state.incomingHooks.map { hook in
-            let name: String = replay.state.conversation(hook.conversation)?.name.map(ImportReport.quoted) ?? "a group"
+            let name = replay.state.conversation(hook.conversation)?.name.map(ImportReport.quoted) ?? "a group"
             return "  hook \(hook.id) in \(name) (\(hook.conversation))"
         }
     }

@@ -4,7 +4,7 @@ internal import RoostCore
 internal import RoostServer
 internal import RoostStorage
 
-/// Reads a backup of format 2 or 3.
+/// Reads a backup of format 2 or 3, which has a snapshot of each partition.
 struct SnapshotBackup: BackupContents {
     let store: BackupStore
     let parts: [BackupManifest.Part]
@@ -43,7 +43,7 @@ struct SnapshotBackup: BackupContents {
     private func piece(_ name: ObjectName) async throws -> SnapshotPiece {
         let bytes = ByteBuffer(bytes: try await store.object(name))
         do { return try SnapshotPiece.decoded(bytes) } catch {
-            // It is as it was written, by its checksum.
+            // The checksum has shown that the piece is not damaged, so it must be in a newer format.
             throw NodeRunError(.configuration, "the backup was made by a newer version of roost: use that one")
         }
     }

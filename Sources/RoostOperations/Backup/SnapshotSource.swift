@@ -3,7 +3,8 @@ internal import RoostChat
 internal import RoostCore
 internal import RoostServer
 
-/// Finds a replica that gives a snapshot of one partition: the leader if it can, and otherwise any other voter.
+/// Finds a replica from which a backup can read a snapshot of one partition. It prefers the leader, and otherwise uses
+/// any other voter.
 struct SnapshotSource: Sendable {
     /// Why a replica gave no snapshot.
     private enum Obstacle: Error {
@@ -12,18 +13,20 @@ struct SnapshotSource: Sendable {
         case unavailable
     }
 
-    /// How long a replica is waited for while it makes this snapshot or others, before the next one is asked.
+    /// How long to wait for a replica that is busy making this snapshot or others, before the next replica is asked.
     private static let turn: Duration = .seconds(15)
     /// How long the search goes on while some replica is busy.
     private static let maxWait: Duration = .seconds(3_600)
-    /// How many times all replicas are asked while none is. A restart of a replica or an election takes less.
+    /// How many times all replicas are asked while none of them is busy. That takes longer than the restart of a
+    /// replica or an election.
     private static let maxRounds: Int = 5
 
     private let partition: PartitionID
     private let client: DataClient
     /// The replica that has the snapshot open.
     private(set) var replica: DataClient.Replica = .leader
-    /// Replicas that have lost a snapshot on the way, the latest last. They are asked after the others.
+    /// The replicas that have lost a snapshot while it was being read, the most recent last. They are asked after the
+    /// others.
     private var unreliable: [DataClient.Replica] = []
 
     init(_ partition: PartitionID, _ client: DataClient) {
@@ -31,10 +34,10 @@ struct SnapshotSource: Sendable {
         self.client = client
     }
 
-    /// Call it if the snapshot could not be read to its end.
+    /// Records that the open snapshot could not be read to its end, so that the next `open` prefers other replicas.
     mutating func lost() { unreliable = unreliable.filter { $0 != replica } + [replica] }
 
-    /// Opens a snapshot that has the entry at `index`.
+    /// Opens a snapshot that includes the log entry at `index`.
     mutating func open(from index: UInt64) async throws -> SnapshotHeader {
         var waited = Duration.zero
         var rounds = 0
@@ -76,11 +79,13 @@ struct SnapshotSource: Sendable {
             } catch let refusal as DataClient.Refusal where refusal.code == "limit_exceeded" {
                 throw Obstacle.noRoom
             } catch let refusal as DataClient.Refusal where refusal.isTemporary {
-                // A large snapshot takes longer than one call. Its replica then says that it is busy.
+                // Making a large snapshot takes longer than one request may last, so one failure is tolerated. A
+                // working replica says on the next request that it is busy.
                 if exchange(&hasFailed, with: true) { throw Obstacle.unavailable }
             }
             try await client.pause(pause)
-            (waited, pause) = (waited + pause, min(pause * 2, .milliseconds(500)))
+            waited += pause
+            pause = min(pause * 2, .milliseconds(500))
         }
         throw Obstacle.busy
     }

@@ -6,19 +6,20 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The last hour of what the dashboard's charts show, so that they are full when the page opens. Each node keeps its
-/// own in memory, and the one that is asked gathers those of the others.
+/// Keeps the last hour of the metrics that the dashboard's charts show, so that the charts are full when the page
+/// opens. Each node keeps its own samples in memory, and the node that gets the request gathers those of the others.
 struct MetricsHistory: FeaturePart {
-    /// Microseconds. Samples are taken at its multiples by the cluster's clock, so that those of all nodes add up.
+    /// The time between two samples, in microseconds. Samples are taken at multiples of it on the cluster's clock, so
+    /// that the samples of all nodes can be added up.
     static let interval: Int64 = 15_000_000
-    /// An hour's, and one that the first rate is counted from.
+    /// The most samples that are kept: those of one hour, and an earlier one from which the first rate is calculated.
     static let maxSamples = 241
-    /// As in `Web/dashboard/parts/vitals.js`.
+    /// The metrics that are sampled. They must match those that `Web/dashboard/parts/vitals.js` shows.
     private static let charted = [
         "roost_messages_accepted_total", "roost_messages_delivered_total", "roost_commit_seconds", "roost_sessions",
         "roost_elections_total", "roost_failover_elections_total",
     ]
-    /// For each node's answer.
+    /// How long to wait for the samples of each other node.
     private static let milliseconds = 2_000
 
     let services: Services
@@ -51,29 +52,30 @@ struct MetricsHistory: FeaturePart {
             $0.metrics(families)
         }
         samples.withLockedValue { samples in
-            // The timer was early, or the clock was set back.
+            // Drop the samples that are not older than the new one. They occur if the timer fired early, or the clock
+            // was set back.
             while let last = samples.last, last.at >= at { _ = samples.removeLast() }
             if samples.count == Self.maxSamples { _ = samples.removeFirst() }
             samples.append((at, text))
         }
     }
 
-    /// The oldest first.
+    /// This node's samples as a JSON array, the oldest first.
     private var own: JSONText { JSONText { $0.value(samples.value.map(\.text)) } }
 
-    /// Nodes that do not answer are left out.
+    /// Returns a response with the samples of all nodes. Nodes that do not reply in time are left out.
     func gather() async throws -> Response {
         let nodes = await node.presentNodes()
-        let answers = try await concurrently(nodes, width: nodes.count) { other -> ByteBuffer? in
+        let histories = try await concurrently(nodes, width: nodes.count) { other -> ByteBuffer? in
             if other == node.nodeID { return own.bytes }
             let read = NodeHistoryRead()
-            let answer = await node.within(milliseconds: Self.milliseconds) { await node.read(read.request, at: other) }
-            return try? read.result(answer).get()
+            let result = await node.within(milliseconds: Self.milliseconds) { await node.read(read.request, at: other) }
+            return try? read.result(result).get()
         }
         return .object {
-            $0.objects("nodes", zip(nodes, answers).filter { $0.1 != nil }) { json, answer in
-                json.field("node_id", answer.0.name)
-                json.field("samples", answer.1)
+            $0.objects("nodes", zip(nodes, histories).filter { $0.1 != nil }) { json, history in
+                json.field("node_id", history.0.name)
+                json.field("samples", history.1)
             }
         }
     }

@@ -2,9 +2,10 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// Tells what `--to` and `--from` name.
+/// Parses the location of a backup, as the options `--to` and `--from` give it: a local directory or an S3 bucket.
 enum BackupPlace {
-    /// The settings of `s3://bucket/prefix`, which leave the rest to the environment. Nil for a local directory.
+    /// Returns the bucket and prefix of `s3://bucket/prefix`, or nil for a local directory. The other settings are left
+    /// empty, to be read from the environment.
     static func bucket(at location: String, for option: String) throws(NodeRunError) -> S3Config? {
         guard location.hasPrefix("s3://") else {
             if let mistake = mistake(in: location) { throw LocalPath.refusal(location, for: option, mistake) }
@@ -24,7 +25,8 @@ enum BackupPlace {
             secretKey: "")
     }
 
-    /// Those that only a place for backups invites.
+    /// Returns advice if `location` shows a mistake that is typical for backup locations, such as a misspelt bucket
+    /// URL. `LocalPath` checks for the mistakes that any path can have.
     private static func mistake(in location: String) -> String? {
         let text = location.lowercased()
         if text.prefixMatch(of: /\s*(s3[an]?(:|\/\/|$)|arn:aws)/) != nil {

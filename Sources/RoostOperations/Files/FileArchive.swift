@@ -8,12 +8,15 @@ internal import RoostModel
 internal import RoostServer
 internal import RoostStorage
 
-/// Backups and exports go through these. Files are the only feature that keeps bytes beside the log.
+/// The archives through which backups and exports carry data that is kept outside the log. Files are the only feature
+/// with such data.
 let blobArchives: [any BlobArchive] = [FileArchive()]
 
-/// Carries files into backups and exports and out of them, by the routes of `TransferRoutes` for operators.
+/// Copies uploaded files into backups and exports, and back out of them. It transfers them through the HTTP routes for
+/// operators in `TransferRoutes`.
 struct FileArchive: BlobArchive {
-    /// Each of them costs the client's whole patience.
+    /// The most unreadable files that are skipped before a backup or export fails. Each of them costs the whole time
+    /// for which the client retries a request.
     private static let maxUnreadable = 16
 
     var folder: String { FileDirectory.name }
@@ -40,7 +43,8 @@ struct FileArchive: BlobArchive {
         return changed
     }
 
-    /// Its only command is the announcement. Nil if the file was removed in the meantime.
+    /// Downloads a file into the backup. The returned blob has only one command so far, which announces the file's
+    /// upload. Returns nil if the file was removed in the meantime.
     private func copy(_ record: FileRecord, from client: DataClient, into copies: inout BlobCopies) async throws
         -> SavedBlob?
     {
@@ -64,7 +68,8 @@ struct FileArchive: BlobArchive {
         return SavedBlob(id: record.id.description, objects: objects, commands: [announcement])
     }
 
-    /// One lost file must not prevent all backups and exports. Throws if the cluster is unavailable for more than that.
+    /// Skips a file that could not be downloaded, because one lost file must not prevent all backups and exports.
+    /// Throws if too many files were skipped, or if the cluster cannot even return the file's record.
     private func pass(
         over record: FileRecord, after error: NodeRunError, from client: DataClient, unreadable: inout Set<String>
     ) async throws {
@@ -73,8 +78,9 @@ struct FileArchive: BlobArchive {
         unreadable.insert(record.id.description)
     }
 
-    /// A message in another partition's snapshot may be older or newer than this one, so every saved file must be there
-    /// with all its uses. The sweep releases those that have no message.
+    /// Makes a restored partition's file records agree with the files in the backup. Another partition's snapshot may
+    /// be older or newer than this one's, and its messages may use these files. So every saved file must have a record
+    /// with all its uses. The cluster's periodic sweep later releases the uses that have no message.
     func reconcile(_ replay: inout LogReplay, with blobs: [SavedBlob]) throws {
         let saved = Set(blobs.map(\.id))
         let records = replay.state.files.rows
@@ -83,12 +89,14 @@ struct FileArchive: BlobArchive {
             let files = replay.state.files
             try replay.apply(some.flatMap(\.commands).filter { $0.as(FileCommand.self).map(files.lacks) ?? false })
         }
-        // These were uploaded and deleted while the backup ran.
+        // The snapshot has these files but the backup does not, because they were uploaded and deleted while the backup
+        // ran.
         let unsaved = records.filter { $0.stage == .stored && !saved.contains($0.id.description) }
         try replay.apply(unsaved.map { Command(FileCommand($0.id, .release($0.uses))) })
     }
 
-    /// The node passes the files on to their holders, or to the bucket.
+    /// Writes a restored partition's files into the data directory. When the node runs, it passes them on to the nodes
+    /// that should hold them, or to the S3 bucket.
     func restore(
         _ replay: LogReplay, of partitions: Int, from store: BackupStore, objects: [String: [ObjectName]],
         in data: String

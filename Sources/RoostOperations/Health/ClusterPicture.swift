@@ -1,32 +1,34 @@
 package import Foundation
 internal import RoostModel
 
-/// The reports of all nodes, put together from the point of view of the node that has gathered them.
+/// The state of the cluster, put together from the status reports of all nodes, from the point of view of the node that
+/// has gathered them (the *asked* node).
 package struct ClusterPicture {
     struct Member {
         var id: String
         var host: String
-        /// By SWIM: alive, suspect, dead or left.
+        /// The member's status according to SWIM gossip: alive, suspect, dead or left.
         var status: String
         var isLeaving: Bool
-        /// It has answered, or has a link to a node that has. SWIM takes seconds to be sure, and links end at once.
+        /// Whether the member has sent its report, or is alive by gossip and has a link to a node that has sent one.
+        /// Gossip takes seconds to notice a failure, whereas links end at once.
         var isUp: Bool
         var report: NodeReport?
         var says: NodeReport.Cluster? { report?.cluster }
     }
 
     let asked: String
-    /// UNIX seconds.
+    /// The time at which the reports were gathered, in UNIX seconds.
     let now: Double
     let own: NodeReport.Cluster
-    /// Without those that were removed.
+    /// The cluster's members, without those that were removed.
     let members: [Member]
     let leaderless: Set<Int>
     /// The voters of each partition that some node has described.
     private let voters: [Int: [String]]
 
-    /// Nil without a readable report of the asked node.
-    /// - Parameter reports: the `nodes` of `/admin/overview`, each in JSON.
+    /// Decodes the nodes' reports. Returns nil if there is no readable report of the asked node.
+    /// - Parameter reports: the elements of `nodes` in the response of `/admin/overview`, each in JSON.
     package init?(asked: String, at now: Double, reports: [Data]) {
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
@@ -48,7 +50,8 @@ package struct ClusterPicture {
                 id: member.id, host: member.host, status: member.status, isLeaving: state == "leaving",
                 isUp: report != nil || member.status == "alive" && linked.contains(member.id), report: report)
         }
-        // A node that is starting has not heard of the leaders yet.
+        // Of the other nodes, only those that are serving count, because a node that is starting has not heard of the
+        // leaders yet.
         let informed = answers.compactMap(\.cluster).filter { $0.status == "serving" } + [own]
         leaderless = Set(informed.flatMap(\.leaderlessPartitions))
         var newest: [Int: NodeReport.Partition] = [:]
@@ -66,19 +69,21 @@ package struct ClusterPicture {
     var isFounded: Bool { !own.ring.members.isEmpty }
     var gone: [Member] { members.filter { !$0.isUp } }
 
-    /// For each partition, its voters that are up, and how many of them make a majority.
+    /// For each partition, how many of its voters are up, and how many make a majority.
     var votes: [(up: Int, needed: Int)] { votes(of: members) }
 
     func votes(of members: [Member]) -> [(up: Int, needed: Int)] {
         let up = Set(members.filter(\.isUp).map(\.id))
         return (0..<max(0, own.ring.partitions)).compactMap { id in
             if let voters = voters[id] { return (voters.count(where: up.contains), voters.count / 2 + 1) }
-            // Every replica describes a partition that has no leader, so none of them is up.
+            // A replica always reports a partition that has no leader. Nobody has reported this one, so none of its
+            // replicas is up.
             return leaderless.contains(id) ? (0, own.ring.replication / 2 + 1) : nil
         }
     }
 
-    /// What is left to do until every partition and its files have exactly this many copies. Nil if nothing is.
+    /// Describes what is left to do until every partition and its files have exactly this many copies. Returns nil if
+    /// nothing is.
     package func remaining(until copies: Int) -> String? {
         let silent = members.filter { $0.says == nil }.map(\.id)
         guard silent.isEmpty else { return "waiting for \(Words.list(silent))" }
@@ -93,7 +98,7 @@ package struct ClusterPicture {
 
     package var replication: Int { own.ring.replication }
 
-    /// What a new node passes to `--join`.
+    /// The address that a new node passes to `--join`.
     var seed: String {
         own.ring.members.first { $0.id == asked }.map { authority(host: $0.host, port: $0.peerPort) }
             ?? "HOST:PEER_PORT"
