@@ -3,7 +3,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// As a line of its own, an invite to sign up. A conversation's invites are listed in its line.
+/// An invite in an export file. An invite to sign up is a line of its own. The invites to a conversation are listed
+/// within that conversation's line.
 struct InviteLine: ExportLine {
     static let record = "sign_up_invite"
 
@@ -57,10 +58,11 @@ extension ConversationLine {
         var silencedUntil: Double?
     }
 
-    /// Leaves out what has its default.
+    /// Adds a conversation's rules, invites and restrictions to its line. Values that are the default are left out.
     mutating func add(_ access: ArchivedAccess) {
         if access.rules != ConversationRules() {
-            (visibility, history) = (access.rules.visibility.name, access.rules.history.name)
+            visibility = access.rules.visibility.name
+            history = access.rules.history.name
             slowSeconds = access.rules.slowSeconds
             if access.rules.membersAdd { membersAdd = true }
         }
@@ -69,7 +71,8 @@ extension ConversationLine {
             RestrictionItem(
                 userId: $0.user.description, banned: $0.isBanned, silencedUntil: $0.silencedUntil.map(Self.seconds))
         }
-        (invites, restrictions) = (items.isEmpty ? nil : items, restricted.isEmpty ? nil : restricted)
+        invites = items.isEmpty ? nil : items
+        restrictions = restricted.isEmpty ? nil : restricted
     }
 
     func access(of conversation: ArchivedConversation) throws -> ArchivedAccess {
@@ -85,7 +88,7 @@ extension ConversationLine {
                 of: userID($0.userId, "restrictions"), isBanned: $0.banned == true,
                 silencedUntil: time($0.silencedUntil, "silenced_until"))
         }
-        // That would mark the group as deleted, although it has members.
+        // A ban on everybody is how a deleted group is marked, and this group has members.
         try require(!access.isOfDeletedGroup, "restrictions cannot ban everybody")
         try require(access.rules.slowSeconds <= ConversationRules.maxSlowSeconds, "slow_seconds is too large")
         try require(access.invites.count <= Invite.maxOfConversation, "invites is too long")
@@ -100,7 +103,8 @@ extension ConversationLine {
 extension ArchivedAccess {
     var isOfDeletedGroup: Bool { restrictions.contains { $0.user == .everybody && $0.isBanned } }
 
-    /// What imports it, in parts of a moderate size. None if everything has its default.
+    /// The commands that import these rules, invites and restrictions, each of a moderate size. There are none if
+    /// everything has its default value.
     var commands: [Command] {
         guard self != ArchivedAccess(of: conversation) else { return [] }
         let parts = restrictions.chunks(of: 500).map {

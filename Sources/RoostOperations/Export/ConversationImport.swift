@@ -6,28 +6,34 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// Carries out a `ConversationPlan`. The cluster chooses the seqs, and gives some to edits, so everything that names a
-/// message by its number in the plan is translated.
+/// Imports one conversation of a file into the cluster, as its `ConversationPlan` describes it.
+///
+/// A message has three positions: its seq in the file, its *number* (1, 2, 3 …) in the plan, and its seq in the
+/// cluster. The cluster chooses its own seqs, and gives some of them to edits. So everything that names a message by
+/// its number is translated to the cluster's seq.
 struct ConversationImport {
     private typealias Place = ConversationPlan.Place
 
     private let job: Import
     let plan: ConversationPlan
     let fileID: ConversationID
-    /// For notes to oneself, these are the file's other conversations by their ids there.
+    /// The file's other conversations, which are already imported, by their ids in the file. A user's notes to
+    /// themselves need them, because a note can point to a message in another conversation.
     let finished: [ConversationID: ConversationImport]
     private let continuation: Import.Continuation?
-    /// The cluster's seqs by the plan's numbers.
+    /// The cluster's seq of each imported message, by its number in the plan.
     private(set) var seqs: [UInt64: UInt64] = [:]
     /// The keys of `seqs` in ascending order, once all messages are sent.
     private var numbers: [UInt64] = []
-    /// For seqs of the file, the cluster's seq of the last edit that had been made by then.
+    /// The imported edits, each with its seq in the file (`revision`) and in the cluster. Once all messages are sent,
+    /// the list is sorted by `revision`, and `seq` is that of the last edit made by then.
     private var edits: [(revision: Int128, seq: UInt64)] = []
     private var batch: [(send: SendCommand, place: Place)] = []
     private var time: Int64 = 0
-    /// The numbers of the messages that lie above their senders' own read marks.
+    /// The numbers of the messages that come after their own sender's read mark.
     private var aboveMarks: Set<UInt64> = []
-    /// The conversation's last event, while nobody else can add one. Then a reply need not wait for its original's seq.
+    /// The conversation's last event, as long as only this import can add events to it. The next seqs are then
+    /// predictable, so a reply need not wait for the seq of the message that it replies to.
     private var end: (seq: UInt64, time: Int64)?
 
     init(job: Import, plan: ConversationPlan, after finished: [ConversationID: ConversationImport]) {
@@ -47,10 +53,11 @@ struct ConversationImport {
 
     private var subject: String { "\(plan.subject) (line \(plan.line))" }
     private var count: Int { plan.messages.count { !$0.isPlaceholder && seqs[$0.number] != nil } }
-    /// The members of a continued conversation for whom the new messages count as read.
+    /// If the import continues a conversation that the cluster already has, these are the members for whom the new
+    /// messages count as read.
     var readers: [UserID] { continuation?.readers ?? [] }
 
-    /// Returns how many of its messages the cluster has.
+    /// Imports the conversation. Returns how many of its messages the cluster has afterwards.
     mutating func run(in cluster: Import.Cluster) async throws -> Int {
         let present = try await job.client.ask(ArchivedConversationRead(plan.head.id, after: nil))
         if present?.members.contains(where: \.isCurrent) == false,
@@ -65,7 +72,7 @@ struct ConversationImport {
         if present == nil, job.role != .whole { end = (0, .max) }
         aboveMarks = messagesAboveMarks()
         for event in plan.events { try await add(event) }
-        // Their times are not known.
+        // Pins, reactions and votes are added after all messages, because the file does not say when they were made.
         for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }
         try await flush()
         numbers = seqs.keys.sorted()
@@ -79,7 +86,8 @@ struct ConversationImport {
         }
         var members = translatedMembers()
         if job.role == .lastPart, present?.members.contains(where: \.isCurrent) == true {
-            // The group has an owner, and the cluster would make a second one an admin.
+            // The group already has an owner, and the cluster would turn a second owner into an admin. So everybody is
+            // added as a plain member.
             for index in members.indices { members[index].role = .member }
         }
         let parts = members.chunks(of: 20).map {
@@ -92,7 +100,7 @@ struct ConversationImport {
         let sightings = try ImportedFollows(self).sightings().chunks(of: 500)
         try await job.apply(sightings.map { Command(MarkThreadsCommand($0)) }, subject)
         try await addScheduledMessages(in: job)
-        let avatar: String? = (present ?? plan.head).avatar
+        let avatar = (present ?? plan.head).avatar
         try await job.addPhoto(avatar, of: .conversation(plan.head.id), by: plan.head.creator, line: plan.line)
         noteSeqs()
         noteLimits(of: cluster)
@@ -112,7 +120,8 @@ struct ConversationImport {
 
     // MARK: Messages
 
-    /// Unless they are marked, their senders would find them unread.
+    /// Returns the numbers of the messages that come after their own sender's read mark. They must be imported with the
+    /// flag `AboveMark`, or their senders would find them unread.
     private func messagesAboveMarks() -> Set<UInt64> {
         let marks = Dictionary(plan.members.map { ($0.member.user, $0.member.readSeq) }, uniquingKeysWith: max)
         let above = plan.messages.filter { $0.root == nil && !$0.isPlaceholder && $0.number > marks[$0.sender] ?? .max }
@@ -122,7 +131,8 @@ struct ConversationImport {
     private mutating func add(_ event: ConversationPlan.Event) async throws {
         let place = plan.messages[event.index]
         let isStored = !event.isEdit && seqs[place.number] != nil
-        // An edit brings the attachments with it.
+        // A message that the cluster already has needs nothing more, unless it was edited. The edit brings the
+        // attachments with it, so they must be uploaded.
         if isStored, place.editedAt == nil { return }
         var (send, item) = try await send(at: place)
         if event.isEdit {
@@ -133,7 +143,7 @@ struct ConversationImport {
         if let target = place.replyTo, let original = place.original, seqs[original] == nil {
             job.note(.replies, line: place.line, "reply_to \(target) is left out, as that message is")
         }
-        let files: [Attachment] = item.message.attachments + item.pictures
+        let files = item.message.attachments + item.pictures
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
         for archive in blobArchives {
             try await archive.import(files, for: use, by: send.sender, line: place.line, in: job)
@@ -141,7 +151,8 @@ struct ConversationImport {
         if aboveMarks.contains(place.number) { AboveMark.add(to: &send.details) }
         if !isStored { try await add(send, place, at: event.time) }
         guard let end = place.end else { return }
-        (send.type, send.content) = ("", ByteBuffer())
+        send.type = ""
+        send.content = ByteBuffer()
         if case .expired(let ttl) = end, MessageDetails.allowedTTL.contains(ttl) {
             send.details = MessageDetails(ttl: ttl)
         }
@@ -166,11 +177,14 @@ struct ConversationImport {
 
     private mutating func addMarkings(at place: Place) async throws {
         var (send, item) = try await send(at: place)
-        (send.type, send.content, send.details) = ("", ByteBuffer(), nil)
+        send.type = ""
+        send.content = ByteBuffer()
+        send.details = nil
         for (name, kind) in item.markings { try await add(kind, name, of: send, place, at: time) }
     }
 
-    /// - Parameter name: tells the change from others of the same message.
+    /// Adds a change of a message, such as an edit or a reaction, to the batch.
+    /// - Parameter name: distinguishes this change from others of the same message. The change's id is derived from it.
     private mutating func add(
         _ kind: MessageChange.Kind, _ name: String, of message: SendCommand, _ place: Place, at time: Int64
     ) async throws {
@@ -184,7 +198,8 @@ struct ConversationImport {
     private mutating func add(_ send: SendCommand, _ place: Place, at wanted: Int64) async throws {
         var send = send
         if send.change == nil, wanted < continuation?.start ?? .min {
-            // The cluster refuses it, unless it has it already.
+            // The message is too old to be appended, so it keeps its own time. The cluster then refuses it, unless it
+            // already has the message.
             send.importedTime = wanted
         } else {
             time = max(time + 1, wanted)
@@ -202,7 +217,8 @@ struct ConversationImport {
         return seqs[number]
     }
 
-    /// The cluster's seq of a message that has been imported.
+    /// Returns the cluster's seq of the message that has the seq `old` in the file, or nil if that message was not
+    /// imported.
     func seq(inFile old: UInt64) -> UInt64? { plan.numbers(of: Int128(old)).first.flatMap { seqs[$0] } }
 
     private mutating func flush() async throws {
@@ -229,13 +245,14 @@ struct ConversationImport {
 
     // MARK: Members
 
-    /// The seq of the last message up to `number` that the cluster has.
+    /// Returns the cluster's seq of the last imported message whose number is at most `number`, or 0 if there is none.
     func seq(upTo number: UInt64) -> UInt64 {
         numbers[..<numbers.lowerBound { $0 <= number }].last.flatMap { seqs[$0] } ?? 0
     }
 
-    /// Where the member's view begins or ends after this message. A message whose edit lies beyond that shows as deleted, so
-    /// it takes in the edits that were made before.
+    /// Returns the cluster's seq for a boundary of what a member can see, such as the start or end of a membership,
+    /// that lies after the message `number`. A message whose edit lies beyond the boundary would show as deleted, so
+    /// the boundary is moved past the edits that preceded it in the file.
     private func edge(after number: UInt64, of given: MemberLine) -> UInt64 {
         let edges = (given.memberships ?? []).flatMap { [$0.after, $0.through] } + [given.blockedAfter]
         guard let edge = edges.compactMap({ $0 }).filter({ plan.number(ofMark: $0) == number }).min(),
@@ -289,7 +306,8 @@ struct ConversationImport {
             "\(plan.subject) has \(old) messages older than retention_seconds: the cluster will remove them")
     }
 
-    /// - Parameter members: in the order of the plan's.
+    /// Reports where the conversation that the cluster already had differs from the file.
+    /// - Parameter members: the members with the cluster's seqs, in the same order as `plan.members`.
     private func noteDifferences(to present: ArchivedConversation, members: [ArchivedMember]) async throws {
         if (present.name, present.avatar, present.ttl) != (plan.head.name, plan.head.avatar, plan.head.ttl) {
             job.note(.present, line: plan.line, "\(plan.subject) keeps the name, avatar and ttl that the cluster has")

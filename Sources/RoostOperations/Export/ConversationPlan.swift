@@ -5,8 +5,9 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// A conversation of an import file. `complete` puts its messages in order and numbers them 1, 2, 3 …, whatever seqs
-/// the file gave them. Replies and the members' marks then refer to those numbers.
+/// One conversation of an import file, with its members and messages, as it will be imported. `complete` puts the
+/// messages in order and *numbers* them 1, 2, 3 …, whatever seqs the file gave them. Replies and the members'
+/// positions, such as their read marks, then refer to those numbers.
 struct ConversationPlan: Sendable {
     /// What is known of a message without reading its line again.
     struct Place: Sendable {
@@ -17,7 +18,7 @@ struct ConversationPlan: Sendable {
 
         var line: Int
         var bytes: Range<Int>
-        /// As in the file, like `replyTo` and `root`.
+        /// The message's seq in the file. `replyTo` and `root` are seqs of the file too.
         var seq: Int128?
         var replyTo: Int128?
         var root: Int128?
@@ -25,16 +26,17 @@ struct ConversationPlan: Sendable {
         var sender: UserID
         var sentAt: Int64
         var editedAt: Int64?
-        /// The file's seq of the message's last change, if it tells one.
+        /// The file's seq of the message's last change, if the file gives one.
         var revision: Int128?
         var mentions: [UserID] = []
         var hasMarkings: Bool = false
-        /// Set if the message is gone. It is imported only if others need it, without its text, and is deleted at once.
+        /// Why the message is gone, if it is. Such a message is imported only if other messages need it, as a
+        /// *placeholder* that has no text and is deleted at once.
         var end: End?
         var number: UInt64 = 0
-        /// The number of the message that it answers.
+        /// The number of the message that this one replies to.
         var original: UInt64?
-        /// The number of the message at which its thread begins.
+        /// The number of the first message of the thread that this one is in.
         var rootNumber: UInt64?
 
         var isPlaceholder: Bool { end != nil }
@@ -44,7 +46,7 @@ struct ConversationPlan: Sendable {
         var line: Int
         var given: MemberLine
         var member: ArchivedMember
-        /// The whole line, if it has fields of a `LineExtension`.
+        /// The member's whole line, if it has fields that a feature reads through its `LineExtension`.
         var extended: ByteBuffer?
 
         var subject: String { "member \(ImportReport.quoted(given.userId))" }
@@ -54,9 +56,9 @@ struct ConversationPlan: Sendable {
     struct Event: Sendable {
         var index: Int
         var isEdit: Bool
-        /// Never before the message that precedes it.
+        /// The earliest time for the event: its time in the file, but not before the preceding message.
         var earliest: Int64
-        /// Unlike `earliest`, unique.
+        /// The time that the event gets. Unlike `earliest`, it differs from that of every other event.
         var time: Int64 = 0
     }
 
@@ -81,7 +83,9 @@ struct ConversationPlan: Sendable {
 
     var subject: String { "conversation \(given.name.map(ImportReport.quoted) ?? given.id)" }
 
-    /// - Throws: what completes a sentence about the conversation.
+    /// Orders and numbers the messages, and checks the members, once all lines of the conversation are read.
+    /// - Throws: a `Problem` whose text continues a sentence that begins with the conversation's name, such as "has no
+    ///   members".
     mutating func complete(from data: Data, guests: Set<UserID>, report: inout ImportReport) throws(Problem) {
         try dropRepeatedMessages(in: data, &report)
         for part in lineExtensions { part.prepare(&self, report: &report) }
@@ -101,15 +105,15 @@ struct ConversationPlan: Sendable {
         if place.isPlaceholder { ended.append(place) } else { messages.append(place) }
     }
 
-    /// Imports placeholders for some of the messages that are deleted or expired.
+    /// Keeps as placeholders those deleted or expired messages for which `isNeeded` is true.
     mutating func keepAsPlaceholders(where isNeeded: (Place) -> Bool) {
         for place in exchange(&ended, with: []) {
             if isNeeded(place) { messages.append(place) } else { ended.append(place) }
         }
     }
 
-    /// Imports an expired message for a seq that the file lacks. It has the sender of the message that needs it, and is
-    /// dated just before the next message.
+    /// Adds an expired message as a placeholder for a seq that the file lacks. It has the same sender as `other`, the
+    /// message that needs it, and is dated just before the next message.
     mutating func addPlaceholder(at seq: Int128, for other: Place) {
         let id = MessageID(.version5(namespace: head.id.uuid, name: "placeholder \(seq)".utf8))
         messages.append(
@@ -120,7 +124,7 @@ struct ConversationPlan: Sendable {
 
     private mutating func noteEnded(_ report: inout ImportReport) {
         for place in exchange(&ended, with: []) {
-            let reason: String = place.end == .deleted ? "is deleted" : "has expired, or will within ten minutes"
+            let reason = place.end == .deleted ? "is deleted" : "has expired, or will within ten minutes"
             report.note(.deleted, line: place.line, "message \(place.id) is left out: it \(reason)")
         }
     }
@@ -135,7 +139,8 @@ struct ConversationPlan: Sendable {
                 kept.append(place)
                 continue
             }
-            // The cluster would take the second message for a retry of the first.
+            // Two different messages must not share a sender and an id, because the cluster would take the second for a
+            // retry of the first.
             guard data[first.bytes] == data[place.bytes] else {
                 throw .invalid("has a message id twice: \(place.id), in line \(first.line) and line \(place.line)")
             }
@@ -144,7 +149,7 @@ struct ConversationPlan: Sendable {
         messages = kept
     }
 
-    /// By seq, then by time. A message without a seq goes where its time belongs.
+    /// Sorts the messages by seq and then by time, and numbers them. A message without a seq is placed by its time.
     private mutating func sortMessages() {
         var numbered = messages.compactMap { place in place.seq.map { (seq: $0, time: place.sentAt) } }
         numbered.sort { ($0.seq, $0.time) < ($1.seq, $1.time) }
@@ -168,7 +173,7 @@ struct ConversationPlan: Sendable {
         for index in messages.indices {
             let place = messages[index]
             if let root = place.root {
-                // A thread never begins within another.
+                // Threads do not nest, so if the root is itself a reply, use the root of its thread.
                 messages[index].rootNumber = earlier[root].map { messages[Int($0.number) - 1].rootNumber ?? $0.number }
                 if earlier[root] == nil {
                     let text = "message \(place.id) goes into the main line: no earlier message has the seq \(root)"
@@ -191,7 +196,8 @@ struct ConversationPlan: Sendable {
         }
     }
 
-    /// In a conversation, every event is later than the one before it. History and retention depend on that.
+    /// Gives each message and edit its time. In a conversation, every event must be later than the one before it,
+    /// because history and retention depend on that.
     private mutating func schedule(_ report: inout ImportReport) {
         var latest: Int64 = 0
         for (index, place) in messages.enumerated() {
@@ -222,13 +228,14 @@ struct ConversationPlan: Sendable {
 
     // MARK: Members
 
-    /// The number of the last message up to a seq of the file.
+    /// Returns the number of the last message whose seq in the file is at most `seq`.
     private func number(upTo seq: Int128) -> UInt64 { UInt64(keys.lowerBound { $0 <= seq }) }
 
-    /// For marks whose 0 stands for the beginning, even in a file that counts from 0 or below.
+    /// Translates a member's position, such as a read mark, from a seq of the file to a number. A position of 0 means
+    /// the beginning, even in a file whose seqs start at 0 or below.
     func number(ofMark seq: Int128) -> UInt64 { seq == 0 ? 0 : number(upTo: seq) }
 
-    /// The numbers of the messages that have this seq in the file.
+    /// Returns the numbers of the messages that have this seq in the file.
     func numbers(of seq: Int128) -> [UInt64] {
         messages[keys.lowerBound { $0 < seq }..<Int(number(upTo: seq))].filter { $0.seq == seq }.map(\.number)
     }
@@ -277,8 +284,9 @@ struct ConversationPlan: Sendable {
         members = kept
     }
 
-    /// Puts the one owner first, and fills in what follows from the members. A group of only guests has no owner,
-    /// and neither has one that is marked as ownerless.
+    /// Gives the conversation exactly one owner, and puts that member first. Then it derives the creator, and the id of
+    /// a direct conversation, from the members. A group of only guests has no owner, and neither has one that is marked
+    /// as ownerless.
     mutating func settleOwner(passingOver guests: Set<UserID>, _ report: inout ImportReport) throws(Problem) {
         for (index, entry) in members.enumerated()
         where entry.member.role != .member && guests.contains(entry.member.user) {

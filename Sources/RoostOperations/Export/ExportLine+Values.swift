@@ -4,10 +4,10 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// Some or all fields of a line.
+/// A type that decodes some or all fields of a JSON line in an export file.
 protocol LineFields: Decodable {}
 
-/// Writing the values of a line, and checking those that are read.
+/// Helpers that convert values for an exported line, and that check the values of an imported one.
 extension LineFields {
     init(_ line: ByteBuffer) throws {
         let decoder = JSONDecoder()

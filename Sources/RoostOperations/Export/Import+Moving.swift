@@ -3,14 +3,18 @@ internal import RoostCore
 package import RoostModel
 internal import RoostServer
 
-/// What an import needs whose records were made from another product's export, and come in several files.
+/// Looks up accounts and conversations in the cluster, for an import whose records are converted from another product's
+/// export and come in several files.
 extension Import {
-    /// Refuses to begin unless the `chosen` accounts exist, and no name of a placeholder belongs to somebody who signed up.
-    /// Returns the names that exist.
+    /// Checks the accounts to which the other product's people are mapped, and returns the names that exist in the
+    /// cluster.
+    ///
+    /// It throws unless the accounts that the operator has `chosen` exist. It also throws if somebody has signed up
+    /// under one of the names in `placeholders`, the accounts that the import creates for everybody else.
     package static func checkAccounts(chosen: [String], placeholders: [String], in client: DataClient) async throws
         -> Set<String>
     {
-        let issuers: [String] = try await client.begin("import", as: Cluster.self).issuers ?? []
+        let issuers = try await client.begin("import", as: Cluster.self).issuers ?? []
         try await client.requireUpgraded()
         let wanted = chosen.map { (name: $0, isChosen: true) } + placeholders.map { (name: $0, isChosen: false) }
         let found = try await concurrently(wanted) { name, isChosen -> (present: String?, flaw: String?) in
@@ -18,9 +22,10 @@ extension Import {
                 return (nil, "--user: \(name) is linked to the account \(linked): name that instead")
             }
             guard let id = UsernameRules.userID(named: name), let account = try await client.ask(AccountRead(id)) else {
-                // A provider's user gets their account from the import, and finds it when they first sign in.
+                // A missing account is fine for a placeholder, and for a user of an identity provider. The import
+                // creates their account, and they find it when they first sign in.
                 if !isChosen || issuers.contains(where: { name.hasPrefix($0 + ":") }) { return (nil, nil) }
-                let advice: String =
+                let advice =
                     AccountRecord.isExternal(name)
                     ? "correct its issuer, or add that to auth.issuers" : "create it with roost users create"
                 return (nil, "--user: there is no account \(name): \(advice)")
@@ -33,7 +38,8 @@ extension Import {
         return Set(found.compactMap(\.present))
     }
 
-    /// The username of the account that an `issuer:subject` is linked to, if any.
+    /// Returns the username of the account that an identity provider's user, given as `issuer:subject`, is linked to,
+    /// if any.
     package static func accountLinked(to name: String, in client: DataClient) async throws -> String? {
         guard AccountRecord.isExternal(name), let id = UsernameRules.userID(of: name),
             try await client.ask(AccountRead(id))?.disabled != false,
@@ -54,19 +60,19 @@ extension Import {
         return all
     }
 
-    /// Nil if there is no such account, or it has no name.
+    /// Returns an account's display name, or nil if there is no such account or it has no display name.
     package static func displayName(of username: String, in client: DataClient) async throws -> String? {
         guard let user = UsernameRules.userID(named: username) else { return nil }
         return try await client.ask(AccountRead(user))?.profile.name
     }
 
-    /// Whether the account exists, and is not a guest's.
+    /// Returns whether the account exists, and is not a guest's.
     package static func isMember(_ username: String, in client: DataClient) async throws -> Bool {
         guard let user = UsernameRules.userID(named: username) else { return false }
         return try await client.ask(AccountRead(user))?.isGuest == false
     }
 
-    /// Nil if the account is deleted.
+    /// Returns a user's username, or nil if the account does not exist or is deleted.
     package static func username(of user: UserID, in client: DataClient) async throws -> String? {
         try await client.ask(AccountRead(user)).flatMap { $0.isDeleted ? nil : $0.username }
     }

@@ -1,8 +1,9 @@
 internal import RoostServer
 
-/// What an import changes, merges or leaves out, by the lines of its file.
+/// Collects notes on what an import changes, merges or leaves out. Each note names a line of the imported file.
 package struct ImportReport: Sendable {
-    /// Each is limited on its own, so that a frequent one cannot hide a rare one.
+    /// The subject of a note. The number of notes is limited for each topic separately, so that a frequent topic cannot
+    /// hide a rare one.
     enum Topic: String, CaseIterable {
         case fields = "fields that are left out"
         case usernames = "usernames that are normalised or belong to a provider"
@@ -30,7 +31,7 @@ package struct ImportReport: Sendable {
 
     private typealias Note = (line: Int, text: String)
 
-    /// How many notes of a topic are shown: those of its first lines.
+    /// How many notes of a topic are shown. Those with the lowest line numbers are chosen.
     private let limit: Int
     private var topics: [Topic: (notes: [Note], count: Int)] = [:]
 
@@ -52,14 +53,16 @@ package struct ImportReport: Sendable {
         }
     }
 
-    /// What was left out or will be removed, for a file whose lines the user has never seen.
+    /// The notes on what was left out or will be removed, without line numbers. They are for a file that was converted
+    /// from another product's export, whose lines the user has never seen.
     package var losses: [String] { [.attachments, .limits, .tooOld].flatMap(shown).map(\.text) }
 
     private func shown(of topic: Topic) -> [Note] {
         Array((topics[topic]?.notes ?? []).sorted { ($0.line, $0.text) < ($1.line, $1.text) }.prefix(limit))
     }
 
-    /// A text of the file for a message: on one line, and not too long.
+    /// Quotes a text from the file for use in a note or an error. The quotation is on one line, and is cut after 100
+    /// Unicode scalars.
     static func quoted(_ text: String) -> String {
         let scalars = text.unicodeScalars
         let start = scalars.prefix(100).map { $0 == "\n" ? #"\n"# : String($0) }.joined()

@@ -1,20 +1,22 @@
 internal import Foundation
 internal import RoostServer
 
-/// The JSON objects of an import file, however it was saved: with any line ends, byte order marks and blank lines, in
-/// UTF-8 or UTF-16. An object may span lines, or share one with the next, as it does where two files were joined.
+/// Splits an import file into its JSON objects, however it was saved: with any line ends, byte order marks and blank
+/// lines, in UTF-8 or UTF-16. An object may span lines, or share a line with the next object, as it does where two
+/// files were joined.
 struct ImportText: Sequence, IteratorProtocol {
     private static let maxObjectBytes = 16 << 20
     private static let chunkBytes = 1 << 16
 
-    /// UTF-8.
+    /// The file's text in UTF-8.
     private let data: Data
     private var position = 0
     private var line = 1
 
     init(_ data: Data) { self.data = data }
 
-    /// What does not begin as an object ends with its line.
+    /// Returns the line number and the byte range of the next object. Text that does not begin with `{` is returned up
+    /// to the end of its line.
     mutating func next() -> (line: Int, bytes: Range<Int>)? {
         let data = data
         return data.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> (line: Int, bytes: Range<Int>)? in
@@ -60,7 +62,8 @@ struct ImportText: Sequence, IteratorProtocol {
         if byte == 0x0a || byte == 0x0d && bytes[position...].first != 0x0a { line += 1 }
     }
 
-    /// Why the text is not worth giving to a JSON parser, and what to do about it.
+    /// Returns why the text is not worth giving to a JSON parser and what the user can do about it, or nil if it has no
+    /// such flaw.
     static func flaw(of text: Data) -> String? {
         if text.first == UInt8(ascii: "[") {
             return "the file is a JSON array, not one object on each line: convert it with jq -c '.[]'"
@@ -74,9 +77,10 @@ struct ImportText: Sequence, IteratorProtocol {
     }
 }
 
-/// An import reads its file twice, so a pipe or a text in UTF-16 is first copied to a temporary file without a name.
+/// Loads an import file. An import reads its file twice, so a pipe or a text in UTF-16 is first copied to a temporary
+/// file without a name.
 extension ImportText {
-    /// The file as UTF-8, mapped into memory. `-` is standard input.
+    /// Returns the file as UTF-8, mapped into memory. The path `-` means standard input.
     static func load(_ path: String) throws -> Data {
         let file = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw failure(path) }
@@ -102,7 +106,7 @@ extension ImportText {
             while chunk.count < chunkBytes {
                 switch codec.decode(&units) {
                 case .scalarValue(let scalar): chunk += scalar.utf8
-                // Its line is then refused.
+                // Invalid UTF-16 becomes a zero byte, for which `flaw(of:)` later refuses the line.
                 case .error: chunk.append(0)
                 case .emptyInput: return
                 }
@@ -110,7 +114,8 @@ extension ImportText {
         }
     }
 
-    /// - Parameter fill: is given an empty chunk, and leaves it empty at the end.
+    /// Writes chunks to a temporary file, and returns that file mapped into memory.
+    /// - Parameter fill: fills an empty chunk with the next bytes. It leaves the chunk empty when there are no more.
     private static func spooled(_ fill: (inout [UInt8]) throws -> Void) throws -> Data {
         let place = "a temporary copy in \(NSTemporaryDirectory()) (TMPDIR)"
         var name = Array((NSTemporaryDirectory() + "/roost-import-XXXXXX").utf8CString)

@@ -4,24 +4,26 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// Exports and imports call all of these alike.
+/// The line extensions of all features. Exports and imports call each of them in the same way.
 let lineExtensions: [any LineExtension] = [
     ThreadLines(), PollLines(), PreviewLines(), CallLines(), ButtonLines(), AgentLines(), ScheduledLines(),
 ]
 
-/// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only
-/// what it needs. See docs/internals/decisions/0050-message-extensions.md.
+/// Writes and reads the fields that one feature of messages, such as threads or polls, has in the lines of an export
+/// file. Each implementation is in the folder of its feature, and has only the methods that it needs. See
+/// docs/internals/decisions/0050-message-extensions.md.
 protocol LineExtension: Sendable {
-    /// Its fields in a message's line. It is asked to read only lines that have one of them.
+    /// The names of the feature's fields in a message's line. The extension is asked to read only lines that have one
+    /// of them.
     var messageFields: [String] { get }
     var memberFields: [String] { get }
 
     // MARK: Exporting
 
-    /// An object with the fields that a message's line needs besides those that clients get.
-    /// - Parameter reader: set if the export has only what this user can see.
+    /// Returns a JSON object with the fields that a message's line needs besides those that clients get.
+    /// - Parameter reader: the user for whom the export is made, if it has only what they can see.
     func fields(of message: Message, for reader: UserID?, from client: DataClient) async throws -> JSONText?
-    /// Objects with further fields for these members' lines.
+    /// Returns, for each of these members, a JSON object with further fields for their line.
     func fields(ofMembers users: [UserID], in conversation: ConversationID, from client: DataClient) async throws
         -> [UserID: JSONText]
 
@@ -29,12 +31,14 @@ protocol LineExtension: Sendable {
 
     func read(message line: ByteBuffer, into item: inout ImportedMessage) throws
     func check(member line: ByteBuffer) throws
-    /// Called once a conversation has all its lines, and before its messages are sorted.
+    /// Called once all lines of a conversation have been read, and before its messages are sorted.
     func prepare(_ plan: inout ConversationPlan, report: inout ImportReport)
     /// Completes a message just before it is sent.
-    /// - Parameter root: the cluster's seq of the message that `ImportedMessage.root` names, if the cluster has it.
+    /// - Parameter root: the cluster's seq of the first message of this message's thread, if the cluster has that
+    ///   message.
     func complete(_ details: inout MessageDetails, root: UInt64?)
-    /// What is applied after the conversation's messages, and before its members. It must be safe to repeat.
+    /// Returns the commands to apply after the conversation's messages are imported, and before its members are. They
+    /// must be safe to repeat.
     func commands(after job: ConversationImport) throws -> [Command]
 }
 
@@ -55,13 +59,14 @@ extension LineExtension {
 /// All that an import takes from a message's line.
 struct ImportedMessage {
     var message: Message
-    /// The changes that follow it, such as its reactions. Each has a name that tells it from the others.
+    /// The changes that are applied to the message after it is sent, such as its reactions. Each has a name that
+    /// distinguishes it from the others.
     var markings: [(name: String, kind: MessageChange.Kind)] = []
-    /// The file's seq of the message at which its thread begins.
+    /// The file's seq of the first message of the thread that this message is in.
     var root: Int128?
-    /// The files that its extension values show.
+    /// The pictures that the message shows besides its attachments, such as that of a link preview.
     var pictures: [Attachment] = []
-    /// What the report says about the line.
+    /// The notes about this line for the import's report.
     var notes: [(topic: ImportReport.Topic, text: String)] = []
 
     var details: MessageDetails {
@@ -69,10 +74,11 @@ struct ImportedMessage {
         set { message.details = newValue }
     }
 
-    /// Reads and checks fields as a node does those of a client's send.
-    /// - Parameter asReceived: reads instead what only a node may write.
+    /// Reads one feature's fields from the line into `details`, and checks them as a node checks a client's message.
+    /// - Parameter asReceived: reads instead the fields that only a node may set, in the form in which clients receive
+    ///   them.
     mutating func read(_ kind: any JSONExtension.Type, in line: ByteBuffer, asReceived: Bool = false) throws(Problem) {
-        var whole: MessageDetails = details
+        var whole = details
         do throws(FrameError) {
             try JSONObject.read(line) { (json: JSONObject) throws(FrameError) in
                 try asReceived ? kind.read(received: json, into: &whole) : kind.read(sent: json, into: &whole)

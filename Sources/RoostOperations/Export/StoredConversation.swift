@@ -3,17 +3,18 @@ internal import RoostCore
 package import RoostModel
 internal import RoostServer
 
-/// A conversation of the cluster, as an import sees it that may continue it. Times are microseconds since 1970.
+/// A conversation that the cluster already has, as it is seen by an import that may add to it. Times are microseconds
+/// since 1970.
 package struct StoredConversation: Sendable {
     package let id: ConversationID
-    /// Nil for a direct conversation.
+    /// The group's name, or nil for a direct conversation.
     package let name: String?
     /// The current and former members.
     package private(set) var members: [UserID: (isCurrent: Bool, readSeq: UInt64)] = [:]
     private var owner: UserID?
     private let client: DataClient
 
-    /// Nil if there is no such conversation.
+    /// Reads the conversation and its members from the cluster. Returns nil if there is no such conversation.
     package init?(_ id: ConversationID, in client: DataClient) async throws {
         guard let head = try await client.ask(ArchivedConversationRead(id, after: nil)) else { return nil }
         self.id = id
@@ -37,11 +38,11 @@ package struct StoredConversation: Sendable {
         return (end.lastEvent, end.lastMessage)
     }
 
-    /// The current members who have read every message.
+    /// Returns the current members who have read every message.
     package func readers() async throws -> [UserID] {
         let current = members.filter(\.value.isCurrent)
         var lowest: UInt64 = .max
-        // Edits and reactions take seqs too, so several marks may be behind the last message.
+        // Edits and reactions take seqs too, so several different read marks may all lie after the last message.
         for mark in Set(current.values.map(\.readSeq)).sorted(by: >) {
             guard try await page(after: mark).isEmpty else { break }
             lowest = mark
@@ -49,7 +50,7 @@ package struct StoredConversation: Sendable {
         return current.filter { $0.value.readSeq >= lowest }.keys.sorted()
     }
 
-    /// Makes the group private, and removes these members. No guest inherits it.
+    /// Makes the group private, and removes these members. If the owner is among them, no guest becomes the new owner.
     package func restrict(removing users: [UserID]) async throws {
         var guests: [UserID] = []
         if let owner, users.contains(owner) { guests = try await currentGuests() }
@@ -66,15 +67,15 @@ package struct StoredConversation: Sendable {
     }
 
     private func currentGuests() async throws -> [UserID] {
-        let current: [UserID] = members.filter(\.value.isCurrent).keys.sorted()
+        let current = members.filter(\.value.isCurrent).keys.sorted()
         let guests: [UserID?] = try await concurrently(current) { [client] user -> UserID? in
-            let account: AccountRecord? = try await client.ask(AccountRead(user))
+            let account = try await client.ask(AccountRead(user))
             return account?.isGuest == true ? user : nil
         }
         return guests.compactMap { $0 }
     }
 
-    /// Passes on the imported messages from a time on, for as long as `take` returns true.
+    /// Passes the messages that earlier imports have added, from `time` on, to `take`, until that returns false.
     package func scan(from time: Int64, _ take: (Message) throws -> Bool) async throws {
         var messages = try await page(from: time)
         while let last = messages.last {
@@ -89,7 +90,8 @@ package struct StoredConversation: Sendable {
         try await client.ask(ArchivedMessagesRead(of: id, for: nil, after: seq)).map(\.message)
     }
 
-    /// Finds the place by doubling and halving, since times rise with the seq.
+    /// Returns the first page of messages that were sent at `time` or later. Times rise with the seq, so it finds them
+    /// by an exponential and then a binary search.
     private func page(from time: Int64) async throws -> [Message] {
         var low = UInt64(0)
         var high = UInt64?.none

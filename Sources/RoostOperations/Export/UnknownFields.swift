@@ -1,24 +1,26 @@
 internal import RoostProtocol
 internal import RoostServer
 
-/// The fields of an import file that no property of an `ExportLine` takes.
+/// Finds and counts the fields in an import file that the import does not know, so that its report can name them. A
+/// field is known if the `ExportLine` type that decodes its line has a property for it.
 struct UnknownFields: Sendable {
     private struct Field: Hashable {
         var owner: String
         var name: String
     }
 
-    /// Beyond this many, further names are counted as one.
+    /// The most distinct fields that are counted separately. Further names are counted together.
     private static let maxFields = 1_000
 
-    /// By owner.
+    /// The known field names for each *owner*, which is a kind of line or of nested object.
     private var known: [String: Set<String>] = [:]
     private var found: [Field: (line: Int, count: Int)] = [:]
 
     mutating func find<Line: ExportLine>(in body: JSONBody, readAs given: Line, line: Int) {
         var others: Set<String> = ["record"]
         if let message = given as? MessageLine {
-            // Read byte for byte, or worked out again by the cluster.
+            // These fields have no property, but are not lost: they are read from the raw JSON, or the cluster
+            // calculates them again.
             others.formUnion(["content", "meta", "number", "revision"] + lineExtensions.flatMap(\.messageFields))
             if message.reactionsByUser != nil { others.formUnion(["reactions", "my_reactions"]) }
             find(in: "attachments", of: body, readAs: message.attachments?.first, line: line)

@@ -2,7 +2,8 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// An agent's message keeps its label.
+/// Imports the field `agent` of an exported message. That label marks a message which an AI agent has sent in its
+/// user's name.
 struct AgentLines: LineExtension {
     let messageFields: [String] = ["agent"]
 

@@ -2,7 +2,8 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostServer
 
-/// An agent's token in its user's line. Its id is the hash of its secret.
+/// The token with which an AI agent acts for a user, as it appears in that user's line of an export file. The token's
+/// id is the hash of its secret.
 struct AgentTokenItem: LineFields, Encodable, Equatable {
     var id: String
     var name: String

@@ -2,7 +2,8 @@ internal import RoostChat
 internal import RoostModel
 
 extension DataClient {
-    /// Describes the photo of a person or a group. Nil unless the avatar names a file that the cluster has.
+    /// Describes the photo of a person or a group for an export. Returns nil unless the avatar names a file that the
+    /// cluster has.
     func photo(of avatar: String?) async throws -> MessageLine.File? {
         guard let id = FileID(avatar: avatar) else { return nil }
         do {

@@ -3,7 +3,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// A message keeps its buttons, and the press that has won. Other presses are not exported.
+/// Imports the buttons of an exported message. For buttons that can be pressed only once, it also imports the press
+/// that counted. Other presses are not exported.
 struct ButtonLines: LineExtension {
     let messageFields: [String] = ["buttons"]
 

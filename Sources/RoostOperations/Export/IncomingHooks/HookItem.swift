@@ -1,7 +1,8 @@
 internal import RoostChat
 internal import RoostModel
 
-/// An incoming webhook in its group's line. Its id is the hash of the secret in its URL.
+/// An incoming webhook, as it appears in its group's line of an export file. The webhook's id is the hash of the secret
+/// in its URL.
 struct HookItem: LineFields, Encodable {
     var id: String
     var userId: String
@@ -11,7 +12,7 @@ struct HookItem: LineFields, Encodable {
 
 extension ConversationLine {
     mutating func add(_ hooks: [IncomingHook]) {
-        let items: [HookItem] = hooks.map {
+        let items = hooks.map {
             HookItem(
                 id: $0.id.description, userId: $0.user.description, createdBy: $0.creator.description,
                 createdAt: Self.seconds($0.createdAt))
@@ -20,7 +21,7 @@ extension ConversationLine {
     }
 
     func hooks(of conversation: ArchivedConversation) throws -> [IncomingHook] {
-        let items: [HookItem] = incomingHooks ?? []
+        let items = incomingHooks ?? []
         try require(items.isEmpty || !conversation.isDirect, "only groups and channels have incoming_hooks")
         try require(items.count <= IncomingHook.maxOfConversation, "incoming_hooks is too long")
         return try items.map {
@@ -32,13 +33,13 @@ extension ConversationLine {
 }
 
 extension Import {
-    /// Adds a new group's hooks and its members. The hooks come first, because a repeated import leaves those of a group
-    /// with members alone: they may have been ended since.
+    /// Adds a new group's incoming webhooks, and then its members. The webhooks come first because a repeated import
+    /// adds none to a group that has members: the webhooks may have been revoked since.
     func add(_ hooks: [IncomingHook], andMembers members: [Command], of plan: ConversationPlan, _ subject: String)
         async throws
     {
-        let byOperator: [Command] = hooks.map { hook in
-            var copy: IncomingHook = hook
+        let byOperator = hooks.map { hook in
+            var copy = hook
             copy.creator = ChangeMembersCommand.theOperator
             return Command(copy)
         }
@@ -46,7 +47,8 @@ extension Import {
             note(.limits, line: plan.line, "incoming webhooks of \(plan.subject) are left out: there are too many")
         }
         try await apply(members, subject)
-        // This puts in the creators. A hook whose creator no longer manages the group stays the operator's.
+        // The webhooks were first added in the operator's name. Now that the members exist, set their real creators. A
+        // webhook whose creator no longer manages the group stays the operator's.
         _ = try await client.apply(hooks.map { Command($0) })
     }
 }

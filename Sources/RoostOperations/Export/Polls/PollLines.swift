@@ -4,7 +4,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// A poll's line has its votes. An import counts them again.
+/// Exports and imports polls. The line of a message with a poll lists each user's votes, and an import counts them
+/// again.
 struct PollLines: LineExtension {
     private struct Given: LineFields {
         struct Outcome: Decodable {
@@ -43,7 +44,7 @@ struct PollLines: LineExtension {
         }
         let votes: [UserVotes] = try votes(in: given, for: poll)
         let isClosed = given.poll?.closed == true
-        var counts: [UInt32] = poll.counts
+        var counts = poll.counts
         for option in votes.flatMap(\.options) { counts[option] += 1 }
         if let stated = given.poll?.counts, stated != counts {
             try given.require(
@@ -64,7 +65,7 @@ struct PollLines: LineExtension {
     private func votes(in given: Given, for poll: Poll) throws -> [UserVotes] {
         var voters: Set<UserID> = []
         return try (given.votesByUser ?? []).compactMap { vote in
-            let user: UserID = try given.userID(vote.userId, "votes_by_user.user_id")
+            let user = try given.userID(vote.userId, "votes_by_user.user_id")
             try given.require(
                 voters.insert(user).inserted, "votes_by_user has the user \(ImportReport.quoted(vote.userId)) twice")
             try given.require(

@@ -4,7 +4,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// A message with a link preview describes its picture like an attachment, because an import must upload it again.
+/// Exports and imports link previews. The line of a message with a preview describes the preview's picture like an
+/// attachment, because an import must upload that picture again.
 struct PreviewLines: LineExtension {
     private struct Given: LineFields {
         var previewFile: MessageLine.File?

@@ -5,10 +5,12 @@ internal import RoostProtocol
 internal import RoostServer
 
 extension ConversationImport {
-    /// No conversation reaches this seq, so clients show a note that points to it as one whose message is gone.
+    /// The seq for a saved message that was not imported. No conversation ever reaches it, so clients show that the
+    /// message is gone.
     private static let missingSeq: UInt64 = 999_999_999_999
 
-    /// Makes a note to oneself, and the link in its text, point to the new seq of the message that it has saved.
+    /// Updates a user's note to themselves that saves another message. An import gives that message a new seq, so the
+    /// note's `meta.saved` and the link in its text are made to point there.
     func translateSaved(in note: inout SendCommand) {
         guard plan.isNotes, let saved = SavedMessage(in: note.details),
             let source = saved.conversation == fileID ? self : finished[saved.conversation],

@@ -5,7 +5,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// A member's line has the messages that they have scheduled, and a message that was sent in that way keeps its label.
+/// Imports scheduled messages. A member's line in an export lists the messages that they have scheduled for later. A
+/// message that was already sent in that way keeps its label `scheduled`.
 struct ScheduledLines: LineExtension {
     private struct Files: LineFields { var attachments: [MessageLine.File]? }
 
@@ -20,7 +21,8 @@ struct ScheduledLines: LineExtension {
         _ = try Self.messages(in: line, of: .everybody, to: ConversationID(.zero))
     }
 
-    /// They belong to no cluster yet, so the leader lets those fail whose time has passed.
+    /// Parses the scheduled messages in a member's line. They get no cluster id, so the leader marks those whose time
+    /// has passed as failed, instead of sending them.
     fileprivate static func messages(in line: ByteBuffer, of sender: UserID, to conversation: ConversationID) throws
         -> [ScheduledMessage]
     {
@@ -48,7 +50,7 @@ struct ScheduledLines: LineExtension {
 }
 
 extension DataClient {
-    /// The scheduled messages of a conversation, by their senders.
+    /// Returns the scheduled messages of a conversation, grouped by sender.
     func scheduledMessages(in conversation: ConversationID, of user: UserID?) async throws -> [UserID:
         [ScheduledMessage]]
     {
@@ -63,7 +65,8 @@ extension DataClient {
 }
 
 extension ConversationImport {
-    /// Call it once the members are there. A message that the cluster has scheduled or sent already stays as it is.
+    /// Imports the members' scheduled messages. Call it after the members have been added. A message that the cluster
+    /// has already scheduled or sent stays as it is.
     func addScheduledMessages(in job: Import) async throws {
         for entry in plan.members {
             guard let line = entry.extended else { continue }
@@ -91,7 +94,8 @@ extension ConversationImport {
         }
     }
 
-    /// Gives a message the cluster's seqs. It fails if what it replies to was not imported.
+    /// Translates the seqs that a scheduled message refers to from the file's to the cluster's. The message is marked
+    /// as failed if the message or thread that it replies to was not imported.
     private func translated(_ given: ScheduledMessage) -> ScheduledMessage {
         var send = given.send
         var failure = given.failure

@@ -4,7 +4,8 @@ internal import RoostModel
 internal import RoostServer
 
 extension Import {
-    /// A team that exists stays as it is.
+    /// Imports the team's settings, if the file has them. If the cluster already has a team, its settings stay as they
+    /// are.
     func addTeam() async throws {
         guard let (team, line) = file.team else { return }
         if let present = try await client.ask(TeamRead()) {
@@ -12,8 +13,10 @@ extension Import {
             return
         }
         var change = ChangeTeamCommand.nothing
-        (change.logo, change.defaultGroups) = (.some(team.logo), team.defaultGroups)
-        (change.isRegistrationOpen, change.membersInvite) = (team.isRegistrationOpen, team.membersInvite)
+        change.logo = .some(team.logo)
+        change.defaultGroups = team.defaultGroups
+        change.isRegistrationOpen = team.isRegistrationOpen
+        change.membersInvite = team.membersInvite
         change.requiresFactor = team.requiresFactor
         if team.signOnNeedsInvite { change.signOnNeedsInvite = true }
         try await apply([Command(SetUpTeamCommand(name: team.name, link: nil)), Command(change)], "the team")

@@ -4,11 +4,13 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// The team's settings. Earlier versions refuse a file with this line, so they cannot take its guests for members.
+/// The line of an export file that has the team's settings. Versions of Roost without teams refuse a file with this
+/// line, so they cannot mistake the file's guests for full members.
 struct TeamLine: ExportLine, Equatable {
+    /// A group that every new user joins.
     struct DefaultGroup: Codable, Equatable {
         var conversationId: String
-        /// Newcomers join by this user's right.
+        /// The user whose permission to add members is used when new users join the group.
         var addedBy: String
     }
 
@@ -40,7 +42,9 @@ struct TeamLine: ExportLine, Equatable {
         var team = Team.strictest
         team.name = try valid(Team.cleaned(name: name), Team.nameRule)
         try require(logo.map(Team.isLogo) ?? true, Team.logoRule)
-        (team.logo, team.membersInvite, team.requiresFactor) = (logo, membersInvite == true, requireTotp == true)
+        team.logo = logo
+        team.membersInvite = membersInvite == true
+        team.requiresFactor = requireTotp == true
         team.signOnNeedsInvite = signOnNeedsInvite == true
         team.isRegistrationOpen = try choice(registration ?? "closed", "registration") == Registration.open
         team.defaultGroups = try (defaultGroups ?? []).map {

@@ -4,7 +4,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// A reply's line names its root, and a member's line says which threads they follow and how far they have read them.
+/// Exports and imports threads. A reply's line names the *root*, the first message of its thread. A member's line says
+/// which threads they follow, and how far they have read them.
 struct ThreadLines: LineExtension {
     private struct Reply: LineFields {
         var thread: Int128?
@@ -14,7 +15,9 @@ struct ThreadLines: LineExtension {
     let messageFields: [String] = ["thread", "also_in_main", "replies"]
     let memberFields: [String] = ["threads", "threads_read_seq", "threads_seen"]
 
-    /// If anybody has a row, every member gets `threads`, because a line without it stands for the usual follows.
+    /// Returns the members' fields about threads. If any member has a stored follow, every member gets the field
+    /// `threads`. For a line without that field, an import would work out the follows from who wrote or was mentioned
+    /// in each thread.
     func fields(ofMembers users: [UserID], in conversation: ConversationID, from client: DataClient) async throws
         -> [UserID: JSONText]
     {
@@ -70,11 +73,12 @@ struct ThreadLines: LineExtension {
 
     func check(member line: ByteBuffer) throws { _ = try MemberFollows(line) }
 
-    /// A thread needs a seq for its root, so a root that is deleted, expired or not in the file gets a placeholder.
+    /// Adds a placeholder message for each root that is deleted, expired or not in the file, because a thread needs a
+    /// seq for its root.
     func prepare(_ plan: inout ConversationPlan, report: inout ImportReport) {
-        let replies: [ConversationPlan.Place] = plan.messages.filter { $0.root != nil }
+        let replies = plan.messages.filter { $0.root != nil }
         guard !replies.isEmpty else { return }
-        var present: Set<Int128> = Set(plan.messages.compactMap(\.seq))
+        var present = Set(plan.messages.compactMap(\.seq))
         let roots: Set<Int128?> = Set(replies.map(\.root))
         plan.keepAsPlaceholders { place in place.seq.map { roots.contains($0) && present.insert($0).inserted } ?? false
         }
@@ -86,7 +90,8 @@ struct ThreadLines: LineExtension {
         }
     }
 
-    /// Nobody follows because of an imported reply's root or mentions. `commands(after:)` says who does.
+    /// Points a reply to its root's seq in the cluster. Unlike a new reply, an imported one does not make the root's
+    /// author or mentioned users follow the thread. `commands(after:)` sets the followers instead.
     func complete(_ details: inout MessageDetails, root: UInt64?) {
         guard let given = details.thread else { return }
         details.thread = root.map { ThreadReply(root: $0, isAlsoInMain: given.isAlsoInMain) }

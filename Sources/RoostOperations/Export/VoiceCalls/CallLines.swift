@@ -3,7 +3,8 @@ internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
-/// The message of a call keeps its `call`, which an import may set although a client may not.
+/// Imports the field `call`, which summarises a voice call in the message that the call leaves in its conversation. An
+/// import may set that field, although a client may not.
 struct CallLines: LineExtension {
     let messageFields: [String] = ["call"]
 
