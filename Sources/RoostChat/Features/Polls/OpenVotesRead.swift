@@ -1,9 +1,9 @@
 package import RoostCore
 package import RoostModel
 
-/// The polls that are still open and in which some users have voted, newest first.
+/// Finds the polls of a conversation that are still open and in which the given users have voted, newest first.
 package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    /// The most polls that are looked at.
+    /// The most polls that one read looks at.
     private static let limit: Int = 1_000
 
     package var conversation: ConversationID
@@ -18,12 +18,12 @@ package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.conversation) }, Self.init(of:in:)) }
 
-    /// Returns the seqs of each user's polls, in the order of `users`.
+    /// Returns for each user the seqs of the open polls in which they have voted, in the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[[UInt64]]> {
-        let partition: PartitionID = replica.partition
-        let time: Int64 = replica.time
+        let partition = replica.partition
+        let time = replica.time
         return .lookUp(for: users.first, .messages(in: [conversation])) { store in
-            let voted: [UserID: [UInt64]] = try store.targets(
+            let voted = try store.targets(
                 in: PollChange.table, partition: partition, conversation: conversation, of: Set(users),
                 limit: Self.limit)
             let open: Set<UInt64> = try Set(voted.values.joined()).filter {
@@ -38,7 +38,7 @@ package struct OpenVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 }
 
 extension SendCommand {
-    /// The server takes back the vote of somebody who is no longer a member.
+    /// Makes the change with which the server takes back the vote of somebody who is no longer a member.
     package init(withdrawingVoteOf user: UserID, from seq: UInt64, in conversation: ConversationID, id: MessageID) {
         self.init(Self.withdrawal(of: user), of: seq, in: conversation, by: user, id: id)
     }

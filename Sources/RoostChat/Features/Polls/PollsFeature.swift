@@ -3,7 +3,8 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// A poll is a message with options. Its votes are a `Tally`, and so is its end.
+/// A poll is a message with options. Votes and the closing of a poll are changes of that message. They are stored as a
+/// `Tally`, which holds each user's choice and the totals.
 enum PollsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [VotesRead.self, ArchivedVotesRead.self, OpenVotesRead.self]
     static let tables: [CheckedTable] = [PollChange.table, FrozenTotals.table]
@@ -26,7 +27,7 @@ private enum PollsExtension: MessageExtension {
 
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
         if change.change?.kind == .edit, let poll = message.details?.poll {
-            // Nobody's vote may come to stand under another question.
+            // A poll that has votes cannot be edited, or those votes would count for another question.
             guard !poll.isClosed, poll.totals.isEmpty else { return .ended }
             return change.content.withUnsafeReadableBytes { Poll.isQuestion(try? JSONNode.root(of: $0)) }
                 ? nil : .conflict
@@ -35,11 +36,13 @@ private enum PollsExtension: MessageExtension {
         guard let poll = message.details?.poll else { return .invalid }
         if asked.isClosed { return mayModerate ? nil : .notAllowed }
         if poll.isClosed { return .ended }
-        // The application may have replaced the first question, and the poll's sender is not told of that.
+        // A vote is refused if the question was edited after the voter saw it. A poll that was never edited is not
+        // checked, because the application's `before_send` hook may have replaced its question without telling the
+        // sender.
         if let seen = change.terms?.seenText, message.state?.editedAt != nil, seen != message.textHash {
             return .textChanged
         }
-        let options: [Int] = asked.users.flatMap(\.options)
+        let options = asked.users.flatMap(\.options)
         guard options.allSatisfy(poll.options.indices.contains) else { return .limitExceeded }
         return options.count > 1 && !poll.isMultiple ? .conflict : nil
     }

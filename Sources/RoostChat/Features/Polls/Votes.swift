@@ -1,6 +1,7 @@
 public import RoostCore
 package import RoostModel
 
+/// Stores the votes of a poll as a `Tally`: a row with each user's latest choice, and the totals of all users.
 extension PollChange: Tally {
     package static let table: CheckedTable = CheckedTable(
         49, "votes", key: ["conversation", "target", "user"], values: ["options"])
@@ -23,7 +24,9 @@ extension PollChange: Tally {
 
     package func show(in message: inout Message, own: () throws -> [String]) rethrows {
         guard var poll = message.details?.poll else { return }
-        (poll.counts, poll.isClosed, poll.ownVotes) = (counts, isClosed, try own().compactMap { Int($0) })
+        poll.counts = counts
+        poll.isClosed = isClosed
+        poll.ownVotes = try own().compactMap { Int($0) }
         message.details?.poll = poll
     }
 }
@@ -46,7 +49,9 @@ extension Poll: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.options, $0.isMultiple, $0.isClosed, $0.totals, $0.ownVotes.map { UInt32(clamping: $0) }) }) {
             var poll = Poll(options: $0, isMultiple: $1)
-            (poll.isClosed, poll.totals, poll.ownVotes) = ($2, $3, $4.map(Int.init))
+            poll.isClosed = $2
+            poll.totals = $3
+            poll.ownVotes = $4.map(Int.init)
             return poll
         }
     }

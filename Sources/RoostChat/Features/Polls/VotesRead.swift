@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// A page of who has voted in a poll, and how, sorted by user.
+/// Returns a page of who has voted in a poll and for which options, sorted by user.
 package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let pageSize: Int = 1_000
 
@@ -26,18 +26,18 @@ package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserVotes]> {
         guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
-        // Former members must not learn who is still active.
+        // Former members are refused, because the votes would show them who is still active.
         guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
-        let partition: PartitionID = replica.partition
-        let time: Int64 = replica.time
+        let partition = replica.partition
+        let time = replica.time
         return .lookUp(for: user, .messages(in: [conversation])) { store -> ReadStep<[UserVotes]> in
-            let found: Message? = try store.messages(
+            let found = try store.messages(
                 partition: partition, conversation: conversation, at: time, after: seq - 1, before: seq + 1,
                 descending: false, skip: 0, limit: 1, maxBytes: .max
             ).first?.message
             guard let found, found.state?.isDeleted != true else { return .refuse(.unknownMessage) }
             guard found.details?.poll != nil else { return .refuse(.invalid) }
-            let choices: [Choice] = try store.choices(
+            let choices = try store.choices(
                 in: PollChange.table, partition: partition, conversation: conversation, target: seq, after: after,
                 limit: Self.pageSize)
             return .answer(choices.map(UserVotes.init))
