@@ -3,7 +3,7 @@ public import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// The link preview in a message. See docs/internals/decisions/0052-link-previews.md.
+/// Lets a message carry the preview of a link in its text. See docs/internals/decisions/0052-link-previews.md.
 enum PreviewsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [LinkPreview.self] }
@@ -13,7 +13,7 @@ enum PreviewsFeature: Feature, MessageExtension {
         return (.invalidField, "preview.file_id must name an image")
     }
 
-    /// A preview stays only as long as the text has its link.
+    /// Removes the preview if the message's new text no longer contains the previewed link.
     static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer) {
         guard let preview = details.preview else { return }
         if WebLink(preview.url)?.appears(in: JSONBody.text(of: content) ?? "") != true { details.preview = nil }
