@@ -1,13 +1,14 @@
 internal import RoostCore
 internal import RoostModel
 
-/// Remembers what conversations have added to their members' badges, so that a push counts only those that have changed.
-/// No entry's outcome depends on it.
+/// Remembers how many unread messages each conversation has added to a member's badge, the number on the app's icon. A
+/// push then recounts only the conversations that have changed. The cache never affects the result of a log entry.
 final class BadgeCache {
     struct Key: Sendable {
         /// A hash of the conversation and the user.
         fileprivate let subject: UInt64
-        /// A hash of all that the count depends on. A message that expires is deleted by an event soon afterwards.
+        /// A hash of everything that the count depends on. The time is left out, because a message that expires is
+        /// deleted soon afterwards by an event, which changes the hash.
         fileprivate let version: UInt32
 
         init(
@@ -26,7 +27,7 @@ final class BadgeCache {
 
     private typealias Counts = [UInt64: (version: UInt32, count: UInt32)]
 
-    /// The most counts in one generation. When `young` is full, it replaces `old`.
+    /// The most counts that `young` holds. When it is full, it replaces `old`, whose counts are dropped.
     private let capacity: Int
     private var young: Counts = [:]
     private var old: Counts = [:]
@@ -36,7 +37,10 @@ final class BadgeCache {
     subscript(key: Key) -> UInt64? {
         get { (young[key.subject] ?? old[key.subject]).flatMap { $0.version == key.version ? UInt64($0.count) : nil } }
         set {
-            if young.count >= capacity { (old, young) = (young, [:]) }
+            if young.count >= capacity {
+                old = young
+                young = [:]
+            }
             young[key.subject] = newValue.map { (key.version, UInt32(clamping: $0)) }
         }
     }

@@ -1,7 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// A member's unread messages in one conversation, where none of them is both in the main line and in a thread.
+/// The numbers of a member's unread messages in one conversation. They apply only if no unread message is both in a
+/// thread and in the main line, which is the conversation outside its threads.
 package struct QuickCount: Sendable, Equatable {
     package var inMainLine: UInt64
     package var onlyInThreads: UInt64
@@ -11,26 +12,30 @@ package struct QuickCount: Sendable, Equatable {
         self.onlyInThreads = onlyInThreads
     }
 
-    /// Returns nil if the badge depends on how many of the messages are mentions.
+    /// Returns what the conversation adds to the badge, or nil if that depends on how many of the messages are
+    /// mentions.
     func badge(at level: NotifyLevel) -> UInt64? {
         level == .mentions && inMainLine > 0 ? nil : inMainLine + onlyInThreads
     }
 }
 
 package protocol BadgeStore {
-    /// Counts in one transaction, with at most two statements for a reader. A count is nil if it needs more, as when a
-    /// message above the reader's mark is deleted or hidden.
-    /// - Parameter readers: they must have the same partition and time.
+    /// Counts each reader's unread messages in one transaction, with at most two SQL statements per reader. A count is
+    /// nil if it would need more statements, for example because a message above the reader's read mark is deleted or
+    /// hidden.
+    /// - Parameter readers: the members to count for, who must all have the same partition and time.
     func quickCounts(for readers: [ConversationReader]) throws(StoreError) -> [QuickCount?]
 }
 
-/// The sum of `total_unread` over each of these users' conversations in the partition, except muted and archived ones.
-/// Where a user's level is `mentions`, `priority_unread` counts instead.
+/// Counts one partition's share of each user's badge, the number on the app's icon. That is the sum of `total_unread`
+/// over the user's conversations, except muted and archived ones. Where the user is notified only of mentions,
+/// `priority_unread` counts instead.
 package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     private typealias Lookup = (
         user: Int, reader: ConversationReader, preferences: NotifyPreferences, key: BadgeCache.Key
     )
 
+    /// The most conversations of one user that a read counts in the tables. The most recently active ones are chosen.
     private static let conversationsOfUser: Int = 32
 
     package var users: [UserID]
@@ -38,11 +43,12 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     static var tag: UInt8 { 107 }
     var needs: StateNeeds { .lists(users) }
-    /// A badge that is a moment old does no harm, and a proof from every partition for every round would.
+    /// The leader need not prove that it still leads. A badge that is a moment old does no harm, while a proof from
+    /// every partition for every round of pushes would be expensive.
     func audience(in state: PartitionState) -> ReadAudience { .leader }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    /// The sums are in the order of `users`.
+    /// Returns each user's sum, in the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> { answer(in: replica, preferences: []) }
 
     fileprivate func answer(in replica: ReplicaView, preferences: [NotifyPreferences]) -> ReadStep<[UInt64]> {
@@ -97,7 +103,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return counts.map { $0 ?? 0 }
     }
 
-    /// Counts in every case, with about twenty statements for a reader who differs from the others.
+    /// Counts the badges in all cases, including those that `quickCounts` cannot handle. It takes about twenty SQL
+    /// statements for each reader who cannot share another reader's count.
     static func fullCounts(
         for readers: [ConversationReader], with preferences: [NotifyPreferences], in store: any ChatStore
     )
@@ -105,7 +112,7 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     {
         let groups = Dictionary(grouping: readers.filter { !$0.isDirect }, by: \.conversation)
         let particular = try groups.filter { $0.value.count > 1 }.mapValues { try store.usersWithOwnCounts(among: $0) }
-        // Members who follow no thread, and have read equally far, lack the same messages.
+        // Members who follow no thread and have read equally far have the same unread messages, so they share a count.
         var shared: [ConversationID: [UInt64: (messages: UInt64, mentions: UInt64)]] = [:]
         return try zip(readers, preferences).map { reader, own in
             let id = reader.conversation
@@ -127,10 +134,11 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// A `BadgesRead` for users of whom some have the level `mentions` in their accounts, or have blocked somebody.
+/// A `BadgesRead` that also carries the users' notification preferences. It is needed if one of the users has the level
+/// `mentions` in their account, or has blocked somebody.
 package struct PriorityBadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var users: [UserID]
-    /// They are in the order of `users`.
+    /// Each user's preferences, in the order of `users`.
     var preferences: [NotifyPreferences]
 
     package init(of users: [UserID], preferences: [NotifyPreferences]) {

@@ -1,12 +1,14 @@
 package import RoostCore
 package import RoostModel
 
-/// What a device has been pushed of one thread, which has a notification of its own. The seqs only rise.
+/// Records what has been pushed to a device from one thread, because each thread has a notification of its own. The
+/// seqs only rise.
 package struct LineMark: Sendable, Equatable, WireRecord {
+    /// The seq of the thread's first message, which identifies the thread.
     package var id: UInt64
-    /// The last message that was pushed.
+    /// The seq of the last message that was pushed.
     package var shown: UInt64
-    /// The device has been told to take back the notification of any message up to here.
+    /// The device has been told to take back the notification of any message up to this seq.
     package var cleared: UInt64 = 0
 
     var isShowing: Bool { cleared < shown }
@@ -14,13 +16,13 @@ package struct LineMark: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.shown, $0.cleared) }, Self.init) }
 }
 
-/// The marks of one device's threads in a conversation.
+/// The push marks of one device for the threads of a conversation.
 package struct LineMarks: Sendable, Equatable, WireRecord {
-    /// Only so many notifications, the latest ones, can be taken back.
+    /// The most marks that are kept. Only the notifications of these threads, the latest ones, can be taken back.
     private static let limit: Int = 8
 
     package var target: PushTarget
-    /// The latest comes first.
+    /// One mark for each thread, the most recently pushed first.
     package var lines: [LineMark]
 
     package init(_ target: PushTarget, _ lines: [LineMark]) {
@@ -51,6 +53,7 @@ extension LineMarks: DeviceRow, BinaryCodable {
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws { self = try row.decoded(3) }
 }
 
+/// Records in the log which replies have been pushed to devices, and which of their notifications were taken back.
 package struct AdvanceLineMarksCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var marks: [LineMarks]
 
@@ -66,7 +69,7 @@ package struct AdvanceLineMarksCommand: Sendable, Equatable, StoredCommand, Wire
             guard let position = state.position(of: mark.conversation),
                 state.conversations[position].members.isCurrentOrFormer(mark.user)
             else { continue }
-            let merged: LineMarks = state.conversations[position].lineMarks(mark.target).merged(with: mark)
+            let merged = state.conversations[position].lineMarks(mark.target).merged(with: mark)
             state.conversations[position].deviceRows.set(merged)
             output.changes.append(.write(merged))
         }

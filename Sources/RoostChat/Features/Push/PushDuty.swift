@@ -2,14 +2,15 @@ package import RoostCore
 package import RoostModel
 
 package protocol PushStore {
-    /// Looks at a page of conversations, and returns those with an event since `stamp`, or in which a device may need a
-    /// correction.
+    /// Looks at a page of conversations. Returns those that have an event since `stamp`, and those in which a device
+    /// may show an outdated notification or badge.
     func conversationsToPush(
         partition: PartitionID, activeSince stamp: Int64, after id: ConversationID?, limit: Int
     ) throws(StoreError) -> (ids: [ConversationID], next: ConversationID?)
 }
 
-/// Tells the node in which of the partition's conversations a push may be owed, and when to look.
+/// A job of the partition's leader. It tells the node in which conversations a push notification may be due, and when
+/// to check them.
 package struct PushDuty: Duty {
     package enum Answer: Sendable {
         case readPage(after: ConversationID?)
@@ -17,12 +18,13 @@ package struct PushDuty: Duty {
         case failed(after: ConversationID?)
     }
 
-    /// The delay is in microseconds.
+    /// The conversations that the node must check, each after a delay in microseconds.
     package typealias Errand = [(conversation: ConversationID, delay: Int64)]
 
-    /// Microseconds in which a former leader that is still alive can record the pushes it had under way.
+    /// How long a new leader waits before it checks conversations, in microseconds. A former leader that is still alive
+    /// can record its unfinished pushes in that time.
     private static let takeoverDelay: Int64 = 2_000_000
-    private static let conversationsAPage = 1_024
+    private static let conversationsPerPage = 1_024
 
     package var pace: DutyPace { .never }
 
@@ -36,14 +38,15 @@ package struct PushDuty: Duty {
         func readPage(after place: ConversationID?) -> Effects.Element {
             .lookUp(.asTheyAre, failed: .failed(after: place)) { store in
                 let page = try store.conversationsToPush(
-                    partition: partition, activeSince: since, after: place, limit: Self.conversationsAPage)
+                    partition: partition, activeSince: since, after: place, limit: Self.conversationsPerPage)
                 return .page(page.ids, next: page.next)
             }
         }
         switch event {
         case .elected:
             guard state.isPushOn, !state.limits.planted.contains(.pushesNotResumed) else { return }
-            // The most recent conversations are cached, and so are all that the tables lack.
+            // The cache has the most recently active conversations, and all whose changes are not in the tables yet.
+            // The others are read from the tables, page by page.
             effects += [resume(Self.conversations(in: state, activeSince: since)), readPage(after: nil)]
         case .applied(let output):
             let ended = output.committed.lazy.filter(\.message.endsStream).map(\.message.conversation)
@@ -75,7 +78,8 @@ package struct PushDuty: Duty {
             case .member(let conversation, let row): correct(row.user, in: conversation)
             case .changed(let row) where row.change.kind == .delete: shortened.append(row.conversation)
             case .stripped(let conversation, _): shortened.append(conversation)
-            // Any of this may have happened while a push was under way.
+            // Any of the changes above may have happened while a push was under way, so the device is checked again
+            // when that push is recorded.
             case .row: if let mark = change.written(PushMark.self) { correct(mark.user, in: mark.conversation) }
             default: break
             }
@@ -87,8 +91,9 @@ package struct PushDuty: Duty {
             }
     }
 
-    /// Whatever can outdate the notification of a reply, apart from a deletion, comes with news for its user. It may
-    /// also have happened while the push was under way.
+    /// Returns the conversations in which the notification of a thread's reply may be outdated. Every cause of that,
+    /// apart from a deletion, puts the user into the output's `news` or `threadNews`. The cause may also have occurred
+    /// while the push was under way, so a push that was just recorded counts too.
     private func dueLines(after output: ApplyOutput, _ state: PartitionState) -> Errand {
         let pushed: [(conversation: ConversationID, users: [UserID])] = output.changes.compactMap {
             $0.written(LineMarks.self).map { ($0.conversation, [$0.user]) }
@@ -96,13 +101,13 @@ package struct PushDuty: Duty {
         func due(_ id: ConversationID, if isShown: (ConversationState) -> Bool) -> Errand.Element? {
             state.position(of: id).flatMap { isShown(state.conversations[$0]) ? (id, 0) : nil }
         }
-        // A reply that is also in the main line is shown in that line's notification.
+        // A reply that was also sent to the main line is shown in the conversation's notification, not its thread's.
         return (output.news + pushed).compactMap { id, users in due(id) { users.contains(where: $0.isLineShown) } }
             + output.threadNews.compactMap { id, user in due(id) { $0.isShown(to: user) } }
     }
 
-    /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through
-    /// between.
+    /// Has the node check conversations in which a former leader may have left pushes undone. The checks are spread out
+    /// to 200 a second, so that pushes of new messages get through between them.
     private func resume(_ conversations: [ConversationID]) -> Effects.Element {
         .hand(conversations.enumerated().map { ($1, Self.takeoverDelay + Int64($0) * 5_000) })
     }

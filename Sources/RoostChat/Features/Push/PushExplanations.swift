@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// What a node remembers of one try to push.
+/// What a node remembers of one attempt to send a push notification.
 package struct PushAttempt: Sendable, Equatable, WireRecord {
     package enum Outcome: UInt8, Sendable, CaseIterable, WireTag {
         case sent = 1
@@ -11,9 +11,9 @@ package struct PushAttempt: Sendable, Equatable, WireRecord {
     }
 
     package var target: PushTarget
-    /// Of the message; 0 if a notification was taken back.
+    /// The seq of the pushed message, or 0 if the push took a notification back.
     package var seq: UInt64
-    /// Microseconds since 1970.
+    /// When the attempt was made, in microseconds since 1970.
     package var at: Int64
     package var outcome: Outcome
     package var reason: String
@@ -30,7 +30,8 @@ package struct PushAttempt: Sendable, Equatable, WireRecord {
     }
 }
 
-/// For each device of these users, the last attempt of the node that is asked, and its last one for this message.
+/// Asks a node about its attempts to push to these users. For each of their devices, it returns the last attempt for
+/// the given message, and the last of all other attempts.
 package struct PushAttemptsRead: Sendable, Equatable, NodeRead, WireRecord {
     package var users: [UserID]
     package var conversation: ConversationID?
@@ -50,7 +51,8 @@ package struct PushAttemptsRead: Sendable, Equatable, NodeRead, WireRecord {
     }
 }
 
-/// Why these devices are not owed a push of a message. The tokens of the subscriptions may be left out.
+/// Explains to an operator why the recipients' devices get no push for a message. The read does not need the tokens of
+/// the subscriptions, so the caller may leave them out.
 package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -68,7 +70,8 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
         FieldList({ ($0.conversation, $0.seq, $0.recipients) }, Self.init)
     }
 
-    /// In the order of the recipients' devices. Nil for one that is still owed the push.
+    /// Returns a reason for each of the recipients' devices, in their order. The reason is nil for a device that is
+    /// still due to get the push.
     package func answer(in replica: ReplicaView) -> ReadStep<[String?]> {
         guard let head = replica.state.lastSeq(of: conversation), seq > 0, seq <= head else {
             return .refuse(.unknownMessage)
@@ -83,8 +86,11 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
         return .lookUp(for: nil, .messages(in: [conversation])) { store in
             let message = try store.page(query).messages.first?.message
             var later = query
-            (later.wanted, later.before, later.descending) = (.everything, head + 1, false)
-            (later.limit, later.maxBytes) = (Self.eventsToEnd, ReadLimits.bytes)
+            later.wanted = .everything
+            later.before = head + 1
+            later.descending = false
+            later.limit = Self.eventsToEnd
+            later.maxBytes = ReadLimits.bytes
             let events = message?.details?.stream == nil ? [] : try store.page(later).messages
             let end = events.first { $0.message.seq == seq && $0.endSeq != nil }?.endSeq
             let line: PushRules.Line? = try store.lines(of: message.map { [$0] } ?? [], shown: [], query).first?.value
@@ -92,19 +98,21 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
         }
     }
 
-    /// How far the end of a streamed answer is looked for.
+    /// The most events that are searched for the end of a streamed answer, which is a bot's message that arrives in
+    /// pieces.
     private static let eventsToEnd = 256
 }
 
 extension PushRules {
-    /// In an operator's words, why `decide` does not push this message. Nil if it does, now or later.
-    /// - Parameter place: its seq, or that of its end if it was streamed.
+    /// Returns a text for operators that says why `PushRules.decide` does not push the message. Returns nil if the
+    /// message is pushed, now or later.
+    /// - Parameter place: the message's seq or, if it was streamed in pieces, the seq of the event that ended it.
     package func exemption(from message: Message?, at place: UInt64, in line: Line? = nil, now: Int64) -> String? {
         guard let message, message.state?.isDeleted != true else { return "it is a change, deleted or expired" }
-        let user: UserID = mark.target.user
-        let thread: Attention.ThreadPart = line?.participants[user] ?? Attention.ThreadPart()
-        let (read, hidden): (UInt64, UInt64) =
-            message.isInMainLine ? (max(read, thread.seen), hidden) : (thread.read, joinedAfter)
+        let user = mark.target.user
+        let thread = line?.participants[user] ?? Attention.ThreadPart()
+        let read = message.isInMainLine ? max(self.read, thread.seen) : thread.read
+        let hidden = message.isInMainLine ? self.hidden : joinedAfter
         let candidate = NotificationCandidate(message, for: user)
         var rule = rule(for: message, [:])
         rule.member.thread = thread

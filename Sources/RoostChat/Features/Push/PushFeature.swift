@@ -1,3 +1,4 @@
+/// Lists the commands, reads and rows of push notifications.
 enum PushFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         SubscribePushCommand.self, UnsubscribePushCommand.self, PushSetup.self, AdvancePushMarksCommand.self,

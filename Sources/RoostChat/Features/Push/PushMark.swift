@@ -2,7 +2,8 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// A device in a conversation. It shows at most one notification of the main line.
+/// One device in one conversation. The device shows at most one notification for the conversation's messages outside
+/// threads.
 package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -21,16 +22,19 @@ package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.device) }, Self.init) }
 }
 
-/// What has been pushed to a target. The numbers are seqs and only rise, so marks may be applied twice or out of order.
+/// Records what has been pushed to a device from one conversation. The numbers are seqs and only rise, so marks may be
+/// applied twice or out of order.
 package struct PushMark: Sendable, Equatable {
     package var target: PushTarget
-    /// Messages up to here were pushed or deliberately left out.
+    /// The messages up to this seq were pushed or deliberately left out.
     package var settled: UInt64
-    /// The last message that was pushed. A streamed message counts with the seq of its end.
+    /// The seq of the last message that was pushed. A bot's message that was streamed in pieces counts with the seq of
+    /// the event that ended it.
     package var shown: UInt64
-    /// The device knows that no message up to here is unread, or has been told to take its notification back.
+    /// The device knows that no message up to this seq is unread, or has been told to take its notification back.
     package var cleared: UInt64
-    /// What a decision records of a thread besides. It has a command and a row of its own.
+    /// The mark of a thread, if the push was about one. It is not stored with this mark, but by a command and in a row
+    /// of its own.
     package var line: LineMark?
     package init(_ target: PushTarget, settled: UInt64 = 0, shown: UInt64 = 0, cleared: UInt64 = 0) {
         self.target = target
@@ -86,6 +90,7 @@ extension PushMark: DeviceRow {
     }
 }
 
+/// Records in the log what has been pushed, so that a later leader does not push it again.
 package struct AdvancePushMarksCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var marks: [PushMark]
     package init(_ marks: [PushMark]) { self.marks = marks }

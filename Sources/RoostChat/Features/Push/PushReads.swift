@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// Nil until the partition has been given a key.
+/// Returns the partition's push key and whether push is on. The result is nil until the partition has been given a key.
 package struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -11,7 +11,8 @@ package struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<PushSetup?> { .answer(replica.state.pushSetup) }
 }
 
-/// Those among some users of the partition who have subscribed to push.
+/// Returns those of the given users who have subscribed to push notifications. Their accounts must be in the partition
+/// that is asked.
 package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(among users: [UserID]) { self.users = users }
@@ -25,6 +26,7 @@ package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord
     }
 }
 
+/// A user, their devices that have subscribed to push notifications, and whom they have blocked.
 package struct PushRecipient: Sendable, Equatable {
     package struct Device: Sendable, Equatable {
         package var id: DeviceID
@@ -65,18 +67,20 @@ extension PushRecipient.Device: WireValue {
     }
 }
 
-/// The devices that these users have used lately at the node that is asked. The node answers, not a partition.
+/// Returns the devices that these users have recently used at the node that is asked. The node itself handles this
+/// read, not a partition.
 package struct ActiveDevicesRead: Sendable, Equatable, NodeRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
 
-    /// In the order of `users`.
+    /// Each user's devices, in the order of `users`.
     package typealias Answer = [[DeviceID]]
     static var tag: UInt8 { 106 }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
-/// Which partitions to ask for the badges of these users of the partition.
+/// Returns the partitions that must be asked to count each user's badge, the number on the app's icon. The users'
+/// accounts must be in the partition that is asked.
 package struct BadgeSourcesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
@@ -86,7 +90,7 @@ package struct BadgeSourcesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     func audience(in state: PartitionState) -> ReadAudience { .leader }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    /// In the order of `users`.
+    /// Returns each user's partitions, in the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[PartitionSet]> {
         .answer(users.map { replica.state.footprint(of: $0) })
     }

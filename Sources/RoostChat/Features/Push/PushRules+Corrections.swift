@@ -1,15 +1,17 @@
 package import RoostModel
 
-/// A device shows the last message that it was pushed, and counts the unread ones in its badge. These rules correct
-/// both when such a message is read, deleted or hidden from the user. Times are in microseconds.
+/// A device shows a notification of the last message that was pushed to it, and counts the unread messages in its
+/// badge. These rules correct both when such a message is read, deleted or hidden from the user. They decide from a
+/// `Tail`, which holds the conversation's newest messages, and a `PushMark`, which records what was pushed to the
+/// device. Times are in microseconds.
 extension PushRules {
     /// The message that was pushed last, as it is now.
     package struct ShownMessage: Sendable {
-        /// The `shown` of the mark for which it was looked up.
+        /// The seq by which the message was looked up, which is `shown` in the device's push mark.
         package var place: UInt64
-        /// Nil if the log no longer has it.
+        /// The message, or nil if the log no longer has it.
         package var message: Message?
-        /// Whether it, or any message before it, is unread.
+        /// Whether the message, or any message before it, is unread.
         package var leavesUnread: Bool
         package init(at place: UInt64, _ message: Message?, leavesUnread: Bool) {
             self.place = place
@@ -18,11 +20,12 @@ extension PushRules {
         }
     }
 
-    /// Whether only the message itself can tell if its notification may stay.
+    /// Whether the pushed message must be looked up to decide if its notification may stay.
     var dependsOnShownMessage: Bool { mark.isShowing && unreadAfter < mark.shown }
 
-    /// Takes the notification back if it is outdated and nothing is left to correct afterwards.
-    /// - Parameter settled: 0 while a newer message waits for its push.
+    /// Returns the decision to take the notification back, if it is outdated and the badge needs no later correction.
+    /// - Parameter settled: the seq up to which the messages are recorded as handled. It is 0 while a newer message
+    ///   waits for its push.
     package func withdrawal(_ tail: Tail, now: Int64, settled: UInt64 = 0) -> Decision? {
         guard mark.isShowing, !isReadPending else { return nil }
         let cleared = PushMark(mark.target, settled: settled, cleared: mark.shown)
@@ -32,19 +35,21 @@ extension PushRules {
             let isUnwanted = blocked.contains(message.sender) || mutedUntil > now && isMuted(message)
             return isUnwanted ? tell(.withdrawn(mark.shown), then: cleared) : nil
         }
-        // The tail lacks what the device has acknowledged. An app that has run since then sets its badge itself.
+        // The badge is no longer corrected once the device has acknowledged later messages, because the tail lacks
+        // those. Its app has run since the push, and sets the badge itself.
         let tracksBadge = shown.leavesUnread && countsInBadge && acknowledged <= mark.settled
         return tracksBadge ? nil : tell(takingBack(shown.message?.seq ?? mark.shown), then: cleared)
     }
 
-    /// What to tell a device that is owed no message. Nil if what it shows is still right.
+    /// Returns the correction for a device to which no new message must be pushed. Returns nil if its notification and
+    /// its badge are still right.
     func correction(_ tail: Tail, now: Int64) -> Decision? {
         if let withdrawal = withdrawal(tail, now: now, settled: tail.head) { return withdrawal }
         guard mark.isShowing else { return nil }
-        // The message is missing if the device was still owed a newer one when the tail was read.
+        // The shown message was not looked up if a newer one was still to be pushed when the tail was read.
         guard !isReadPending, let shown = shownMessage(in: tail) else { return .wait(Self.delay) }
         guard unreadAfter > mark.cleared || hasDeletion(in: tail) else { return nil }
-        // The mark goes on showing, because the badge still counts messages of this conversation.
+        // `cleared` stays below `shown`, because the badge still counts messages of this conversation.
         let told = PushMark(mark.target, settled: tail.head, cleared: unreadAfter)
         guard let message = shown.message, isUnread(message, tail.lines) else {
             return tell(takingBack(shown.message?.seq ?? mark.shown), then: told)

@@ -1,12 +1,14 @@
 internal import RoostCore
 
 extension PushSetup {
-    /// Turns push on in all partitions if it is on in one. Nobody else would, once partition 0 says that all are done.
+    /// The step that makes the partitions agree after a restore or a recovery: if push is on in one partition, it is
+    /// turned on in all. Nothing else would do that, because push being on in partition 0 is taken to mean that all
+    /// partitions are set up.
     static var reconciliation: ReconciliationStep {
         .plan { state in
             guard let own = state.pushSetup, own.isOn else { return [] }
-            let setups: [Command] = state.limits.allPartitions.map { Command(Self(in: $0, key: own.key, isOn: true)) }
-            // Partition 0 gets the key first, or it might make another. It is turned on last.
+            let setups = state.limits.allPartitions.map { Command(Self(in: $0, key: own.key, isOn: true)) }
+            // Partition 0 gets the key first, or it might create a different one. Push is turned on there last.
             let steps: [ReconciliationStep] = [
                 .apply([Command(Self(in: 0, key: own.key, isOn: false))]), .apply(Array(setups.dropFirst())),
                 .apply(Array(setups.prefix(1))),

@@ -1,12 +1,14 @@
 package import NIOCore
 package import RoostCore
 
-/// What a partition needs in order to push. Partition 0 settles the key, and the first subscription copies it to all.
+/// What a partition needs in order to send push notifications. Partition 0 decides the key, and the cluster's first
+/// subscription copies it to all partitions.
 package struct PushSetup: Sendable, Equatable, StoredCommand, WireRecord {
     package var partition: PartitionID
-    /// The cluster's private VAPID key (RFC 8292). The first one stays, since browsers bind subscriptions to it.
+    /// The cluster's private VAPID key (RFC 8292). The first key is never replaced, because browsers bind their
+    /// subscriptions to it.
     package var key: ByteBuffer
-    /// Whether anybody has ever subscribed. Until then push costs a message nothing.
+    /// Whether anybody has ever subscribed. Until then, messages cause no work for push notifications.
     package var isOn: Bool
     package init(in partition: PartitionID, key: ByteBuffer, isOn: Bool) {
         self.partition = partition

@@ -12,18 +12,21 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
     }
 
     package var provider: Provider
-    /// The endpoint's URL for Web Push. For the webhook, any text that the application understands. For APNs and FCM,
-    /// the app's token.
+    /// The endpoint's URL for Web Push, the app's token for APNs and FCM, or any text that the application understands
+    /// for the webhook.
     package var token: String
-    /// For Web Push: the browser's public key, then its authentication secret. For APNs: an `APNsRegistration`.
+    /// For Web Push, this holds the browser's public key followed by its authentication secret. For APNs, it holds an
+    /// encoded `APNsRegistration`.
     package var keys: ByteBuffer
     /// Whether the device is told to take a notification back once the message has been read.
     package var clears: Bool
-    /// Earlier messages are not pushed. Microseconds since 1970, set by the log.
+    /// When the device subscribed, in microseconds since 1970 by the log's timestamps. Earlier messages are not pushed.
     package var since: Int64
-    /// It stands in for `since` while the user is quiet.
+    /// The value that replaces `since` while the user has paused notifications or has quiet hours, so that no message
+    /// is pushed.
     static let never: Int64 = .max
-    /// The level of the user's account. `PushRecipient` fills it in, and it is never stored.
+    /// The notification level of the user's account. It is filled in when subscriptions are read for a push
+    /// (`PushRecipient`), and is never stored.
     package var level: NotifyLevel = .all
 
     package init(_ provider: Provider, token: String, keys: ByteBuffer = .init(), clears: Bool = true, since: Int64 = 0)
@@ -53,7 +56,8 @@ package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
     }
 }
 
-/// Replaces a device's subscription. It also registers the device and the caller's token, so that signing out ends it.
+/// Replaces a device's subscription. The command also registers the device and the caller's sign-in token, so that
+/// signing out ends the subscription.
 package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var registration: RegisterDeviceCommand
     package var subscription: PushSubscription
@@ -74,7 +78,8 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
         let result = registration.apply(to: &state, stamp: stamp, into: &output)
         guard result == .done, let place = state.place(of: device, of: user) else { return result }
         var subscription = subscription
-        // An app that was installed again has a new device id and the old token. It would get everything twice.
+        // A reinstalled app has a new device id but the old push token. The old device's subscription ends, or the app
+        // would get every push twice.
         state.changeDevices(of: user, into: &output) {
             if $0.device != device, $0.push?.token == subscription.token { $0.push = nil }
         }
@@ -88,10 +93,12 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 }
 
+/// Ends a device's subscription.
 package struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var device: DeviceID
-    /// Only if the subscription still has this token: a rejection of an old one must not end its successor.
+    /// If this is set, the subscription ends only if it still has this token. A provider's rejection of an old token
+    /// must not end a newer subscription.
     package var token: String?
     package init(user: UserID, device: DeviceID, token: String? = nil) {
         self.user = user

@@ -5,13 +5,14 @@ extension ReplicaView {
     private static let tailMessages = 256
     private static let tailBytes = 256 << 10
 
-    /// Reads what these rules need in order to decide.
+    /// Reads what the rules, one for each device, need in order to decide on a push: the conversation's newest
+    /// messages, and those that the devices show as notifications.
     package func pushTail(of conversation: ConversationID, for rules: [PushRules]) -> ReadStep<PushRules.Tail> {
         let head = state.lastSeq(of: conversation) ?? 0
         let floor = rules.reduce(head) { min($0, $1.floor) }
         let showing = rules.filter(\.dependsOnShownMessage)
         let empty = PushRules.Tail([], after: head, head: head)
-        let shownLines: [LineMark] = rules.flatMap(\.shownLines)
+        let shownLines = rules.flatMap(\.shownLines)
         guard floor < head || !showing.isEmpty || !shownLines.isEmpty else { return .answer(empty) }
         var asked = MessageQuery(
             partition: partition, conversation: conversation, wanted: .messages(for: nil), at: time, after: floor,
@@ -21,7 +22,8 @@ extension ReplicaView {
         return .lookUp(for: nil, .messages(in: [conversation])) { [query = asked] store in
             var tail = floor < head ? try store.pushTail(query) : empty
             tail.lines = try store.lines(of: tail.messages, shown: shownLines, query)
-            // A newer message takes the notification's place, so an ordinary push needs no further lookup.
+            // A newer message replaces a device's notification, so an ordinary push need not look up the message that
+            // the device shows now.
             let unreplaced = showing.filter { rules in
                 !tail.deletions.isEmpty || !rules.owed(in: tail, now: query.time).contains { _ in true }
             }
@@ -51,7 +53,8 @@ extension ChatStore {
         return tail
     }
 
-    /// The members of a group mostly show the same message and lack the same ones, so each is looked up once.
+    /// Looks up the message that each device shows as a notification, and whether anything up to it is unread. The
+    /// members of a group mostly show the same message and have the same unread ones, so each is looked up only once.
     fileprivate func shownMessages(
         of showing: [PushRules], _ query: MessageQuery, addingTo lines: inout [UInt64: PushRules.Line]
     ) throws -> [PushTarget: PushRules.ShownMessage] {
@@ -68,7 +71,7 @@ extension ChatStore {
             }
             let isUnread = message.map { rules.isUnread($0, lines) } ?? false
             let key = [rules.unreadAfter, place] + rules.deleted
-            // Where there are threads, members with the same mark may have read different messages.
+            // Where there are threads, members with the same read mark may have read different messages.
             if rules.lastReplySeq > 0 { hasUnread[key] = nil }
             if !isUnread, hasUnread[key] == nil {
                 let count = try unread(
@@ -81,10 +84,11 @@ extension ChatStore {
         return found
     }
 
-    /// The message with this seq, or the streamed message that ends there.
+    /// Returns the message with this seq, or the bot's streamed answer that the event with this seq has ended.
     private func pushedMessage(at place: UInt64, _ query: MessageQuery) throws -> Message? {
         var single = query
-        (single.after, single.before) = (place - 1, place + 1)
+        single.after = place - 1
+        single.before = place + 1
         if let found = try page(single).messages.first { return found.message }
         single.wanted = .everything
         return try page(single).messages.first { $0.endSeq != nil }?.message
