@@ -1,6 +1,7 @@
 public import RoostCore
 package import RoostModel
 
+/// Stores the reactions to a message as a `Tally`: a row with each user's latest emoji, and the totals of all users.
 extension ReactionChange: Tally {
     package static let table: CheckedTable = CheckedTable(
         14, "reactions", key: ["conversation", "target", "user"], values: ["emoji"])
@@ -24,7 +25,7 @@ extension ReactionChange: Tally {
 
     package func show(in message: inout Message, own: () throws -> [String]) rethrows {
         guard !counts.isEmpty else { return }
-        var state: MessageState = message.state ?? MessageState()
+        var state = message.state ?? MessageState()
         kind.apply(to: &state)
         state.ownReactions = Emoji.distinct(try own())
         message.state = state
@@ -32,12 +33,13 @@ extension ReactionChange: Tally {
 }
 
 extension UserReactions {
-    /// Earlier releases stored each emoji as its sender spelled it.
+    /// Converts a stored choice. Old rows hold each emoji as its sender spelled it, so different spellings of one emoji
+    /// are merged here.
     fileprivate init(stored choice: Choice) { self.init(user: choice.user, emoji: Emoji.distinct(choice.values)) }
 }
 
 extension TallyStore {
-    /// Who has reacted to a message, and how; sorted by user.
+    /// Returns who has reacted to a message and with which emoji, sorted by user.
     package func reactions(
         partition: PartitionID, conversation: ConversationID, target: UInt64
     ) throws(StoreError) -> [UserReactions] {

@@ -1,5 +1,6 @@
 internal import RoostModel
 
+/// Lists the read and the table with which users react to messages with emoji.
 enum ReactionsFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [ReactionsRead.self]
     static let tables: [CheckedTable] = [ReactionChange.table]

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// Who has reacted to a message, and how.
+/// Returns who has reacted to a message, and with which emoji.
 package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -21,7 +21,7 @@ package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserReactions]> {
         guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
-        // Former members must not learn who is still active.
+        // Former members are refused, because the reactions would show them who is still active.
         guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
         return .lookUp(for: user, .messages(in: [conversation])) { [partition = replica.partition] in
             try $0.reactions(partition: partition, conversation: conversation, target: seq)
