@@ -1,13 +1,16 @@
 package import RoostCore
 package import RoostModel
 
-/// Returns a page of what a user holds in one partition, and would lose by a removal.
+/// Returns a page of what a user has in one partition and would lose by being removed from the team: memberships,
+/// hooks, invites and scheduled messages.
 package struct HoldingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    /// The conversations of a page are loaded whole, because a user's own view of one has no invites.
+    /// The most conversations on a page. Each must be loaded whole, because the partial view that is cached for one
+    /// member has no invites.
     private static let conversationsPerPage: Int = 32
 
     package var user: UserID
-    /// The page has the conversations above this one. The first page also has all that needs no conversation loaded.
+    /// The page has the conversations whose ids are above this one. The first page also has the hooks, the invites to
+    /// sign up and the scheduled messages, for which no conversation must be loaded.
     package var after: ConversationID?
 
     package init(of user: UserID, after: ConversationID?) {
@@ -50,9 +53,10 @@ package struct HoldingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
+/// One page of what a user has in a partition.
 package struct Holdings: Sendable, Equatable, WireRecord {
     package struct HeldInvite: Sendable, Equatable, WireRecord {
-        /// It is nil for an invite to sign up.
+        /// The conversation to which the invite leads, or nil for an invite to sign up.
         var conversation: ConversationID?
         var id: InviteID
 
@@ -67,7 +71,7 @@ package struct Holdings: Sendable, Equatable, WireRecord {
     package var hooks: [IncomingHook] = []
     package var invites: [HeldInvite] = []
     package var scheduled: [ScheduledMessage.Key] = []
-    /// The next page begins after this conversation. It is nil on the last page.
+    /// The conversation after which the next page begins, or nil on the last page.
     package var next: ConversationID?
 
     package static var fields: some WireFields<Self> {

@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 package protocol OwnerlessStore {
-    /// Returns the groups and channels in which nobody is the owner, by id. Those that everybody has left are among them.
+    /// Returns the groups and channels that have no owner, sorted by id. This includes those that everybody has left.
     func ownerlessGroups(partition: PartitionID, after: ConversationID?, limit: Int) throws(StoreError)
         -> [ConversationID]
 }
@@ -10,7 +10,8 @@ package protocol OwnerlessStore {
 extension ConversationState {
     fileprivate var needsOwner: Bool { canBeJoined && !members.hasOwner }
 
-    /// Only a present member can be named, or an admin could get into a private group with a second account.
+    /// Returns why the admin may not name this owner, or nil if they may. Only a current member can be named, or an
+    /// admin could get into a private group with a second account.
     fileprivate func refusal(ofNaming owner: UserID, by admin: UserID) -> Rejection? {
         guard members.isCurrent(owner) else { return .notMember }
         return owner == admin && !isOpen ? .notAllowed : nil
@@ -21,7 +22,7 @@ extension ConversationState {
 package struct OwnerlessRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package struct Page: Sendable, Equatable, WireRecord {
         package var groups: [Listing]
-        /// The next page begins after this conversation. It is nil on the last page.
+        /// The conversation after which the next page begins, or nil on the last page.
         package var next: ConversationID?
 
         package static var fields: some WireFields<Self> { FieldList({ ($0.groups, $0.next) }, Self.init) }
@@ -48,7 +49,8 @@ package struct OwnerlessRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Returns the first members of an ownerless group whom this admin may name as its owner, whatever their accounts say.
+/// Returns those among the first members of an ownerless group whom this admin may name as its owner. The members'
+/// accounts are not checked.
 package struct OwnerCandidatesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var admin: UserID
@@ -74,8 +76,8 @@ package struct OwnerCandidatesRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 }
 
-/// A team's admin, who need not be a member, names the owner of a group or channel that has none. The route checks both
-/// accounts.
+/// Lets a team's admin, who need not be a member, name the owner of a group or channel that has none. The HTTP route
+/// has checked the accounts of the admin and of the new owner.
 package struct NameOwnerCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var owner: UserID
     package var conversation: ConversationID

@@ -1,8 +1,9 @@
 package import RoostCore
 package import RoostModel
 
-/// Makes a user a member by the team's right, even if they have been one before. Unlike an `AdmitNewcomerCommand` it
-/// would undo a later leaving, so only a request proposes it, and never a duty.
+/// Adds a user to a group on the team's authority, even if they were a member before. Unlike `AdmitNewcomerCommand`, a
+/// repetition would add a user who has left again since. So it is proposed only for an HTTP request, and never by a
+/// leader's background job, which may repeat its steps.
 package struct ReadmitCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var conversation: ConversationID

@@ -1,9 +1,9 @@
 internal import RoostCore
 internal import RoostModel
 
-/// Carries out the removals of the leader's own accounts. A removal takes two passes through all partitions. The second
-/// begins once every request has ended that the person made before they were disabled. Every step can be repeated, so a
-/// new leader simply starts over.
+/// A job of the partition's leader, which removes people from the team whose accounts are in this partition. A removal
+/// takes two passes through all partitions. The second begins once every request has ended that the person made before
+/// their account was disabled. Every step can be repeated, so a new leader simply starts over.
 package struct RemovalDuty: Duty {
     package typealias Answer = (removal: TeamRemoval, step: StepRunner.Answer)
 
@@ -27,7 +27,7 @@ package struct RemovalDuty: Duty {
         generator = SeededGenerator(seed: seed)
     }
 
-    /// A removal begins by disabling the account.
+    /// A removal begins by disabling the account, so only entries that disable an account are of interest.
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { !output.revoked.isEmpty }
 
     package mutating func takeOver(from former: Self) { jobs = former.jobs }
@@ -35,7 +35,7 @@ package struct RemovalDuty: Duty {
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected:
-            // The passes of an earlier term get no answer, so they take their current step again.
+            // Passes that were begun in an earlier term get no result any more, so they repeat their current step.
             for removal in state.unfinishedRemovals { effects += pass(.woken, to: removal, state) }
         case .applied, .tick: beginPasses(state, now: now, into: &effects)
         case .answered((let removal, let answer)): effects += pass(answer, to: removal, state)
@@ -49,7 +49,7 @@ package struct RemovalDuty: Duty {
         var room = Self.concurrentPasses - jobs.values.count(where: \.isRunning)
         for removal in removals where room > 0 {
             var job = jobs[removal] ?? Job(noticedAt: now.monotonic)
-            // The node's own clock bounds the wait if the removal was stamped by a wrong one.
+            // The node's own clock limits the wait, in case a wrong clock has set the removal's start time.
             let isLastPass =
                 now.cluster &- removal.startedAt >= Int64(settlingMilliseconds) * 1_000
                 || now.monotonic - job.noticedAt >= UInt64(settlingMilliseconds) * 1_000_000

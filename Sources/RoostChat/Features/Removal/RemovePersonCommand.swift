@@ -1,20 +1,22 @@
 package import RoostCore
 internal import RoostModel
 
-/// Records a step of a removal in the account's partition.
+/// Records a step in removing a person from the team. The command goes to the partition of their account.
 package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package enum Step: UInt8, Sendable, WireTag {
         /// Demotes and disables the account, and ends its invites and its agents' tokens.
         case begin = 1
-        /// Goes through all partitions again, unless the account has been enabled since.
+        /// Makes the leader go through all partitions again to take away what the person has there, unless the account
+        /// has been enabled since.
         case resume = 2
-        /// Lets the account be enabled, unless the removal has begun anew since.
+        /// Ends the removal, so that the account may be enabled again. It has no effect if the removal has begun anew
+        /// since.
         case finish = 3
     }
 
-    /// The most removals that users can have unfinished in one partition.
+    /// The most removals that may be unfinished in one partition.
     private static let maxUnfinished: Int = 10_000
-    /// The most admins whom one removal remembers.
+    /// The most admins who are recorded as having asked for one removal.
     private static let maxAdmins: Int = 100
 
     package var removal: TeamRemoval
@@ -58,7 +60,7 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
         guard state.unfinishedRemovals.count < Self.maxUnfinished, begun.admins.count <= Self.maxAdmins else {
             return .rejected(.limitExceeded)
         }
-        // The revisions are fixed, so that a replay of this entry always has the same result.
+        // Both commands use the rules of a fixed protocol version, so that a replay always has the same result.
         _ = SetRoleCommand(user, .user).revised(for: TeamRemoval.since).apply(to: &state, stamp: stamp, into: &output)
         _ = ChangeAccountCommand(user, .disabled(true)).revised(for: TeamRemoval.since)
             .apply(to: &state, stamp: stamp, into: &output)
@@ -71,7 +73,8 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
         return .done
     }
 
-    /// A deleted account keeps nothing, but its removal goes on by the row.
+    /// Writes the removal to its row and to the account. A deleted account keeps nothing, but its removal continues
+    /// because of the row.
     private func store(_ removal: TeamRemoval, in state: inout PartitionState, into output: inout ApplyOutput) {
         if removal.isFinished {
             state.resident[TeamRemoval.self].delete(removal, into: &output)

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// A user's place in a group or channel.
+/// A user's membership in a group or channel.
 package struct GroupMembership: Sendable, Equatable, WireRecord {
     package var id: ConversationID
     package var role: MemberRole
@@ -18,8 +18,8 @@ package struct GroupMembership: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Passes a group on when the team's admins take a member's place in it away. Those admins never inherit a private group,
-/// because its owner can turn on the history and read it.
+/// Makes the commands that give a group a new owner when the team's admins remove a member or make them a guest. Those
+/// admins never inherit a private group, because its owner can turn on the history and read it.
 package struct Succession: Sendable {
     private let user: UserID
     private let conversation: ConversationID
@@ -31,7 +31,8 @@ package struct Succession: Sendable {
         barred = group.isOpen ? [] : admins
     }
 
-    /// Asks who would inherit if the barred admins left too. The commands take its answer.
+    /// The read that finds which bots, guests and disabled people would inherit the group if the user and the barred
+    /// admins left. Pass its result to `leaving` or `steppingDown`.
     package var unfitHeirs: UnfitHeirsRead {
         UnfitHeirsRead(
             after: ChangeMembersCommand(
@@ -41,7 +42,7 @@ package struct Succession: Sendable {
 
     package func leaving(passingOver unfit: UnfitHeirs) -> Command { command(.remove, unfit, never: barred) }
 
-    /// Makes a user who has become a guest a plain member.
+    /// Returns the command that makes the user a plain member, for when they have become a guest.
     package func steppingDown(passingOver unfit: UnfitHeirs) -> Command {
         command(.demote, unfit, never: barred + [user])
     }

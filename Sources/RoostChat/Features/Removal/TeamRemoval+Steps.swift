@@ -3,7 +3,9 @@ import RoostCore
 import RoostModel
 import RoostProtocol
 
-/// These are the steps of one pass of a removal. They propose what the person or an operator could have proposed.
+/// The steps of removing a person from the team. One pass visits all partitions, and takes away the person's
+/// memberships, hooks, invites and scheduled messages. It proposes only commands that the person or an operator could
+/// have proposed.
 extension TeamRemoval {
     func pass(isLast: Bool) -> ReconciliationStep {
         .plan { state in
@@ -12,7 +14,8 @@ extension TeamRemoval {
         }
     }
 
-    /// A page is read again until nothing is left on it. That decides whether a refused command is still needed.
+    /// Takes away what the person has in one partition, page by page. A page is read again until nothing is left on it,
+    /// which shows whether a refused command is still needed.
     private func takeAway(in partition: PartitionID, after last: ConversationID?) -> ReconciliationStep {
         .ask(HoldingsRead(of: user, after: last), of: partition) { held in
             let hooks = keepsHooks ? [] : held.hooks.map(revoke)
@@ -28,10 +31,11 @@ extension TeamRemoval {
         return .ask(succession.unfitHeirs, of: partition) { [Self.attempt(succession.leaving(passingOver: $0))] }
     }
 
-    /// Disabling the bot ends the hook's URL at once. The hook itself ends last, because only a hook can post the note.
+    /// Revokes an incoming hook that the person created. Disabling the hook's bot account stops its URL from working at
+    /// once. The hook itself is ended last, because it must first post the note that it was revoked.
     private func revoke(_ hook: IncomingHook) -> ReconciliationStep {
         let end = EndHookCommand(hook.id, in: hook.conversation, by: ChangeMembersCommand.theOperator)
-        // An imported hook can post as another account, which stays as it is.
+        // An imported hook may post as another account than its own bot. Such an account is not disabled.
         let hasOwnBot = hook.user == IncomingHook.bot(of: hook.id)
         let disable = hasOwnBot ? [Self.attempt(Command(ChangeAccountCommand(hook.user, .disabled(true))))] : []
         let note = ReconciliationStep.propose(
@@ -46,7 +50,8 @@ extension TeamRemoval {
 }
 
 extension IncomingHook {
-    /// The message's id follows from the hook's, so the group gets it once however often it is proposed.
+    /// Returns the command that posts the note that the hook was revoked. The message's id is derived from the hook's,
+    /// so the group gets the note once however often it is proposed.
     fileprivate func lastMessage(using generator: inout SeededGenerator) -> Command {
         let text = "This hook was revoked, because its creator was removed from the team."
         let meta = JSONText.object { $0.object("hook_revoked") { $0.field("creator_id", creator) } }

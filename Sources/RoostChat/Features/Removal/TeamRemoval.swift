@@ -10,7 +10,8 @@ enum RemovalFeature: Feature {
     static let rows: [any TableRow.Type] = [TeamRemoval.self]
     static var reconciliation: ReconciliationStep? { resumeRemovals(after: nil) }
 
-    /// Another partition may be older than the account's own, and still have what a finished removal took away.
+    /// Repeats the removals of this partition's accounts after a restore or a recovery. Another partition may then be
+    /// older than the account's own, and still have what a finished removal took away.
     private static func resumeRemovals(after user: UserID?) -> ReconciliationStep {
         .plan { state in
             guard state.accountCount > 0 else { return [] }
@@ -28,17 +29,18 @@ enum RemovalFeature: Feature {
     }
 }
 
-/// The terms on which somebody was removed from the team. Their account keeps them until it is enabled or deleted. While
-/// the removal is unfinished they are also a row in the account's partition, which `RemovalDuty` works on.
+/// Records how somebody was removed from the team. Their account keeps this record until it is enabled or deleted.
+/// While the removal is unfinished, the record is also a row in the account's partition, which tells the leader's
+/// `RemovalDuty` to carry it out.
 package struct TeamRemoval: Sendable, Hashable, WireRecord, BinaryCodable {
-    /// The version of the peer protocol that has removals.
+    /// The version of the protocol between nodes that introduced removals.
     package static let since: UInt16 = 6
 
     package var user: UserID
     package var keepsHooks: Bool
-    /// The admins who asked for it. None of them inherits a private group.
+    /// The admins who asked for the removal. None of them becomes the owner of a private group that the person leaves.
     package var admins: [UserID]
-    /// When it began, in microseconds since 1970.
+    /// When the removal began, in microseconds since 1970.
     package var startedAt: Int64 = 0
     package var isFinished: Bool = false
 
@@ -50,7 +52,7 @@ package struct TeamRemoval: Sendable, Hashable, WireRecord, BinaryCodable {
 }
 
 extension TeamRemoval {
-    /// - Parameter admin: nil for an operator.
+    /// - Parameter admin: the admin who asks for the removal, or nil if an operator does.
     package init(of user: UserID, by admin: UserID?, keepsHooks: Bool) {
         self.init(user: user, keepsHooks: keepsHooks, admins: admin.map { [$0] } ?? [])
     }
