@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// For an operator: the partition's messages that were reported, the oldest report first.
+/// Returns the partition's reports of messages to an operator, the oldest first.
 package struct ReportsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -10,8 +10,8 @@ package struct ReportsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<[MessageReport]> { .answer(replica.state.reports) }
 }
 
-/// For an operator: a reported message as it is now, whatever its reporters can still read. The answer is nil if the
-/// message has no open report, or retention has removed it.
+/// Returns a reported message to an operator as it is now, even if its reporters can no longer read it. The result is
+/// nil if the message has no open report, or retention has removed it.
 package struct ReportedMessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
