@@ -1,6 +1,7 @@
 package import RoostCore
 
+/// A deliberate bug in the removal of old messages, which a simulation can turn on to prove that it notices the bug.
 extension PlantedFaults {
-    /// Retention does not come back to a stretch for what was sent after its visit.
+    /// Retention does not return to a range of conversations for messages that were sent after it last checked them.
     package static let newMessagesNeverAge = Self(bit: 100)
 }

@@ -1,12 +1,13 @@
 internal import RoostCore
 package import RoostModel
 
-/// When a conversation's floor reached a seq. It tells the leader when to forget ids, and goes with them. No command
-/// looks at it, because version 1.0 wrote none.
+/// Records when retention removed the content of a conversation's messages up to a seq. The row tells the leader when
+/// to forget the ids of those messages, and is deleted with the ids. No command depends on it, because data that
+/// version 1.0 wrote has no such rows.
 package struct Removal: TableRow {
     package var conversation: ConversationID
     package var seq: UInt64
-    /// Microseconds since 1970.
+    /// When the content was removed, in microseconds since 1970.
     package var time: Int64
 
     package static let table = CheckedTable(34, "removals", key: ["conversation", "seq"], values: ["removed_at"])

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// A new retention floor for a conversation.
+/// A new floor for a conversation: the seq up to which retention removes the content or the ids of its messages.
 package struct FloorRaise: Sendable, Equatable, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -9,7 +9,7 @@ package struct FloorRaise: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
 }
 
-/// The content of messages up to a seq is removed.
+/// Removes the content of messages up to a seq, in each of the given conversations.
 package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
@@ -38,7 +38,8 @@ package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecor
     }
 }
 
-/// The ids of messages up to a seq are forgotten; only of messages whose content is removed.
+/// Forgets the ids of messages up to a seq, in each of the given conversations. It affects only messages whose content
+/// has been removed.
 package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
@@ -48,7 +49,7 @@ package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRec
     package var conversations: [ConversationID] { raises.map(\.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
 
-    /// The newest message of a conversation keeps its row, which tells the last seq.
+    /// Raises the id floors. The newest message of a conversation always keeps its row, which records the last seq.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         for raise in raises {
             guard let position = state.position(of: raise.conversation) else { continue }
@@ -58,7 +59,8 @@ package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRec
             guard seq > before else { continue }
             retention.idFloor = seq
             if seq >= min(retention.markSeq, state.conversations[position].lastSeq &- 1) {
-                // Ids of messages removed since the mark start their waiting period now.
+                // `markSeq` is an earlier floor whose ids were waiting to be forgotten. The ids of messages that were
+                // removed above it begin their waiting period now.
                 let more = retention.floor > retention.markSeq
                 retention.markSeq = more ? retention.floor : 0
                 retention.markAt = more ? state.time(at: stamp) : 0

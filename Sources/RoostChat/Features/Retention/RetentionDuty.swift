@@ -1,54 +1,63 @@
 internal import RoostCore
 internal import RoostModel
 
-/// A reader of the log other than a device.
+/// A reader of the log other than a device, such as a webhook. Retention keeps the messages that it has not read yet,
+/// for a limited time.
 package protocol RetentionHolder: Sendable {
     func hold(in state: PartitionState, at now: Int64) -> RetentionHold?
 }
 
-/// The leader's side of retention. It visits one stretch of conversations at a time, as `RetentionSchedule` says. There it
-/// forgets the ids that are due, and raises floors over the old messages that every reader's devices have acknowledged.
+/// A job of the partition's leader, which removes old messages. It visits one *stretch*, a range of conversations by
+/// id, at a time, in the order that `RetentionSchedule` gives.
+///
+/// A conversation's *floor* is the seq up to which the content of its messages is removed. A visit raises the floors
+/// over old messages that all devices of their readers have acknowledged. It also forgets the ids of messages that were
+/// removed long enough ago.
 package struct RetentionDuty: Duty {
     package enum Answer: Sendable {
         case survey(RetentionSurvey)
         case devices([DeviceRecord])
-        /// An entry is applied, a conversation is loaded, or a pause is over.
+        /// An entry has been applied, a conversation has been loaded, or a pause is over.
         case ready
-        /// In place of any of the others.
+        /// The step has failed, whichever of the other results it should have had.
         case failed
     }
 
-    /// An entry that the node proposes when it is its turn.
+    /// A command that the duty hands to the node, which queues the commands of all its partitions and proposes them at
+    /// a limited rate.
     package struct Errand: Sendable {
         package var command: Command
-        /// How many it removes or forgets.
+        /// How many messages the command removes, or how many ids it forgets.
         package var messages: UInt64
     }
 
     private struct Visit {
         let time: Int64
         let index: UInt64
-        /// What is left to do. Nil until it is read, and after a failure.
+        /// The work that is left in the stretch. It is nil until the stretch has been read, and after a failure.
         var survey: RetentionSurvey?
-        /// The floors of the next entry, which the readers' devices may still lower.
+        /// The floors for the next entry. They may still be lowered for a device that has not acknowledged the
+        /// messages.
         var raises: [FloorRaise] = []
-        /// Only the first of them may be heavy. Its readers above this member are not asked about yet.
+        /// A conversation with too many readers to ask about at once, and the member after whom the asking continues.
+        /// Only the first of `raises` may be for such a conversation.
         var rest: (conversation: ConversationID, after: UserID)?
-        /// Devices that the raises are still to be compared with.
+        /// The readers' devices, with whose acknowledgements `raises` must still be compared.
         var devices: [DeviceRecord] = []
-        /// Answers that are not here yet.
+        /// How many results the visit still waits for.
         var missing = 0
     }
 
-    /// Messages removed by one entry, which each replica does in the transaction that records it.
+    /// The most messages that one entry removes. Each replica removes them in the transaction that records the entry.
     package static let messagesAnEntry: UInt64 = 1_000
-    /// Users asked about in one read.
-    private static let usersARead = 256
-    /// Between two visits, in milliseconds.
+    /// The most users whose devices one read asks for.
+    private static let usersPerRead = 256
+    /// The pause between two visits, in milliseconds.
     private static let pause = 2
 
-    /// How long contents are kept, and their ids after that, in microseconds.
+    /// How long the content of a message is kept, in microseconds.
     private let retention: Int64
+    /// How long the id of a message is kept after its content was removed, in microseconds.
     private let idRetention: Int64
     private let holders: [any RetentionHolder]
     private var schedule: RetentionSchedule
@@ -64,7 +73,8 @@ package struct RetentionDuty: Duty {
         schedule = RetentionSchedule(retention: retention)
     }
 
-    /// Whatever other leaders have done meanwhile was in stretches that this schedule finds due as well.
+    /// Continues with the schedule of this replica's earlier term. Whatever other leaders have done meanwhile was in
+    /// stretches that this schedule also finds due.
     package mutating func takeOver(from former: Self) { schedule = former.schedule }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
@@ -78,7 +88,9 @@ package struct RetentionDuty: Duty {
             case .survey(let survey): visit.survey = survey
             case .devices(let devices): visit.devices += devices
             case .ready: break
-            case .failed: (visit.survey, visit.raises) = (nil, [])
+            case .failed:
+                visit.survey = nil
+                visit.raises = []
             }
             visit.missing -= 1
             let steps = visit.missing == 0 ? nextSteps(of: &visit, state) : []
@@ -98,14 +110,14 @@ package struct RetentionDuty: Duty {
         visit = Visit(time: time, index: index, missing: 1)
         let cutoffs = RetentionCutoffs(sent: time - retention, removed: time - idRetention)
         let holds = holders.compactMap { $0.hold(in: state, at: time) }
-        // It takes turns with the reads of users, which the node's own would overtake.
+        // The lookup is queued like a user's, so that it takes turns with users' reads instead of overtaking them.
         let read = ReadStep<Answer>.lookUp(for: .everybody, .everything) { [partition = state.partition] in
             .survey(try .of(stretch, in: partition, by: cutoffs, holds: holds, tried: tried, $0))
         }
         effects.append(.read(read, failed: .failed))
     }
 
-    /// Each is answered once. There are none at the end of the visit.
+    /// Returns the next steps of the visit, or none if it is over. Each step produces exactly one result.
     private func nextSteps(of visit: inout Visit, _ state: PartitionState) -> Effects {
         if let (raises, messages) = visit.survey?.takeIDs(limit: Self.messagesAnEntry), messages > 0 {
             return propose(Command(RaiseIDFloorsCommand(raises)), for: messages, in: &visit)
@@ -128,13 +140,15 @@ package struct RetentionDuty: Duty {
     }
 
     private func propose(_ command: Command, for messages: UInt64, in visit: inout Visit) -> Effects {
-        // Both commands may start the time for which ids are kept, a moment after the visit has begun.
+        // Raising either kind of floor may start the period for which ids are kept, a moment after the visit began. So
+        // the stretch is due again when that period and one more second have passed.
         visit.survey?.expect(in: idRetention + 1_000_000)
         return [.hand(Errand(command: command, messages: messages))]
     }
 
-    /// Takes floors for one entry from the survey, and returns their readers. It ends before a heavy conversation, or once
-    /// it has loaded or listed `rowsAtOnce`.
+    /// Moves the floors for one entry from the survey to `visit.raises`, and returns the readers of the affected
+    /// messages. It stops before a conversation that is too large to handle at once, and when it has loaded
+    /// `rowsAtOnce` rows or listed that many users.
     private func chooseRaises(in visit: inout Visit, _ state: PartitionState) -> [UserID] {
         var left = Self.messagesAnEntry
         var users: Set<UserID> = []
@@ -149,7 +163,7 @@ package struct RetentionDuty: Duty {
             let seq = min(wanted.seq, floor + left)
             let readers = state.readers(of: id, aboveFloorThrough: seq)
             guard visit.raises.isEmpty || readers.last == nil else { break }
-            // What does not fit stays for the next entry.
+            // A floor that this entry cannot reach stays in the survey for the next entry.
             if seq == wanted.seq { visit.survey?.floors.removeFirst() }
             guard seq > floor else { continue }
             left -= seq - floor
@@ -160,12 +174,12 @@ package struct RetentionDuty: Duty {
         return users.sorted()
     }
 
-    /// Without users, it only ends the turn.
+    /// Asks the users' partitions for their devices. If there are no users, it only pauses, so that other work can run.
     private func askForDevices(of users: [UserID], _ state: PartitionState) -> Effects {
         guard !users.isEmpty else { return [.wake(afterMilliseconds: 1, .ready)] }
         let byPartition = Dictionary(grouping: users) { PartitionID(of: $0.uuid, count: state.limits.partitions) }
         return byPartition.sorted { $0.key < $1.key }.flatMap { partition, users in
-            users.chunks(of: Self.usersARead).map {
+            users.chunks(of: Self.usersPerRead).map {
                 .ask(KnownDevicesRead(of: $0), of: partition) { (try? $0.get()).map(Answer.devices) ?? .failed }
             }
         }
@@ -176,7 +190,8 @@ package struct RetentionDuty: Duty {
         for raise in exchange(&visit.raises, with: []) {
             let id = raise.conversation
             let seq = state.clearedFloor(of: id, towards: raise.seq, devices: devices) { device in
-                // Uses only the state in memory. If in doubt, keep everything.
+                // A device that never acknowledged anything here begins at its start time. If the state in memory
+                // cannot tell the seq for that time, all messages are kept.
                 state.lastSeq(of: id, sentBefore: device.startAt) ?? 0
             }
             if seq > state.retention(of: id).floor { visit.raises.append(FloorRaise(conversation: id, seq: seq)) }
