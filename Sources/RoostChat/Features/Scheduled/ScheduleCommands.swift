@@ -4,10 +4,10 @@ package import RoostModel
 /// Adds a scheduled message, or replaces one.
 package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     var message: ScheduledMessage
-    /// Whether the caller has found an earlier version. The answer is `conflict` if that no longer holds, because the
-    /// earlier version may have been sent meanwhile.
+    /// Whether the caller has found an earlier version of the message. The command is refused with `conflict` if that
+    /// no longer holds, because the earlier version may have been sent meanwhile.
     var replaces: Bool
-    /// From revision 6 on, a new message is refused if its id is in use.
+    /// The protocol version whose rules apply. From version 6 on, a new message is refused if its id is in use.
     var revision: UInt16 = News.since
 
     package init(_ message: ScheduledMessage, replaces: Bool) {
@@ -23,7 +23,8 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     package var loads: (conversation: ConversationID, user: UserID)? {
         (message.send.conversation, message.send.sender)
     }
-    /// A delayed copy of a request can reach the log after its message was sent, and must not schedule it again.
+    /// The send whose id must still be unused. A delayed copy of a request can reach the log after its message was
+    /// sent, and must not schedule that message again.
     package var plannedSend: SendCommand? { revision >= News.since && !replaces ? message.send : nil }
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.replaces) }, Self.init) }
 
@@ -45,7 +46,7 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     }
 }
 
-/// Deletes a scheduled message. The answer is `unknownMessage` if there is none.
+/// Deletes a scheduled message. The command is refused with `unknownMessage` if there is none.
 package struct UnscheduleCommand: Sendable, Equatable, StoredCommand, WireRecord {
     var key: ScheduledMessage.Key
 
@@ -64,7 +65,8 @@ package struct UnscheduleCommand: Sendable, Equatable, StoredCommand, WireRecord
     }
 }
 
-/// Records that one version of a scheduled message has failed, or that it waits on under the cluster's new id.
+/// Records that one version of a scheduled message could not be sent, or that it keeps waiting under the new id that a
+/// restore has given the cluster.
 struct SettleScheduledCommand: Sendable, Equatable, StoredCommand, WireRecord {
     var key: ScheduledMessage.Key
     var version: Int64
@@ -78,7 +80,8 @@ struct SettleScheduledCommand: Sendable, Equatable, StoredCommand, WireRecord {
 
     func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard var message = state.scheduledMessage(key), message.changedAt == version else { return .done }
-        (message.failure, message.cluster) = (failure, cluster)
+        message.failure = failure
+        message.cluster = cluster
         state.setScheduled(key, to: message, into: &output)
         return .done
     }

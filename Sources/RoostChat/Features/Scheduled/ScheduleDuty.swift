@@ -1,7 +1,8 @@
 internal import RoostCore
 package import RoostModel
 
-/// Sends the scheduled messages that are due. Every step can be repeated, so a new leader simply starts over.
+/// A job of the partition's leader, which sends the scheduled messages that are due. Every step can be repeated, so a
+/// new leader simply starts over.
 package struct ScheduleDuty: Duty {
     package enum Step: Sendable {
         case account(Result<AccountRecord?, Rejection>)
@@ -12,7 +13,8 @@ package struct ScheduleDuty: Duty {
 
     package typealias Answer = (message: ScheduledMessage, step: Step)
 
-    /// One sender's messages to one conversation go out one after the other, which keeps their order.
+    /// Identifies one sender's messages to one conversation. They are sent one after the other, which keeps their
+    /// order.
     private struct Queue: Hashable {
         var sender: UserID
         var conversation: ConversationID
@@ -23,7 +25,7 @@ package struct ScheduleDuty: Duty {
         }
     }
 
-    /// The most queues that are started in one second.
+    /// The most queues whose sending begins in one second.
     private static let queuesPerTick: Int = 64
     private static let retryMilliseconds: Int = 1_000
 
@@ -39,13 +41,15 @@ package struct ScheduleDuty: Duty {
         case .answered((let message, let step)):
             if let next = effect(after: step, for: message) { return effects.append(next) }
             busy.remove(Queue(message))
-            // The same version is left to the next tick, in case this replica has yet to apply its entry.
+            // If the message is still there unchanged, this replica may not have applied the entry about it yet. The
+            // sender's messages then wait for the next tick.
             let own = state.scheduledMessages(of: message.send.sender)
             if !own.contains(message) { begin(own, state, now: now, into: &effects) }
         }
     }
 
-    /// It goes by the time at which things may be removed, which one wrong clock cannot bring forward.
+    /// Starts sending the messages that are due. It uses `now.removal`, the cautious time by which old data is removed,
+    /// because a single wrong clock cannot bring that forward.
     private mutating func begin(
         _ messages: ArraySlice<ScheduledMessage>, _ state: PartitionState, now: DutyTime, into effects: inout Effects
     ) {
@@ -63,7 +67,7 @@ package struct ScheduleDuty: Duty {
         }
     }
 
-    /// Nil if this attempt is over.
+    /// Returns the next step in sending the message, or nil if this attempt is over.
     private mutating func effect(after step: Step, for message: ScheduledMessage) -> Effects.Element? {
         switch step {
         case .account(.success(let account)):
@@ -76,7 +80,7 @@ package struct ScheduleDuty: Duty {
         case .root(.failure(let rejection)), .decided(.rejected(let rejection)):
             let isPassing = [.unavailable, .outOfOrder, .rateLimited, .ended].contains(rejection)
             return isPassing ? rest(message, for: Self.retryMilliseconds) : settle(message, as: rejection)
-        // Slow mode may be turned off meanwhile.
+        // The wait is capped, because slow mode may be turned off meanwhile.
         case .decided(.tooSoon(let wait)): return rest(message, for: min(Int(wait), 10 * Self.retryMilliseconds))
         case .decided, .rested: return nil
         }

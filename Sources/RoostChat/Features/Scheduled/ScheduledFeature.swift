@@ -1,8 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// A scheduled message is a row until the send that `ScheduleDuty` proposes replaces it. See
-/// docs/internals/decisions/0071-scheduled-messages.md.
+/// Lets users schedule messages. A scheduled message is stored as a row until it is due. The leader's `ScheduleDuty`
+/// then sends it, which deletes the row. See docs/internals/decisions/0071-scheduled-messages.md.
 enum ScheduledFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ScheduleCommand.self, UnscheduleCommand.self, SettleScheduledCommand.self,
@@ -38,7 +38,8 @@ extension PartitionState {
         return scheduledMessage(send.scheduleKey)?.changedAt != label.version
     }
 
-    /// Nil unless a scheduled message holds the file for this use. Only its sender may read the file then.
+    /// Returns whether `reader` may read a file that is attached to a scheduled message, which only its sender may.
+    /// Returns nil if `use` names no scheduled message with this file.
     func standing(ofScheduled file: FileID, _ use: FileUse, for reader: UserID?) -> FileUsesRead.Standing? {
         let key = ScheduledMessage.Key(sender: use.sender, conversation: use.conversation, id: use.message)
         guard scheduledMessage(key)?.send.details?.usedFiles.contains(file) == true else { return nil }
@@ -46,7 +47,8 @@ extension PartitionState {
     }
 }
 
-/// A page of a partition's scheduled messages, by their keys. Those of one user always fit into one page.
+/// Returns a page of a partition's scheduled messages, sorted by key. The messages of one user always fit into one
+/// page.
 package struct ScheduledRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var user: UserID?
     var conversation: ConversationID?

@@ -49,7 +49,8 @@ extension SendCommand {
     }
 }
 
-/// What a conversation tells a member of their scheduled messages in it.
+/// The numbers of a member's scheduled messages in one conversation, which are part of the conversation's JSON for that
+/// member.
 struct ScheduledCounts: Sendable, Equatable, JSONRecord {
     var waiting: UInt64 = 0
     var failed: UInt64 = 0

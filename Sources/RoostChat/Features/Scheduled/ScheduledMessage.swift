@@ -25,18 +25,22 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
     }
 
     package static let maxOfUser: Int = 100
-    /// These two limits hold in each partition, because its replicas keep all rows in memory.
+    /// The most bytes that one user's scheduled messages take in a partition, whose replicas keep them all in memory.
     package static let maxBytesOfUser: Int = 256 << 10
+    /// The most bytes that all scheduled messages take in a partition.
     package static let maxBytes: Int = 8 << 20
 
-    /// It has been screened already.
+    /// The send to propose when the message is due. It has already passed the checks that a node makes before it
+    /// proposes a send.
     package private(set) var send: SendCommand
     package var dueAt: Int64
-    /// It is sent only under this id of the cluster. A restore changes the id, and may bring back what was sent.
+    /// The id of the cluster under which the message may be sent. A restore changes the cluster's id, and may bring
+    /// back messages that were sent already.
     package var cluster: UUID128
-    /// Why it was not sent. `ended` means that its time had passed when it was restored or imported.
+    /// Why the message was not sent. `ended` means that its time had passed when it was restored or imported.
     package var failure: Rejection?
-    /// It rises with every change, so that a decision about an earlier version has no effect.
+    /// When the message last changed. The value rises with every change and so serves as a version: a decision about an
+    /// earlier version has no effect.
     package var changedAt: Int64 = 0
 
     package init(_ given: SendCommand, dueAt: Int64, in cluster: UUID128) {
@@ -51,21 +55,27 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
 
     package var key: Key { send.scheduleKey }
 
-    /// Roughly the memory that it takes.
+    /// Roughly how much memory the message takes.
     var bytes: Int {
         let details = send.details.map { $0.chargedBytes + 16 * $0.mentions.count + ($0.meta?.readableBytes ?? 0) }
         return 512 + send.content.readableBytes + (details ?? 0)
     }
 
-    /// Ids of version 7 rise with time, so messages with one time go in the order in which they were first written.
+    /// Returns whether this message is sent before the other. UUIDs of version 7 rise with time, so messages that are
+    /// due at the same time are sent in the order in which they were first written.
     package func isDue(before other: Self) -> Bool { (dueAt, send.id) < (other.dueAt, other.send.id) }
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.send, $0.dueAt, $0.cluster, $0.send.yieldsToTimer, $0.failure, $0.changedAt) }) {
             var message = Self($0, dueAt: $1, in: $2)
-            // It keeps every field that was read, so that it is written alike, but with the copied content.
-            (message.send, message.send.content) = ($0, message.send.content)
-            (message.send.yieldsToTimer, message.failure, message.changedAt) = ($3, $4, $5)
+            // The message keeps every decoded field of the send, so that it encodes to the same bytes again. Only the
+            // content is replaced by its copy.
+            let copiedContent = message.send.content
+            message.send = $0
+            message.send.content = copiedContent
+            message.send.yieldsToTimer = $3
+            message.failure = $4
+            message.changedAt = $5
             return message
         }
     }
@@ -86,7 +96,7 @@ extension SendCommand {
 }
 
 extension PartitionState {
-    /// They are sorted by their keys.
+    /// The partition's scheduled messages, sorted by key.
     package var scheduledMessages: [ScheduledMessage] { resident[ScheduledMessage.self].rows }
 
     func scheduledMessages(of user: UserID) -> ArraySlice<ScheduledMessage> {
@@ -98,7 +108,7 @@ extension PartitionState {
         resident[ScheduledMessage.self].row(key, by: \.key)
     }
 
-    /// Writes a new version of a row, or with nil deletes it, and tells the sender's sessions.
+    /// Writes a new version of a scheduled message, or deletes it if `new` is nil, and tells the sender's sessions.
     mutating func setScheduled(_ key: ScheduledMessage.Key, to new: ScheduledMessage?, into output: inout ApplyOutput) {
         let former = scheduledMessage(key)
         if var new {
