@@ -1,7 +1,7 @@
 package import RoostCore
 internal import RoostModel
 
-/// What a message must be like besides having the words of a search.
+/// The conditions that a message must meet in a search, besides containing the search words.
 package struct SearchFilter: Sendable, Equatable, WireRecord {
     package enum Part: UInt8, Sendable, NamedCase, WireTag {
         case file = 1
@@ -11,9 +11,9 @@ package struct SearchFilter: Sendable, Equatable, WireRecord {
 
     package var sender: UserID?
     package var part: Part?
-    /// Somebody else mentions this user, or everybody.
+    /// If this is set, the message must be from somebody else, and must mention this user or everybody.
     package var mentioned: UserID?
-    /// It was sent at this time or later, in microseconds since 1970.
+    /// The message must have been sent at this time or later, in microseconds since 1970.
     package var after: Int64
 
     package init(sender: UserID? = nil, part: Part? = nil, mentioned: UserID? = nil, after: Int64 = 0) {

@@ -5,12 +5,12 @@ package import RoostModel
 package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var text: String
     package var user: UserID
-    /// Nil searches all of the user's conversations.
+    /// The conversation to search, or nil to search all of the user's conversations.
     package var conversation: ConversationID?
-    /// Only what was sent earlier; microseconds since 1970.
+    /// Only messages that were sent before this time are found. It is in microseconds since 1970.
     package var before: Int64
     package var limit: UInt32
-    /// With a filter, `text` may be empty.
+    /// Further conditions for the messages. With a filter, `text` may be empty.
     package var filter: SearchFilter?
     package init(for text: String, by user: UserID, in conversation: ConversationID?, before: Int64, limit: UInt32) {
         self.text = text
@@ -36,7 +36,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<SearchPage> {
         guard replica.searches else { return .refuse(.unavailable) }
         let state = replica.state
-        // Only the most recently active conversations, unless one is named.
+        // Unless a conversation is named, only the user's most recently active conversations are searched.
         var conversations = state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
         if let conversation {
             guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
@@ -49,7 +49,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
             readers: conversations.compactMap { replica.reader(of: $0, for: user) }, before: before,
             limit: min(Int(limit), Self.maxFound), filter: filter)
         return .lookUp(for: user, .messages(in: conversations)) { store in
-            // On a full disk, search what is indexed already.
+            // Indexing fails on a full disk. The search then covers what is indexed already.
             try? store.indexMessages(for: query, maxBytes: Self.indexedFirst)
             return try store.search(query)
         } then: { page, replica in
@@ -59,14 +59,14 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     private static let maxFound = 100
-    /// Bytes of text that a search indexes first, so that it finds the newest messages.
+    /// The most bytes of text that a search indexes before it runs, so that it finds the newest messages.
     private static let indexedFirst = 128 << 10
 }
 
 package struct SearchPage: Sendable, Equatable, WireRecord {
-    /// Newest first.
+    /// The messages that were found, newest first.
     package var messages: [Message]
-    /// The search is complete back to this time. Nil if there are no older results.
+    /// The time back to which the search is complete, or nil if there are no older matches.
     package var reached: Int64?
     package init(messages: [Message] = [], reached: Int64? = nil) {
         self.messages = messages
@@ -82,7 +82,7 @@ package struct SearchQuery: Sendable {
     package var text: String
     /// The conversations to search, as the user sees them.
     package var readers: [ConversationReader]
-    /// Only what was sent earlier.
+    /// Only messages that were sent before this time are found.
     package var before: Int64
     package var limit: Int
     package var filter: SearchFilter?
