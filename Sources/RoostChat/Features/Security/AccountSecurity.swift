@@ -2,6 +2,7 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
+/// Lists the commands for guest accounts, second factors and password resets.
 enum SecurityFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeSecurityCommand.self, UseCodeCommand.self, UseCodeAloneCommand.self,
@@ -11,15 +12,17 @@ enum SecurityFeature: Feature {
 /// The part of an account that restricts or protects it. Times are microseconds since 1970.
 package struct AccountSecurity: Sendable, Equatable, WireRecord {
     package var isGuest: Bool = false
-    /// When the user last became a guest or was removed, which has ended their earlier invites.
+    /// When the user last became a guest or was removed from the team. The invites that they made earlier no longer
+    /// work.
     package var invitesEndedAt: Int64?
     package var wasAdmin: Bool = false
     package var factor: SecondFactor?
-    /// The secret of a factor whose first code has not been entered yet.
+    /// The secret of a second factor that is being set up, and whose first code has not been entered yet.
     package var pendingSecret: ByteBuffer?
-    /// The newest link stays after it has ended, so that the user is told of it.
+    /// The newest link for resetting the password. It stays here after it has ended, so that the user is told of it.
     package var resetLink: ResetLink?
-    /// The links that it has replaced, oldest first. Those that are no longer shown go when the next link is made.
+    /// The reset links that `resetLink` has replaced, oldest first. Those that are too old to be shown are dropped when
+    /// the next link is made.
     var earlierResetLinks: [ResetLink] = []
     var triesWithoutPassword = WrongTries()
     package var removal: TeamRemoval?
@@ -45,7 +48,8 @@ package struct AccountSecurity: Sendable, Equatable, WireRecord {
         (earlierResetLinks + (resetLink.map { [$0] } ?? [])).filter { $0.createdAt > time &- ResetLink.shownFor }
     }
 
-    /// Ends the present link, and keeps it in the list. No link pushes one of an admin's out of that list.
+    /// Makes `link` the current reset link. The previous link ends, and moves to the list of earlier links. A link that
+    /// an admin made is never dropped from that list to make room.
     mutating func add(_ link: ResetLink, at time: Int64) -> Rejection? {
         resetLink?.id = nil
         earlierResetLinks = resetLinks(at: time)
@@ -64,7 +68,7 @@ extension AccountRecord {
     package var isGuest: Bool { security.isGuest }
     package var isActiveAdmin: Bool { role == .admin && !disabled }
     package var isPersonWithPassword: Bool { !passwordHash.isEmpty && !profile.isBot }
-    /// Whether a team's admin may make a reset link for it. An operator always may.
+    /// Whether a team's admin may make a reset link for this account. An operator always may.
     package var allowsResetByAdmin: Bool { isPersonWithPassword && role == .user && !security.wasAdmin }
 
     /// Whether an invite that this user has made still works.
@@ -72,7 +76,7 @@ extension AccountRecord {
         !disabled && !isGuest && invite.createdAt > security.invitesEndedAt ?? .min
     }
 
-    /// Returns the reset link, unless something about this account has ended it.
+    /// Returns the reset link, unless it has expired or a change of this account has ended it.
     package func resetLink(validAt time: Int64) -> ResetLink? {
         guard let link = security.resetLink, link.id != nil, time < link.expiresAt, link.floor == revocations.floor,
             !disabled, link.maker == nil || allowsResetByAdmin
@@ -81,20 +85,23 @@ extension AccountRecord {
     }
 }
 
-/// Lets somebody set a new password once. A new password, a demotion and disabling all raise the floor of an account's
-/// tokens. So a link remembers the floors of both people, and ends when either rises.
+/// A link that lets somebody set a new password once.
+///
+/// An account's *floor* is the generation below which all its tokens are revoked. A new password, a demotion and
+/// disabling all raise it. So a link remembers the floors of its user and of the admin who made it, and ends when
+/// either rises.
 package struct ResetLink: Sendable, Equatable, WireRecord {
-    /// Admins can make no link for an account whose list has this many. An operator can, up to twice as many and then
-    /// in place of an operator's oldest.
+    /// Admins can make no further link for an account that lists this many. An operator can, up to twice as many.
+    /// Beyond that, the new link replaces the oldest one that an operator made.
     package static let maxShown: Int = 20
-    /// A link is listed for 30 days.
+    /// How long a link is shown to its user: 30 days, in microseconds.
     fileprivate static let shownFor: Int64 = 30 * 86_400_000_000
 
-    /// The hash of its code. It is nil once the link has been ended.
+    /// The hash of the link's secret code, or nil once the link has been ended.
     package var id: InviteID?
     package var createdAt: Int64
     var floor: UInt64
-    /// It is nil for an operator.
+    /// The admin who made the link, or nil if an operator did.
     package var maker: UserID?
     var makersFloor: UInt64
     package var isUsed: Bool = false

@@ -3,24 +3,28 @@ package import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 
+/// Changes whether an account is a guest's, its second factor, or its link for resetting the password.
 package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package enum Change: Sendable, Equatable {
-        /// It is refused as a `conflict` for an admin.
+        /// Makes the user a guest or a full member. For an admin, this is refused with `conflict`.
         case guest(Bool)
         case beginFactor(secret: ByteBuffer)
-        /// It ends all other tokens. It is refused as a `conflict` unless the factor has the pending secret.
+        /// Turns the second factor on, and revokes all tokens except the spared one. This is refused with `conflict`
+        /// unless the factor has the secret that `beginFactor` stored.
         case confirmFactor(SecondFactor, sparing: UUID128?)
         case removeFactor
-        /// It ends an earlier link. It is refused as `limitExceeded` if an admin has made it and the list is full.
+        /// Adds a reset link, which ends the previous one. This is refused with `limitExceeded` if an admin made the
+        /// link and the account's list of recent links is full.
         case addResetLink(ResetLink)
         case endResetLink
-        /// It is refused as an `unknownInvite` if the link has ended.
+        /// Sets a new password by a reset link. This is refused with `unknownInvite` if the link has ended.
         case resetPassword(link: InviteID, hash: String)
     }
 
     package var user: UserID
     package var change: Change
-    /// From revision 6 on, becoming a guest or a member writes an `OwedTouch`, and earlier reset links are kept.
+    /// The protocol version whose rules apply. From version 6 on, earlier reset links are kept, and becoming a guest or
+    /// a member writes an `OwedTouch`: a reminder to tell the partitions of the user's conversations about the change.
     package var revision: UInt16 = News.since
 
     package init(_ user: UserID, _ change: Change) {
@@ -47,7 +51,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             }
             output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))
         }
-        // Everybody sees that somebody is a guest. Of the rest, only the user's own sessions are told.
+        // Everybody can see who is a guest. All other changes are sent only to the user's own sessions.
         let person = Person(record).current(at: state.time(at: stamp))
         if record.isGuest != former.isGuest {
             output.profiles.append(person)
@@ -66,7 +70,10 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             record.security.isGuest = isGuest
             record.security.resetLink?.id = nil
             record.profile.revision += 1
-            if isGuest { (record.security.invitesEndedAt, record.agentTokens) = (time, []) }
+            if isGuest {
+                record.security.invitesEndedAt = time
+                record.agentTokens = []
+            }
         case .beginFactor(let secret): record.security.pendingSecret = secret
         case .confirmFactor(let factor, let spared):
             guard record.security.pendingSecret == factor.secret else { return .conflict }
@@ -75,7 +82,9 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             record.agentTokens = []
             record.security.triesWithoutPassword = WrongTries()
             record.revocations.revokeAll(sparing: spared)
-        case .removeFactor: (record.security.factor, record.security.pendingSecret) = (nil, nil)
+        case .removeFactor:
+            record.security.factor = nil
+            record.security.pendingSecret = nil
         case .addResetLink(let link) where revision >= News.since: return record.security.add(link, at: time)
         case .addResetLink(let link): record.security.resetLink = link
         case .endResetLink: record.security.resetLink?.id = nil

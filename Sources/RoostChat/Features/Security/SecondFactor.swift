@@ -2,14 +2,14 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// An account's secret for one-time codes (RFC 6238), and what has been tried with it.
+/// An account's secret for one-time codes (RFC 6238), its recovery codes, and its count of wrong tries.
 package struct SecondFactor: Sendable, Equatable, WireRecord {
     private static let stepMicroseconds: Int64 = 30_000_000
 
     package var secret: ByteBuffer
     /// The hashes of the recovery codes that are left.
     package var recoveryCodes: [InviteID]
-    /// No code of this time step or an earlier one is accepted again.
+    /// The 30-second time step of the last accepted code. No code of this step or an earlier one is accepted again.
     package var lastStep: UInt64
     var tries = WrongTries()
 
@@ -20,7 +20,7 @@ package struct SecondFactor: Sendable, Equatable, WireRecord {
 
     /// Uses a code up, and returns whether it was right.
     fileprivate mutating func use(_ code: UseCodeCommand, in state: PartitionState) -> Bool {
-        // A code that was accepted by a wrong clock must not block those of all the steps before it.
+        // If a clock that was ahead accepted the last code, that must not block the codes of all earlier steps.
         let lastStepTime = Int64(clamping: lastStep) &* Self.stepMicroseconds
         if state.areStampsAhead, lastStepTime.isFromWrongClock(now: state.time) { lastStep = 0 }
         let isRight = code.step > lastStep || recoveryCodes.contains(code.hash)
@@ -38,7 +38,7 @@ extension SecondFactor {
 
 /// Counts wrong codes in a row.
 struct WrongTries: Sendable, Equatable, WireRecord {
-    /// After this many, each try has to wait twice as long as the last.
+    /// The number of wrong codes from which on tries are delayed. Each further wrong code doubles the delay.
     private static let free: UInt32 = 5
     private static let maxDelaySeconds: Int64 = 900
 
@@ -53,10 +53,10 @@ struct WrongTries: Sendable, Equatable, WireRecord {
         triedAt = time
     }
 
-    /// Returns the answer to a try that comes too soon.
+    /// Returns the refusal of a try that comes too soon, or nil if the try may be made.
     fileprivate func delay(at time: Int64, in state: PartitionState) -> CommandResult? {
         guard count >= Self.free else { return nil }
-        // A try that a wrong clock has dated in the future does not hold up the next one, which is dated rightly.
+        // If a wrong clock dated the last try in the future, this try is not delayed. It records the right time.
         if state.areStampsAhead, triedAt > time { return nil }
         let seconds = min(Self.maxDelaySeconds, 1 << Int64(min(count - Self.free, 20)))
         let milliseconds = UInt32(clamping: seconds * 1_000 - max(0, time &- triedAt) / 1_000)
@@ -64,8 +64,8 @@ struct WrongTries: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Records a try at an account's second factor, and decides it. Every try is an entry, whether its code is right or not, so
-/// neither more nodes nor parallel requests give more guesses.
+/// Records a try at an account's second factor, and decides it. Every try is a log entry, whether its code is right or
+/// not, so neither more nodes nor parallel requests give more guesses.
 package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     /// The time step to which the code belongs, or 0 if it matches none.
@@ -84,10 +84,10 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.step, $0.hash) }, Self.init) }
 
-    /// A wrong or used code is refused as `unknownKey`.
+    /// Uses the code up. A wrong or already used code is refused with `unknownKey`.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let now = state.time(at: stamp)
-        if let answer = earlyAnswer(in: state, at: now) { return answer }
+        if let result = earlyAnswer(in: state, at: now) { return result }
         guard var record = state.account(user), var factor = record.security.factor else {
             return .rejected(.unknownKey)
         }
@@ -103,8 +103,8 @@ package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 }
 
-/// Tries a code that came without the password. Such tries have a count of their own, so that whoever finds a signed-in
-/// device cannot delay its owner's login.
+/// Tries a code that was entered without the password. Such tries are counted separately, so that whoever finds a
+/// signed-in device cannot delay its owner's login.
 package struct UseCodeAloneCommand: Sendable, Equatable, StoredCommand, WireRecord {
     var code: UseCodeCommand
 
@@ -118,7 +118,7 @@ package struct UseCodeAloneCommand: Sendable, Equatable, StoredCommand, WireReco
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let now = state.time(at: stamp)
-        if let answer = earlyAnswer(in: state, at: now) { return answer }
+        if let result = earlyAnswer(in: state, at: now) { return result }
         guard var record = state.account(code.user), let isRight = record.security.factor?.use(code, in: state) else {
             return .rejected(.unknownKey)
         }
