@@ -2,7 +2,8 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// Finds some of the user's direct conversations in a partition whose side is closed, or some whose side is open.
+/// Finds the user's direct conversations in a partition that are closed on the user's side or, if `areClosed` is false,
+/// those that are open. A side is closed when its account is deleted or replaced by another.
 package struct DirectChatsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var areClosed: Bool
@@ -12,7 +13,7 @@ package struct DirectChatsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         areClosed = closed
     }
 
-    /// A full answer means that there may be more.
+    /// The most conversations in one result. If a result has this many, there may be more.
     package static let limit: Int = 128
     static var tag: UInt8 { 251 }
     var needs: StateNeeds { .lists([user]) }

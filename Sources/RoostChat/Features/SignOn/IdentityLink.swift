@@ -1,18 +1,20 @@
 package import RoostCore
 internal import RoostModel
 
+/// Lists the command, read and row that link the users of an identity provider to existing accounts.
 enum SignOnFeature: Feature {
     static let commands: [any StoredCommand.Type] = [IdentityLink.self]
     static let reads: [any DeclaredRead.Type] = [IdentityLinkRead.self]
     static let rows: [any TableRow.Type] = [IdentityLink.self]
 }
 
-/// Leads from an `issuer:subject` to an account of another name. It counts only while that account's `SignOn` agrees.
+/// Leads from a user of an identity provider, named `issuer:subject`, to an account with another name. The link is
+/// valid only while that account names the same identity in its `SignOn`.
 package struct IdentityLink: Sendable, Equatable, StoredCommand, WireRecord {
     /// The most links that a partition holds.
     static let capacity: Int = 10_000
 
-    /// The id that is derived from the `issuer:subject`.
+    /// The user id that is derived from the name `issuer:subject`.
     package var identity: UserID
     package var user: UserID
 
@@ -47,6 +49,7 @@ extension IdentityLink: SortedRow {
     }
 }
 
+/// Returns the account to which an identity is linked, or nil if there is no link.
 package struct IdentityLinkRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var identity: UserID
 

@@ -3,15 +3,17 @@ internal import RoostModel
 
 /// What an account remembers of its user's identity provider. See docs/internals/decisions/0060-linked-accounts.md.
 package struct SignOn: Sendable, Equatable, WireRecord {
-    /// The `issuer:subject` who signs in to this account, if an operator has linked one to it.
+    /// The provider's user who signs in to this account, as `issuer:subject`, if an operator has linked one to it.
     package var linkedTo: String?
-    /// The provider's own id of the person, where users are named by their e-mail address.
+    /// The provider's own id for the person. It is set if the provider's users are named by their e-mail address.
     package var subject: String?
-    /// The display name that the provider gave last. The profile follows only when that changes.
+    /// The display name that the provider gave last. The profile's name is overwritten only when the provider gives a
+    /// different one.
     package var name: String?
-    /// Whether the account was disabled because its user signs in to another one. Nobody can write to it directly.
+    /// Whether the account was disabled because its user now signs in to another account. Nobody can send direct
+    /// messages to a replaced account.
     package var isReplaced: Bool
-    /// Whether a deleted account was a guest's, so that a readmission makes a guest again.
+    /// Whether a deleted account was a guest's. If its user is admitted again, their new account is then a guest's too.
     package var wasGuest: Bool = false
 
     package init(linkedTo: String? = nil, subject: String? = nil, name: String? = nil, isReplaced: Bool = false) {
@@ -31,11 +33,12 @@ package struct SignOn: Sendable, Equatable, WireRecord {
 }
 
 extension AccountRecord {
-    /// The `issuer:subject` who signs in to this account, if anybody does.
+    /// The provider's user who signs in to this account, as `issuer:subject`, or nil if there is none.
     package var identity: String? { signOn.linkedTo ?? (Self.isExternal(username) ? username : nil) }
 }
 
-/// Says whose pushes end with their sign-in: those of users who cannot renew it without a provider's consent.
+/// Decides whose push notifications stop when their sign-in expires. That applies to users who cannot sign in again
+/// without the consent of an identity provider.
 package struct SignInPolicy: Sendable {
     private let issuersWithLogin: [String]
     private let allowsPasswords: Bool
@@ -45,9 +48,11 @@ package struct SignInPolicy: Sendable {
         self.allowsPasswords = allowsPasswords
     }
 
-    /// - Parameter time: microseconds since 1970.
+    /// Returns whether the device's sign-in has expired, and only an identity provider can renew it.
+    /// - Parameter time: the current time, in microseconds since 1970.
     func hasEnded(on device: DeviceRecord, of account: AccountRecord, at time: Int64) -> Bool {
-        // An application's own tokens last for minutes, and it does not renew them while it is closed.
+        // A provider's token that the application presents directly does not count (`isDerived`). Such tokens last only
+        // for minutes, and the application does not renew them while it is closed.
         guard let last = device.tokens.recent.max(by: { $0.expires < $1.expires }), !last.isDerived,
             last.expires <= time / 1_000_000
         else { return false }
@@ -57,6 +62,6 @@ package struct SignInPolicy: Sendable {
 }
 
 extension TokenStamp {
-    /// Whether it stands for a provider's token or an API key. Their ids are UUIDs of version 5.
+    /// Whether this stamp stands for a provider's token or an API key, whose ids are UUIDs of version 5.
     fileprivate var isDerived: Bool { id.high >> 12 & 0xf == 5 }
 }
