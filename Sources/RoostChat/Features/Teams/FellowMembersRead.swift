@@ -1,8 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// Returns those of `among` who are in one of the guest's present conversations in a partition, or were in the part of it
-/// that the guest can read.
+/// Returns the users in `among` who share one of the guest's current conversations in a partition. Former members count
+/// too, if they were members during the part of the history that the guest can read.
 package struct FellowMembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var guest: UserID
     package var among: [UserID]
@@ -35,7 +35,7 @@ package struct FellowMembersRead: Sendable, Equatable, DeclaredRead, WireRecord 
 }
 
 extension ConversationState {
-    /// The user can read nothing at or below this seq.
+    /// Returns the seq at or below which the user can read nothing.
     func historyStart(for user: UserID) -> UInt64 { history(for: user, after: 0).first?.after ?? lastSeq }
 
     /// Whether the user is a member, or was one at some time after the seq.

@@ -1,8 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// A group that newcomers join by somebody's right. That right is checked each time, or an admin could get into a private
-/// group by making an account.
+/// A group to which new users are added on the authority of a sponsor. The sponsor's permission is checked each time,
+/// or an admin could get into a private group by creating an account.
 package struct SponsoredGroup: Sendable, Equatable, WireRecord {
     package var id: ConversationID
     package var sponsor: UserID
@@ -15,7 +15,8 @@ package struct SponsoredGroup: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.sponsor) }, Self.init) }
 }
 
-/// The answer is nil unless the group is open to its sponsor, or they may add people to it.
+/// Returns a short description of the group, if the sponsor may bring people into it: because it is open to them, or
+/// because they may add members. Otherwise the result is nil.
 package struct SponsoredGroupRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var group: SponsoredGroup
 

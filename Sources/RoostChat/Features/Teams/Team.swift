@@ -8,7 +8,7 @@ enum TeamsFeature: Feature {
     static let rows: [any TableRow.Type] = [Team.self]
 }
 
-/// The settings of the cluster's one team. They are in partition 0.
+/// The settings of the cluster's only team. They are stored in partition 0.
 package struct Team: Sendable, Equatable, WireRecord, BinaryCodable {
     package var name: String
     package var logo: String?
@@ -16,7 +16,7 @@ package struct Team: Sendable, Equatable, WireRecord, BinaryCodable {
     package var membersInvite: Bool = false
     package var defaultGroups: [SponsoredGroup] = []
     package var requiresFactor: Bool = false
-    /// Whether a provider's user needs a link to get an account.
+    /// Whether the user of an identity provider needs an invite link to get an account.
     package var signOnNeedsInvite: Bool = false
 
     package static var fields: some WireFields<Self> {
@@ -45,7 +45,7 @@ extension Team: SortedRow {
     package init(columns row: some StoredColumns) throws { self = try row.decoded(1) }
     package func precedes(_ other: Self) -> Bool { false }
 
-    /// Stands in for settings that are damaged beyond repair. It allows as little as a team can.
+    /// The settings that replace stored ones which are damaged beyond repair. They allow as little as possible.
     package static let strictest = Team(name: "Roost", requiresFactor: true, signOnNeedsInvite: true)
 }
 
@@ -53,8 +53,9 @@ extension PartitionState {
     package var team: Team? { resident[Team.self].rows.first }
 }
 
+/// Returns the team's settings, or nil if no team has been set up.
 package struct TeamRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    /// Whether any replica may answer, so that people can sign in while partition 0 has no leader.
+    /// Whether any replica may serve the read, so that people can sign in while partition 0 has no leader.
     package var mayBeStale: Bool
 
     package init(mayBeStale: Bool = false) { self.mayBeStale = mayBeStale }
@@ -66,7 +67,7 @@ package struct TeamRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.mayBeStale }, Self.init(mayBeStale:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Team?> {
-        // A replica that is still empty must not say that there is no team.
+        // A replica without signing keys is still empty, so it must not say that there is no team.
         mayBeStale && replica.state.signingKeys.isEmpty ? .refuse(.unavailable) : .answer(replica.state.team)
     }
 }

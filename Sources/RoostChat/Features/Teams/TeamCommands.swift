@@ -1,10 +1,11 @@
 package import RoostCore
 internal import RoostModel
 
-/// An operator makes or renames the team. It closes registration, and ends all earlier setup links.
+/// Creates or renames the team for an operator. The command closes registration, and ends all earlier setup links,
+/// which are invites that make their user an admin.
 package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var name: String
-    /// The new setup link, unless an existing account becomes the admin.
+    /// The new setup link, or nil if an existing account becomes the admin.
     package var link: Invite?
 
     package init(name: String, link: Invite?) {
@@ -31,7 +32,8 @@ package struct SetUpTeamCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 }
 
-/// A nil field is kept, so two admins who change different settings do not undo each other.
+/// Changes the team's settings. A setting whose field is nil stays as it is, so two admins who change different
+/// settings do not undo each other's change.
 package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var name: String?
     package var logo: String??
