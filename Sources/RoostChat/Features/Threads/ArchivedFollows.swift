@@ -1,10 +1,10 @@
 package import RoostCore
 package import RoostModel
 
-/// Whether a user follows a thread and how far they have read it, as it is exported.
+/// Whether a user follows a thread and how far they have read it, in the form in which it is exported and imported.
 package struct ArchivedFollow: Sendable, Equatable, WireRecord {
     package var user: UserID
-    /// It may be `ThreadFollow.allThreads`.
+    /// The seq of the thread's first message, or `ThreadFollow.allThreads` for a read mark that applies to all threads.
     package var root: UInt64
     package var isFollowing: Bool
     package var read: UInt64
@@ -25,12 +25,12 @@ package struct ArchivedFollow: Sendable, Equatable, WireRecord {
     }
 }
 
-/// A page of a conversation's follows, sorted by user and root.
+/// Returns a page of who follows which threads of a conversation, sorted by user and root.
 package struct ArchivedFollowsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let limit: Int = 2_000
 
     package var conversation: ConversationID
-    /// If it is set, the page has only this user's.
+    /// If this is set, the page has only the threads of this user.
     package var user: UserID?
     package var after: ArchivedFollow?
 
@@ -48,13 +48,13 @@ package struct ArchivedFollowsRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ArchivedFollow]> {
-        let partition: PartitionID = replica.partition
+        let partition = replica.partition
         return .fromArchive(.messages(in: [conversation])) { try $0.follows(self, partition: partition) }
     }
 }
 
-/// Adds the follows of an import. It neither changes whether somebody follows nor moves a mark back, so it can be repeated.
-/// The users need not be members yet.
+/// Imports who follows which threads. The command neither changes a stored choice to follow or unfollow, nor moves a
+/// read mark back, so it can be repeated. The users need not be members yet.
 package struct ImportFollowsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var follows: [ArchivedFollow]
     package var conversation: ConversationID

@@ -1,11 +1,11 @@
 package import RoostCore
 package import RoostModel
 
-/// A user has read a thread up to a seq.
+/// Says that a user has read a thread up to a seq.
 package struct ThreadMark: Sendable, Equatable, WireRecord {
     package var user: UserID
     package var conversation: ConversationID
-    /// It may be `ThreadFollow.allThreads`.
+    /// The seq of the thread's first message, or `ThreadFollow.allThreads` for a mark that applies to all threads.
     package var root: UInt64
     package var seq: UInt64
 
@@ -21,19 +21,20 @@ package struct ThreadMark: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Moves read marks of threads, all in one partition. A mark never goes back.
+/// Moves users' read marks in threads, which must all be in one partition. A mark never goes back.
 package struct MarkThreadsCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     private static let maxMarks: Int = 1_000
 
     package var marks: [ThreadMark]
-    /// From revision 4 on, a mark also reads the replies that are in the main line too.
+    /// The protocol version whose rules apply. From version 4 on, a reply that was also sent to the conversation
+    /// outside its thread counts as read there too.
     package var revision: UInt16 = 4
 
     package init(_ marks: [ThreadMark]) { self.marks = marks }
 
-    /// The commands for marks of any partitions, in a fixed order.
+    /// Divides marks of any partitions into commands for one partition each, in a fixed order.
     package static func batches(of marks: [ThreadMark], partitions: Int) -> [Self] {
-        let sorted: [ThreadMark] = marks.sorted {
+        let sorted = marks.sorted {
             ($0.conversation, $0.user, $0.root) < ($1.conversation, $1.user, $1.root)
         }
         return Dictionary(grouping: sorted) { PartitionID(of: $0.conversation.uuid, count: partitions) }
@@ -60,7 +61,7 @@ package struct MarkThreadsCommand: Sendable, Equatable, RevisedCommand, WireReco
     }
 }
 
-/// Follows or unfollows a thread. The caller has made sure that `root` is one.
+/// Follows or unfollows a thread. The caller has made sure that `root` is the seq of a thread's first message.
 package struct FollowThreadCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var root: UInt64
@@ -92,7 +93,8 @@ package struct FollowThreadCommand: Sendable, Equatable, StoredCommand, WireReco
 }
 
 extension ApplyOutput {
-    /// Records the effect, and tells the user's lists and sessions that their count may have changed.
+    /// Records a change of whether the user follows a thread or how far they have read it. It also tells their
+    /// conversation list and their sessions that their unread count may have changed.
     mutating func note(
         _ effect: ThreadFollow.Effect, of user: UserID, root: UInt64, in conversation: ConversationID,
         _ state: PartitionState

@@ -2,8 +2,9 @@ internal import OrderedCollections
 internal import RoostCore
 package import RoostModel
 
-/// Tells the sessions of a thread's followers to describe the conversation again when a reply has come, changed or gone,
-/// because only the server knows their counts. Sessions with `features=state` ask for those by themselves.
+/// A job of the partition's leader. When a reply is added, changed or deleted, it makes the sessions of the thread's
+/// followers send the conversation to their clients again, because only the server knows their unread counts. Clients
+/// that connect with `features=state` ask for those counts themselves.
 package struct ThreadNewsDuty: Duty {
     package enum Answer: Sendable {
         case found(Errand)
@@ -17,10 +18,11 @@ package struct ThreadNewsDuty: Duty {
         var root: UInt64
     }
 
-    /// Beyond this, followers see the new count with their next list.
+    /// The most changed threads that wait. The followers of further threads see the new count when they next load their
+    /// conversation list.
     private static let maxWaiting: Int = 10_000
     private static let threadsAtOnce: Int = 1_000
-    /// However busy a thread is, its followers are told no more often than this.
+    /// The pause between two rounds. However busy a thread is, its followers are told no more often than this.
     private static let pauseMilliseconds: Int = 400
 
     private var waiting: OrderedSet<Changed> = []
@@ -48,8 +50,8 @@ package struct ThreadNewsDuty: Duty {
         case .answered(.rested): isBusy = false
         }
         guard !isBusy, !waiting.isEmpty else { return }
-        let next: [Changed] = Array(waiting.prefix(Self.threadsAtOnce))
-        let partition: PartitionID = state.partition
+        let next = Array(waiting.prefix(Self.threadsAtOnce))
+        let partition = state.partition
         waiting.removeFirst(next.count)
         isBusy = true
         effects.append(

@@ -1,7 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// Finds the thread in which a reply to the message `seq` belongs.
+/// Finds the thread in which a reply to the message `seq` belongs. A thread is identified by its *root*, the message
+/// that its replies refer to.
 package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -18,7 +19,7 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq, $0.user) }, Self.init) }
 
-    /// The answer has `root` and `rootFollowers`.
+    /// Returns a `ThreadReply` in which only `root` and `rootFollowers` are set.
     package func answer(in replica: ReplicaView) -> ReadStep<ThreadReply> {
         withRoot(in: replica) { _, _, root, message in
             var reply = ThreadReply(root: root)
@@ -27,7 +28,8 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
-    /// `body` gets the root's seq, and the root itself if the user can read it.
+    /// Looks up the thread's root, and returns what `body` makes of it. `body` gets the root's seq, and the root
+    /// message if the user can read it.
     fileprivate func withRoot<Found: Sendable>(
         in replica: ReplicaView,
         _ body: @escaping @Sendable (any ChatStore, ConversationReader, UInt64, Message?) throws -> Found
@@ -35,11 +37,11 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard let position = replica.state.position(of: conversation) else {
             return .refuse(.noConversation(conversation))
         }
-        let state: ConversationState = replica.state.conversations[position]
+        let state = replica.state.conversations[position]
         guard state.members.isCurrent(user) else { return .refuse(.notMember) }
         let reader = ConversationReader(of: state, for: user, in: replica)
         return .lookUp(for: user, .messages(in: [conversation])) { store -> Found? in
-            let message: Message? = try store.message(seq, for: reader, isWhole: false)
+            let message = try store.message(seq, for: reader, isWhole: false)
             if let root = message?.details?.thread?.root {
                 return try body(store, reader, root, store.message(root, for: reader, isWhole: false))
             }
@@ -51,7 +53,7 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// One thread, whether the user follows it or not.
+/// Returns one thread, whether the user follows it or not.
 package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var root: ThreadRootRead
     package var blocked: [UserID]
@@ -69,9 +71,11 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<MemberThread> {
         let isDirect: Bool = replica.state.viewing(root.conversation, as: root.user) { $0.isDirect } ?? false
         return root.withRoot(in: replica) { store, reader, seq, message in
-            var thread: MemberThread = try store.thread(seq, for: reader, blocked: blocked)
+            var thread = try store.thread(seq, for: reader, blocked: blocked)
             thread.root = try message.flatMap { _ in try store.message(seq, for: reader) }
-            // These users get their row with the next reply. Until then, lists and counts leave out the replies so far.
+            // The members of a direct conversation, and the root's sender and those whom it mentions, become followers
+            // only with the next reply. Until then, lists and counts leave out any replies so far, so these users are
+            // shown as following only if there are none.
             let willFollow = isDirect || message?.firstFollowers.contains(reader.user) == true
             thread.isFollowing = thread.isFollowing ?? (willFollow && thread.replies == nil)
             return thread
@@ -79,10 +83,10 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// A page of the threads that a user follows in one partition.
+/// Returns a page of the threads that a user follows in one partition.
 package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let maxThreads: UInt32 = 1_000
-    /// It looks at so many of the user's most recently active conversations.
+    /// The most conversations of the user that are searched. The most recently active ones are chosen.
     private static let maxConversations: Int = 1_000
 
     package var user: UserID
@@ -110,9 +114,8 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ThreadPage> {
-        let ids: [ConversationID] = replica.state.conversations(of: user, limit: Self.maxConversations).map(
-            \.conversation)
-        let readers: [ConversationReader] = ids.compactMap { replica.reader(of: $0, for: user) }.filter(\.hasReplies)
+        let ids = replica.state.conversations(of: user, limit: Self.maxConversations).map(\.conversation)
+        let readers = ids.compactMap { replica.reader(of: $0, for: user) }.filter(\.hasReplies)
         guard !readers.isEmpty else { return .answer(ThreadPage()) }
         return .lookUp(for: user, .messages(in: ids)) { try page(of: readers, in: $0) }
     }
@@ -128,8 +131,8 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }) {
             page.hasMore = page.threads.count >= min(limit, Self.maxThreads) || bytes > ReadLimits.bytes / 2
             if page.hasMore { break }
-            var thread: MemberThread = try store.thread(place.root, for: reader, blocked: blocked)
-            // Its last reply may have been deleted since the first lookup.
+            var thread = try store.thread(place.root, for: reader, blocked: blocked)
+            // The thread's only remaining reply may have been deleted since the first lookup.
             guard thread.replies != nil else { continue }
             if withRoots { thread.root = try store.message(place.root, for: reader) }
             bytes += thread.root?.payloadBytes ?? 0
@@ -145,7 +148,8 @@ package struct ThreadPage: Sendable, Equatable, WireRecord {
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.threads, $0.hasMore) }, Self.init) }
 
-    /// Joins the pages of several partitions. It ends where the first of them was cut short, so that it has no gaps.
+    /// Joins the pages of several partitions. The result ends at the earliest place where one of them was cut short, so
+    /// that it has no gaps.
     package static func joining(_ pages: [ThreadPage], limit: Int) -> ThreadPage {
         let end: ThreadPlace? = pages.filter(\.hasMore).compactMap { $0.threads.map(\.place).max() }.min()
         let all: [MemberThread] = pages.flatMap(\.threads).sorted { $0.place < $1.place }
@@ -154,10 +158,11 @@ package struct ThreadPage: Sendable, Equatable, WireRecord {
     }
 }
 
-/// A page of history that has only one thread's replies, or only the main line.
+/// Returns a page of history that has only one thread's replies, or only the *main line*: the conversation without the
+/// replies that were sent only to a thread.
 package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var history: HistoryRead
-    /// Nil stands for the main line.
+    /// The seq of the thread's root, or nil for the main line.
     package var root: UInt64?
 
     package init(_ history: HistoryRead, root: UInt64?) {
@@ -175,7 +180,7 @@ package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 }
 
-/// Picks those of some conversations that have a thread.
+/// Returns those of the given conversations that have a thread.
 package struct WithRepliesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversations: [ConversationID]
 
@@ -183,7 +188,8 @@ package struct WithRepliesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     static var tag: UInt8 { 243 }
     var needs: StateNeeds { .conversations(conversations, for: nil) }
-    /// It only spares entries that would change nothing.
+    /// The leader need not prove that it still leads, because the result only serves to avoid log entries that would
+    /// change nothing.
     func audience(in state: PartitionState) -> ReadAudience { .leader }
     package static var fields: some WireFields<Self> { FieldList({ $0.conversations }, Self.init) }
 
@@ -193,8 +199,8 @@ package struct WithRepliesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 }
 
 extension ChatStore {
-    /// Nil if there is no such message that the reader can read.
-    /// - Parameter isWhole: false spares the lookups for `replies`.
+    /// Returns the message with this seq, or nil if there is none that the reader can read.
+    /// - Parameter isWhole: pass false to skip the lookups that add the summary of the message's replies.
     func message(_ seq: UInt64, for reader: ConversationReader, isWhole: Bool = true) throws -> Message? {
         guard var query = reader.message(seq) else { return nil }
         query.asksExtensions = isWhole
@@ -203,6 +209,6 @@ extension ChatStore {
 }
 
 extension Message {
-    /// Who follows a thread that begins at this message.
+    /// The users who follow a thread that begins at this message: its sender and those whom it mentions by name.
     fileprivate var firstFollowers: [UserID] { [sender] + (details?.mentions ?? []).filter { $0 != .everybody } }
 }

@@ -1,6 +1,8 @@
 package import RoostModel
 
-/// Says which thread a message is in. The row outlasts the message's deletion, because its placeholder stays in the thread.
+/// Says which thread a reply is in. The row outlasts the reply's deletion, because a placeholder stays in the thread.
+///
+/// These rows are not kept in memory. The database writer calls `merged` to combine a new row with what is stored.
 package struct ThreadReplyRow: MergedRow {
     package static let table: CheckedTable = CheckedTable(
         50, "thread_replies", key: ["conversation", "seq"],
@@ -8,15 +10,16 @@ package struct ThreadReplyRow: MergedRow {
 
     private var conversation: ConversationID
     private var seq: UInt64
-    /// It is 0 in a row that only marks the stored one as deleted.
+    /// The seq of the thread's first message. It is 0 in a row that only marks the stored row as deleted.
     private var root: UInt64 = 0
     private var sender: UserID = .everybody
     private var sentAt: Int64 = 0
-    /// The reply counts until this time, which is 0 once it is deleted.
+    /// The time until which the reply counts: when it expires, or 0 once it is deleted.
     private var goneAt: Int64 = 0
-    /// Whether it is missing from the main line.
+    /// Whether the reply was sent only to its thread, and not also to the conversation's main line.
     private var isAside: Bool = false
-    /// A running count of the replies that are aside, so that two rows tell how many lie between them.
+    /// How many of the conversation's replies up to this one have `isAside` set. The difference between two rows tells
+    /// how many such replies lie between them.
     private var asides: Int64 = 0
 
     init(_ row: MessageRow, _ reply: ThreadReply) {
@@ -35,8 +38,14 @@ package struct ThreadReplyRow: MergedRow {
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
-        (self.conversation, seq, root, sender) = try (conversation, row.bits(1), row.bits(2), UserID(row.uuid(3)))
-        (sentAt, goneAt, isAside, asides) = try (row.integer(4), row.integer(5), row.integer(6) != 0, row.integer(7))
+        self.conversation = conversation
+        seq = try row.bits(1)
+        root = try row.bits(2)
+        sender = try UserID(row.uuid(3))
+        sentAt = try row.integer(4)
+        goneAt = try row.integer(5)
+        isAside = try row.integer(6) != 0
+        asides = try row.integer(7)
     }
 
     package var keyCells: [Cell] { [.id(conversation), .bits(seq)] }
@@ -50,7 +59,7 @@ package struct ThreadReplyRow: MergedRow {
             stored.goneAt = 0
             return stored
         }
-        var row: Self = self
+        var row = self
         row.asides = (previous?.asides ?? 0) + (isAside ? 1 : 0)
         return row
     }
@@ -61,15 +70,16 @@ package struct ThreadFollow: MergedRow {
     enum Effect: Sendable, Equatable {
         /// The user follows from the first reply on, unless they have followed or unfollowed before.
         case followUnlessDecided
-        /// The user follows. If they did not, the replies up to this seq count as read.
+        /// The user follows. If they did not follow before, the replies up to this seq count as read.
         case follow(after: UInt64)
         case unfollow
         case read(UInt64)
-        /// A stored row keeps whether the user follows, and its mark if that is higher.
+        /// The state comes from an import. If a row is stored already, it keeps whether the user follows, and the
+        /// higher of the two read marks applies.
         case imported(isFollowing: Bool, read: UInt64)
     }
 
-    /// The row with this root holds a mark that counts for all threads of the conversation.
+    /// The `root` of the row whose read mark applies to all threads of the conversation.
     package static let allThreads: UInt64 = 0
     package static let table: CheckedTable = CheckedTable(
         51, "thread_follows", key: ["conversation", "user", "root"], values: ["is_following", "read"])
@@ -79,7 +89,7 @@ package struct ThreadFollow: MergedRow {
     private var root: UInt64
     package private(set) var isFollowing: Bool = false
     package private(set) var read: UInt64 = 0
-    /// It is nil in a stored row.
+    /// The change that `merged` applies to the stored row. It is nil in a row that was read from the table.
     private var effect: Effect?
 
     init(_ effect: Effect, of user: UserID, root: UInt64, in conversation: ConversationID) {
@@ -90,8 +100,11 @@ package struct ThreadFollow: MergedRow {
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
-        (self.conversation, user, root) = try (conversation, UserID(row.uuid(1)), row.bits(2))
-        (isFollowing, read) = try (row.integer(3) != 0, row.bits(4))
+        self.conversation = conversation
+        user = try UserID(row.uuid(1))
+        root = try row.bits(2)
+        isFollowing = try row.integer(3) != 0
+        read = try row.bits(4)
     }
 
     package var keyCells: [Cell] { [.id(conversation), .id(user), .bits(root)] }
@@ -99,15 +112,18 @@ package struct ThreadFollow: MergedRow {
 
     package func merged(with previous: Self?) -> Self? {
         let stored: Self? = previous.flatMap { $0.user == user && $0.root == root ? $0 : nil }
-        var row: Self = stored ?? self
+        var row = stored ?? self
         switch effect {
         case .followUnlessDecided where stored == nil: row.isFollowing = true
-        case .follow(let seq) where !row.isFollowing: (row.isFollowing, row.read) = (true, max(row.read, seq))
+        case .follow(let seq) where !row.isFollowing:
+            row.isFollowing = true
+            row.read = max(row.read, seq)
         case .unfollow: row.isFollowing = false
-        // Nothing is unread in a thread that one has never followed, so its mark is not worth a row.
+        // Nothing is unread in a thread that the user has never followed, so its read mark is not worth a row.
         case .read(let seq) where seq > row.read && (stored != nil || root == Self.allThreads): row.read = seq
         case .imported(let isFollowing, let seq) where stored == nil || seq > row.read:
-            (row.isFollowing, row.read) = (stored?.isFollowing ?? isFollowing, seq)
+            row.isFollowing = stored?.isFollowing ?? isFollowing
+            row.read = seq
         default: return nil
         }
         return row

@@ -1,15 +1,18 @@
 package import RoostCore
 package import RoostModel
 
-/// What a user has done in a thread, whether they follow it or not.
+/// Records how far a user has really seen a thread, and when they last hid one of its replies, whether they follow the
+/// thread or not.
 ///
-/// The mark of a `ThreadFollow` also jumps when the user begins to follow. This one moves only when they read or reply, so
-/// it can say which of the replies that are also in the main line they have seen.
+/// The read mark in `ThreadFollow` also jumps ahead when the user begins to follow. The mark in this row moves only
+/// when they read or reply. So it tells which replies they have seen, among those that were also sent to the
+/// conversation outside the thread.
 package struct ThreadSighting: MergedRow {
     enum Kind {
-        /// They have seen the replies up to this seq.
+        /// The user has seen the replies up to this seq.
         case seen(UInt64)
-        /// The event with this seq has deleted a reply for them, which gives their copy of the root a new revision.
+        /// With the event at this seq, the user has deleted a reply for themselves. That gives the thread's first
+        /// message a new revision for them.
         case hid(at: UInt64)
     }
 
@@ -33,8 +36,11 @@ package struct ThreadSighting: MergedRow {
     }
 
     package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
-        (self.conversation, user, root) = try (conversation, UserID(row.uuid(1)), row.bits(2))
-        (seen, hidAt) = try (row.bits(3), row.bits(4))
+        self.conversation = conversation
+        user = try UserID(row.uuid(1))
+        root = try row.bits(2)
+        seen = try row.bits(3)
+        hidAt = try row.bits(4)
     }
 
     package var keyCells: [Cell] { [.id(conversation), .id(user), .bits(root)] }
@@ -42,18 +48,19 @@ package struct ThreadSighting: MergedRow {
 
     package func merged(with previous: Self?) -> Self? {
         guard let stored = previous, stored.user == user, stored.root == root else { return self }
-        var row: Self = stored
-        (row.seen, row.hidAt) = (max(seen, stored.seen), max(hidAt, stored.hidAt))
+        var row = stored
+        row.seen = max(seen, stored.seen)
+        row.hidAt = max(hidAt, stored.hidAt)
         return row == stored ? nil : row
     }
 }
 
-/// A page of the marks that a conversation's sightings hold, sorted by user and root.
+/// Returns a page of how far users have seen the threads of a conversation, sorted by user and root, for an export.
 package struct ArchivedSightingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let limit = ArchivedFollowsRead.limit
 
     package var conversation: ConversationID
-    /// If it is set, the page has only this user's.
+    /// If this is set, the page has only the marks of this user.
     package var user: UserID?
     package var after: ThreadMark?
 

@@ -5,14 +5,14 @@ package import RoostModel
 package struct MemberThread: Sendable, Equatable {
     package var conversation: ConversationID
     package var seq: UInt64
-    /// Nil if they can read no reply.
+    /// The summary of the replies, or nil if the member can read no reply.
     package var replies: ThreadSummary?
-    /// Nil if they have neither followed nor unfollowed it.
+    /// Whether the member follows the thread, or nil if they have neither followed nor unfollowed it.
     package var isFollowing: Bool?
     package var readSeq: UInt64 = 0
     package var unread: UInt64 = 0
     package var mentions: UInt64 = 0
-    /// Nil if they cannot read it, or it was not asked for.
+    /// The message at which the thread begins, or nil if the member cannot read it or it was not asked for.
     package var root: Message?
 
     package init(conversation: ConversationID, seq: UInt64) {
@@ -28,14 +28,18 @@ extension MemberThread: WireRecord {
         FieldList({ ($0.conversation, $0.seq, $0.replies, $0.isFollowing, $0.readSeq, $0.unread, $0.mentions, $0.root) }
         ) {
             var thread = MemberThread(conversation: $0, seq: $1)
-            (thread.replies, thread.isFollowing, thread.readSeq) = ($2, $3, $4)
-            (thread.unread, thread.mentions, thread.root) = ($5, $6, $7)
+            thread.replies = $2
+            thread.isFollowing = $3
+            thread.readSeq = $4
+            thread.unread = $5
+            thread.mentions = $6
+            thread.root = $7
             return thread
         }
     }
 }
 
-/// A thread's place in a user's list. The one with the latest reply comes first.
+/// A thread's position in a user's list of threads. The thread with the latest reply comes first.
 package struct ThreadPlace: Sendable, Comparable, WireRecord, BinaryCodable {
     var lastAt: Int64
     var conversation: ConversationID
@@ -54,21 +58,24 @@ package struct ThreadPlace: Sendable, Comparable, WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> { FieldList({ ($0.lastAt, $0.conversation, $0.root) }, Self.init) }
 }
 
+/// The lookups in the tables of threads. A thread is identified by `root`, the seq of the message at which it begins.
 package protocol ThreadStore {
-    /// The sums over the threads that the reader follows. Mentions by the `blocked` do not count.
+    /// Returns the unread counts, summed over the threads that the reader follows. Mentions by `blocked` users do not
+    /// count.
     func threadCounts(for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> ThreadCounts
-    /// The places of the threads that the reader follows and that have replies, in no order.
+    /// Returns the list positions of the threads that the reader follows and that have replies, in no particular order.
     func followedThreads(of reader: ConversationReader, onlyUnread: Bool) throws(StoreError) -> [ThreadPlace]
-    /// It has no `root`. Mentions by the `blocked` do not count.
+    /// Returns a thread as the reader sees it, but without its root message. Mentions by `blocked` users do not count.
     func thread(_ root: UInt64, for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> MemberThread
     /// Whether the reader can read any reply.
     func hasReplies(to root: UInt64, for reader: ConversationReader) throws(StoreError) -> Bool
-    /// The part of each user who follows the thread or has seen some of it.
+    /// Returns each user who follows the thread or has seen some of it, with how far they have read.
     func participants(
         in root: UInt64, of conversation: ConversationID, partition: PartitionID
     ) throws(StoreError) -> [UserID: Attention.ThreadPart]
     func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow]
     func sightings(_ read: ArchivedSightingsRead, partition: PartitionID) throws(StoreError) -> [ThreadMark]
-    /// A page of the replies to `root`, or of the main line if that is nil.
+    /// Returns a page of the replies to `root`. If `root` is nil, it returns a page of the conversation without the
+    /// replies that were sent only to a thread.
     func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage
 }

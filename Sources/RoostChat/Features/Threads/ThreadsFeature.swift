@@ -2,8 +2,8 @@ public import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// Replies are messages of their conversation's log. The tables say which thread each is in, and who follows it. See
-/// docs/internals/decisions/0051-threads.md.
+/// Lets users reply in threads. Replies are ordinary messages in their conversation's log. The tables say which thread
+/// each is in, and who follows each thread. See docs/internals/decisions/0051-threads.md.
 enum ThreadsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         MarkThreadsCommand.self, FollowThreadCommand.self, ImportFollowsCommand.self,
@@ -21,7 +21,8 @@ private enum ThreadsExtension: MessageExtension {
 
     static func needsScreening(_ details: MessageDetails) -> Bool { details.thread != nil }
 
-    /// Screening leaves a reply whose root it did not find as it is, because it may repeat one that was accepted.
+    /// Refuses a reply whose root, the thread's first message, was not found. The sender's node looks the root up, but
+    /// proposes the reply even if there is none, because it may repeat a reply that was accepted earlier.
     static func refusal(ofSending details: MessageDetails) -> Rejection? {
         details.thread.flatMap { $0.rootFollowers == nil ? .unknownMessage : nil }
     }
@@ -32,8 +33,8 @@ private enum ThreadsExtension: MessageExtension {
     }
 
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
-        let former: [UserID] = message.details?.mentions ?? []
-        let added: [UserID] = details.mentions.filter { !former.contains($0) }
+        let former = message.details?.mentions ?? []
+        let added = details.mentions.filter { !former.contains($0) }
         details.thread?.mentioned = added
         details.thread?.isRevised = message.details?.thread?.isRevised ?? false
     }
@@ -42,7 +43,7 @@ private enum ThreadsExtension: MessageExtension {
         _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
     ) {
         guard let reply = send.details?.thread, let position = state.position(of: send.conversation) else { return }
-        let members: MemberTable = state.conversations[position].members
+        let members = state.conversations[position].members
         func note(_ effect: ThreadFollow.Effect, for users: [UserID]) {
             for user in users where members.isCurrent(user) {
                 output.changes.append(.merge(ThreadFollow(effect, of: user, root: reply.root, in: send.conversation)))
@@ -53,7 +54,8 @@ private enum ThreadsExtension: MessageExtension {
             output.changes.append(
                 .merge(ThreadSighting(sighting, of: send.sender, root: reply.root, in: send.conversation)))
         }
-        // A row for each member of a large conversation would make one message far too dear.
+        // In a large conversation, mentioning everybody makes nobody follow, because a row for each member would make
+        // one message far too expensive.
         let mentionsAll = reply.isRevised && reply.mentioned.contains(.everybody) && !members.isLarge
         switch send.change?.kind {
         case nil:
@@ -61,10 +63,10 @@ private enum ThreadsExtension: MessageExtension {
             state.conversations[position].lastReplySeq = row.seq
             let isDirect = state.conversations[position].isDirect
             note(.followUnlessDecided, for: isDirect ? Array(members.users) : [])
-            let forgets: Bool = state.limits.planted.contains(.unfollowForgotten)
+            let forgets = state.limits.planted.contains(.unfollowForgotten)
             note(forgets ? .follow(after: 0) : .followUnlessDecided, for: reply.rootFollowers ?? [])
             let isForAll = mentionsAll || isDirect && reply.isRevised
-            let mark: UInt64 = send.readMark(at: row.seq, from: 0)
+            let mark = send.readMark(at: row.seq, from: 0)
             if send.readSeq != nil { note(.follow(after: mark), for: [send.sender]) }
             note(.follow(after: row.seq - 1), for: isForAll ? Array(members.users) : reply.mentioned)
             if send.readSeq == nil { note(.follow(after: row.seq), for: [send.sender]) }
@@ -81,10 +83,12 @@ private enum ThreadsExtension: MessageExtension {
 }
 
 extension MessageDetails {
-    /// Completes a reply with what `ThreadRootRead` has found.
+    /// Completes a reply with the thread's root and its first followers, which `ThreadRootRead` has found.
     package mutating func complete(_ found: ThreadReply) {
         var reply = found
-        (reply.isAlsoInMain, reply.mentioned, reply.isRevised) = (thread?.isAlsoInMain == true, mentions, true)
+        reply.isAlsoInMain = thread?.isAlsoInMain == true
+        reply.mentioned = mentions
+        reply.isRevised = true
         thread = reply
     }
 }
@@ -93,7 +97,9 @@ extension ThreadReply: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.root, $0.isAlsoInMain, Widened($0.rootFollowers, $0.isRevised ? true : nil), $0.mentioned) }) {
             var reply = ThreadReply(root: $0, isAlsoInMain: $1)
-            (reply.rootFollowers, reply.isRevised, reply.mentioned) = ($2.first, $2.second == true, $3)
+            reply.rootFollowers = $2.first
+            reply.isRevised = $2.second == true
+            reply.mentioned = $3
             return reply
         }
     }
