@@ -4,7 +4,7 @@ package import RoostModel
 internal import RoostProtocol
 
 extension VoiceCall {
-    /// The message that the server writes in the caller's name.
+    /// Returns the message that records this voice call in its conversation. The server sends it in the caller's name.
     func message(_ summary: CallSummary, order: SendOrder) -> SendCommand {
         var details = MessageDetails(isSilent: !summary.isMissed)
         details.call = summary
@@ -14,6 +14,7 @@ extension VoiceCall {
     }
 }
 
+/// Adds the summary of a voice call to a message. In this file, "call" means a voice call.
 enum CallMessageExtension: MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [CallSummary.self] }
 
@@ -21,14 +22,15 @@ enum CallMessageExtension: MessageExtension {
         _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
     ) {
         guard send.change == nil, let summary = send.details?.call else { return }
-        // A client that knows nothing of calls counts the message, until it is told the server's count.
+        // Only a missed call is unread. A client that knows nothing of calls counts the message of any other call too,
+        // so the callee's sessions are sent the server's count.
         guard !summary.isMissed, let callee = send.peer, state.canRead(callee, send.conversation, row.seq) else {
             return
         }
         output.news.append((send.conversation, [callee]))
     }
 
-    /// An edit could make the text say something else than what happened.
+    /// Refuses to edit a call's message, because the text could then say something other than what happened.
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
         change.change?.kind == .edit && message.details?.call != nil ? .notEditable : nil
     }
@@ -40,7 +42,8 @@ extension CallSummary: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.outcome, $0.isVideo, $0.duration, WidenedFlag($0.isErased, $0.hasFailed, unless: false)) }) {
             var summary = CallSummary($0, isVideo: $1, duration: $2)
-            (summary.isErased, summary.hasFailed) = ($3.first, $3.second == true)
+            summary.isErased = $3.first
+            summary.hasFailed = $3.second == true
             return summary
         }
     }

@@ -2,13 +2,14 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// What one node tells all others about a call. It always has the whole call, so that a signal cannot overtake the news
-/// that the call was answered.
+/// What one node tells all others about a voice call. The news always carries the call's whole state, so that a WebRTC
+/// signal cannot overtake the news that the call was accepted.
 package struct CallNews: FrameItem, Sendable, Equatable, WireRecord {
     package var call: VoiceCall
-    /// The device that has just shown that it is there. Nil if the partition's leader says how the call stands.
+    /// The device from which the node has just heard. It is nil if the news is the call's state as announced by the
+    /// partition's leader.
     package var party: VoiceCall.Party?
-    /// What `party` sends to the call's other device.
+    /// The WebRTC signal that `party` sends to the call's other device, if any.
     package var signal: ByteBuffer?
     /// Whether `party` has reached the other device.
     package var isConnected: Bool = false

@@ -1,7 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// Who takes a call, and who may end it. The log puts all requests in one order, so the first answer wins.
+/// The rules for who may accept or end a voice call. The log puts all actions in one order, so the first device that
+/// accepts gets the call.
 extension VoiceCall {
     /// What a device does with a call. The raw values are stored on disk.
     package enum Action: UInt8, Sendable, CaseIterable, WireTag {
@@ -13,7 +14,7 @@ extension VoiceCall {
         case fail = 5
     }
 
-    /// The call after the action, or nil if the action changes nothing.
+    /// Returns the call after the action, or nil if the action changes nothing.
     package func after(
         _ action: Action, by party: Party, answerID: MessageID? = nil, at time: Int64, planted: PlantedFaults = []
     ) -> VoiceCall? {
@@ -21,9 +22,9 @@ extension VoiceCall {
         switch (state, action) {
         case (.ringing, .answer) where isCalled,
             (.active, .answer) where isCalled && planted.contains(.lastAnswerWins):
-            var taken: VoiceCall = self
-            taken.answer = Answer(on: party.device, id: answerID, at: time)
-            return taken
+            var accepted = self
+            accepted.answer = Answer(on: party.device, id: answerID, at: time)
+            return accepted
         case (.ringing, .decline) where isCalled, (.ringing, .hangUp) where isCalled: return ended(.declined, at: time)
         case (.ringing, .declineAsBusy) where isCalled: return ended(.busy, at: time)
         case (.ringing, .hangUp) where party == caller: return ended(.missed, at: time)
@@ -35,16 +36,17 @@ extension VoiceCall {
     }
 
     func ended(_ outcome: CallSummary.Outcome, at time: Int64) -> VoiceCall {
-        var call: VoiceCall = self
+        var call = self
         call.end = End(outcome, at: time)
         return call
     }
 
-    /// Whether a client knows the call by this id. One who called back while it rang knows only the id of its own start.
+    /// Returns whether a client knows the call by this id. A callee can accept a ringing call by calling back, and then
+    /// knows only the id of the call that they tried to start.
     func goesBy(_ id: MessageID) -> Bool { key.id == id || answer?.id == id }
 }
 
 extension PlantedFaults {
-    /// A second answer takes the call from the first.
+    /// A deliberate bug for simulations: a second device that accepts takes the call away from the first.
     package static let lastAnswerWins: Self = Self(bit: 127)
 }

@@ -2,6 +2,7 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
+/// A voice call is stored as a row in the partition of its conversation.
 extension VoiceCall: SortedRow {
     package static let table: CheckedTable = CheckedTable(
         60, "voice_calls", key: ["partition", "conversation", "id"], values: ["record"])
@@ -17,11 +18,11 @@ extension VoiceCall: SortedRow {
 }
 
 extension PartitionState {
-    /// The calls that ring, are active or have just ended, sorted by conversation.
+    /// The voice calls that ring, are active or have just ended, sorted by conversation.
     package var voiceCalls: [VoiceCall] { resident[VoiceCall.self].rows }
 
     func voiceCalls(in conversation: ConversationID) -> ArraySlice<VoiceCall> {
-        let all: [VoiceCall] = voiceCalls
+        let all = voiceCalls
         return all[all.lowerBound { $0.key.conversation < conversation }...].prefix {
             $0.key.conversation == conversation
         }
@@ -34,7 +35,9 @@ extension VoiceCall: WireRecord, BinaryCodable {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.key, $0.caller, $0.callee, $0.isVideo, $0.isHidden, $0.startedAt, $0.answer, $0.end) }) {
             var call = VoiceCall($0, from: $1, to: $2, isVideo: $3, at: $5)
-            (call.isHidden, call.answer, call.end) = ($4, $6, $7)
+            call.isHidden = $4
+            call.answer = $6
+            call.end = $7
             return call
         }
     }

@@ -2,18 +2,20 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// Makes a call ring. If the callee is calling the caller just now, it answers that call instead.
+/// Starts a voice call, which then rings. If the callee is calling the caller at that moment, the command accepts that
+/// call instead.
 package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
-    /// The most calls that a partition holds. Further ones are refused.
+    /// The most calls that a partition holds. Further calls are refused.
     private static let maxCalls: Int = 10_000
 
     package var key: VoiceCall.Key
     package var caller: VoiceCall.Party
     package var callee: UserID
     package var isVideo: Bool
-    /// The callee has a call with somebody else. That is in another partition, so the caller's node finds it out.
+    /// Whether the callee is in a call with somebody else. That call may be in another partition, so the caller's node
+    /// finds this out.
     package var isCalleeBusy: Bool
-    /// Likewise, the callee does not want to be disturbed now.
+    /// Whether the callee does not want to be disturbed now. The caller's node finds this out too.
     package var isCalleeQuiet: Bool = false
 
     package init(
@@ -42,21 +44,22 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        let others: ArraySlice<VoiceCall> = state.voiceCalls(in: key.conversation)
+        let others = state.voiceCalls(in: key.conversation)
         if others.contains(where: { $0.goesBy(key.id) }) { return .done }
         let now = state.time(at: stamp)
         var call = VoiceCall(key, from: caller, to: callee, isVideo: isVideo, at: now)
-        // A call leaves a message, so it is refused if that message would be.
-        let message: SendCommand = call.message(CallSummary(.missed, isVideo: isVideo), order: .none)
+        // Every call leaves a message in its conversation, so the call is refused if that message would be.
+        let message = call.message(CallSummary(.missed, isVideo: isVideo), order: .none)
         if let refusal = state.refusal(of: message, at: now) { return refusal }
 
         if var current = others.first(where: { $0.state != .ended }) {
-            // The callee of a hidden call gets here only after lifting the block.
+            // A call is hidden from a callee who has blocked the caller. They can call back only after lifting the
+            // block, so the call need not stay hidden.
             current.isHidden = false
-            guard let taken = current.after(.answer, by: caller, answerID: key.id, at: now) else {
+            guard let accepted = current.after(.answer, by: caller, answerID: key.id, at: now) else {
                 return .rejected(.conflict)
             }
-            call = taken
+            call = accepted
         } else if state.voiceCalls.count >= Self.maxCalls {
             return .rejected(.rateLimited)
         } else if isBlocked(in: state) {
@@ -74,7 +77,7 @@ package struct StartCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 }
 
-/// A device answers, declines or hangs up. It is refused as `ended` if it changes nothing.
+/// Lets a device accept, decline or hang up a call. The command is refused with `ended` if it changes nothing.
 package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var action: VoiceCall.Action
     package var key: VoiceCall.Key
@@ -111,11 +114,11 @@ package struct ActOnCallCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 }
 
-/// The leader ends a call that has rung for too long, or of which a device has fallen silent.
+/// Lets the leader end a call that has rung for too long, or in which a device has fallen silent.
 package struct TimeOutCallCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var key: VoiceCall.Key
-    /// For an active call: how many seconds it lasted until the silence. Nil for one that rings, so that this command
-    /// does nothing if an answer overtakes it.
+    /// How many seconds an active call lasted until the silence. It is nil for a ringing call, so that this command
+    /// does nothing if the call is accepted first.
     package var duration: UInt32?
 
     package init(_ key: VoiceCall.Key, duration: UInt32?) {
@@ -129,8 +132,8 @@ package struct TimeOutCallCommand: Sendable, Equatable, StoredCommand, WireRecor
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard let call = state.voiceCall(key), call.state != .ended else { return .done }
-        if let answer = call.answer, let duration {
-            let end: Int64 = answer.at &+ Int64(duration) * 1_000_000
+        if let acceptance = call.answer, let duration {
+            let end = acceptance.at &+ Int64(duration) * 1_000_000
             state.resident[VoiceCall.self].write(call.ended(.answered, at: end), into: &output)
         } else if call.answer == nil {
             let missed = call.ended(.missed, at: state.time(at: stamp))

@@ -1,16 +1,19 @@
 internal import RoostCore
 package import RoostModel
 
-/// Has the partition's calls announced, writes the message of each that has ended, and then forgets it.
+/// A job of the partition's leader for its voice calls. It has the node announce each call to all nodes and ring the
+/// callee's devices. When a call has ended, it writes the call's message to the conversation, and later deletes the
+/// call.
 package struct VoiceCallDuty: Duty {
     package enum Answer: Sendable {
         case written(VoiceCall.Key, CommandResult)
     }
 
+    /// What the duty asks the node to do.
     package enum Errand: Sendable, Equatable {
-        /// Tell all nodes how these calls stand.
+        /// Tell all nodes the state of these calls.
         case announce([VoiceCall])
-        /// End those of these calls whose time is up.
+        /// End any of these calls that has rung for too long or has a silent device.
         case check([VoiceCall])
         /// Notify the callee's devices, even those that are not connected.
         case ring(VoiceCall)
@@ -22,15 +25,17 @@ package struct VoiceCallDuty: Duty {
         case done
     }
 
-    /// Announcements can be lost and nodes restart, so all calls are announced again this often.
+    /// All calls are announced again after this many ticks, because announcements can be lost and nodes restart.
     private static let ticksPerRound: Int = 3
-    /// An ended call is kept for this many ticks, so that every node and a repeated start find it.
+    /// An ended call is kept for this many ticks of one second, so that every node learns of its end and a repeated
+    /// start still finds it.
     private static let ticksAfterEnd: Int = 30
-    /// A new leader takes back the rings that stopped this lately, in case its predecessor did not. In microseconds.
+    /// A new leader stops the ringing of calls that were accepted or ended within this many microseconds, in case its
+    /// predecessor did not.
     private static let takeoverSpan: Int64 = 30_000_000
 
     private var ticks: Int = 0
-    /// The calls that this leader has had rung.
+    /// The calls for which the callee's devices may be ringing.
     private var ringing: Set<VoiceCall.Key> = []
     private var ended: [VoiceCall.Key: (tick: Int, writing: Writing?)] = [:]
 
@@ -43,7 +48,7 @@ package struct VoiceCallDuty: Duty {
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected:
-            let mayRing: [VoiceCall] = state.voiceCalls.filter {
+            let mayRing = state.voiceCalls.filter {
                 !$0.isHidden && now.cluster - ($0.answer?.at ?? $0.end?.at ?? 0) < Self.takeoverSpan
             }
             ringing = Set(mayRing.map(\.key))
@@ -85,12 +90,13 @@ package struct VoiceCallDuty: Duty {
 
     /// Takes the next step for a call that has ended. The message has the call's id, so writing it twice is harmless.
     private mutating func finish(_ call: VoiceCall, now: DutyTime, into effects: inout Effects) {
-        let key: VoiceCall.Key = call.key
+        let key = call.key
         guard let summary = call.summary else { return ended[key] = nil }
-        let (since, writing): (Int, Writing?) = ended[key] ?? (ticks, nil)
+        let since = ended[key]?.tick ?? ticks
+        let writing = ended[key]?.writing
         if writing == nil {
             ended[key] = (since, .underWay)
-            // Each attempt is the first send of a session of its own.
+            // Sends are ordered within a session. Each attempt uses a new session, so that it waits for no other send.
             let session = SessionID(StableHash.mix(StableHash.of(key.id.uuid) ^ now.monotonic))
             let order = SendOrder(session: session, run: 0, counter: 1, base: 1)
             effects.append(.decide(.send(call.message(summary, order: order))) { .written(key, $0) })

@@ -1,8 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// A call is a row in the partition of its direct conversation while it lasts, and a message afterwards. See
-/// docs/internals/decisions/0055-calls.md.
+/// Lets two users hold a voice call. While a call lasts, it is a row in the partition of their direct conversation, and
+/// afterwards it is a message. See docs/internals/decisions/0055-calls.md.
 enum VoiceCallsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         StartCallCommand.self, ActOnCallCommand.self, TimeOutCallCommand.self, ForgetCallCommand.self,
@@ -12,7 +12,7 @@ enum VoiceCallsFeature: Feature {
     static let extensions: [any MessageExtension.Type] = [CallMessageExtension.self]
 }
 
-/// The call as it is now. The answer is nil if there is none, or the user may not know of it.
+/// Returns a call as it is now. The result is nil if there is no such call, or the user may not know of it.
 package struct VoiceCallRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var key: VoiceCall.Key
     package var user: UserID
