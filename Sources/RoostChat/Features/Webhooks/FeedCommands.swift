@@ -1,9 +1,10 @@
 package import RoostCore
 
-/// Moves the cursor of a feed: a named reader of a partition's log, such as a webhook. A cursor never goes back.
+/// Moves the cursor of a *feed*, which is a named reader of a partition's log, such as a webhook. A cursor never goes
+/// back.
 package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var name: String
-    /// The feed is done with all entries up to here. Nil starts a new feed at this very entry.
+    /// The index up to which the feed has handled all entries. Nil starts a new feed at this command's own entry.
     package var index: UInt64?
     package var partition: PartitionID
     package init(_ name: String, to index: UInt64?, in partition: PartitionID) {
@@ -28,7 +29,7 @@ package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecor
 /// Pauses or resumes a feed. Its cursor stays where it is.
 package struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var name: String
-    /// Why it is paused, for operators. Nil resumes it.
+    /// Why the feed is paused, in words for operators. Nil resumes the feed.
     package var reason: String?
     package var partition: PartitionID
     package init(_ name: String, because reason: String?, in partition: PartitionID) {

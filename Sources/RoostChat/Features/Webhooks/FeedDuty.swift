@@ -1,7 +1,8 @@
 internal import RoostModel
 
-/// A feed brings a partition's events to a webhook: at least once, in order, one batch at a time. It keeps its cursor
-/// in the log, so the next leader continues there.
+/// A job of the partition's leader, which runs one *feed*: it delivers the partition's events to a webhook, at least
+/// once, in order and one batch at a time. The feed's cursor is kept in the log, so the next leader continues from
+/// there.
 package struct FeedDuty: Duty {
     package enum Answer: Sendable {
         case proven(ClosedRange<UInt64>)
@@ -10,22 +11,23 @@ package struct FeedDuty: Duty {
         case posted(FeedOutcome)
     }
 
-    /// To be posted to the hook, and answered with `.posted`.
+    /// The events that the node must post to the webhook. It reports the outcome with `.posted`.
     package typealias Errand = [WebhookEvent]
 
     private let name: String
     private let holdSeconds: Int
-    /// Between two entries that move the cursor, in nanoseconds.
+    /// The time between two log entries that move the cursor, in nanoseconds.
     private let commitInterval: UInt64
     private var progress: FeedProgress
     private var generator: SeededGenerator
-    // Of the batch under way.
+    // These three properties describe the batch that is under way.
     private var through: UInt64 = 0
     private var hadEvents = false
-    /// The partition's last event when the batch was begun.
+    /// The index of the partition's last event when the batch was begun.
     private var lastEvent: UInt64 = 0
 
-    /// All partitions in the same tick, so that the rows which their reads wait for share one sync.
+    /// The feeds of all partitions run in the same tick, so that the rows for which their reads wait are written with
+    /// one disk sync.
     package var pace: DutyPace { .every(ticks: 1) }
 
     package init(name: String, batch: Int, holdSeconds: Int, commitMilliseconds: Int, seed: UInt64) {
@@ -48,7 +50,7 @@ package struct FeedDuty: Duty {
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
-        // A new feed starts before anything else of the term, so it misses none of it.
+        // A new feed is started before any other entry of this leader's term, so it misses none of them.
         case .elected: if state.feed(name) == nil { effects.append(start(state)) }
         case .applied: progress.resume()
         case .tick:
@@ -70,7 +72,8 @@ package struct FeedDuty: Duty {
             effects.append(.read(read, failed: .unreadable))
         case .answered(.unreadable): progress.wait(until: now.monotonic + 500_000_000)
         case .answered(.page(let page)):
-            (through, hadEvents) = (page.through, !page.events.isEmpty)
+            through = page.through
+            hadEvents = !page.events.isEmpty
             effects.append(.hand(page.events.compactMap(EventDescriber(state).webhookEvent)))
         case .answered(.posted(let outcome)):
             progress.finished(
@@ -84,8 +87,8 @@ package struct FeedDuty: Duty {
         .append(Command(AdvanceFeedCommand(name, to: nil, in: state.partition)))
     }
 
-    /// A retry reads the events again too: a message may have been deleted since the last attempt. A former leader may
-    /// not know that, so the proof comes first.
+    /// Begins the next batch, or retries the last. A retry reads the events again, because a message may have been
+    /// deleted since the last attempt. A deposed leader may not know of that deletion, so leadership is proven first.
     private mutating func beginBatch(_ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         guard let cursor = state.feed(name), cursor.pauseReason == nil,
             let range = progress.begin(cursor: cursor.index, lastEvent: state.lastEventIndex, now: now.monotonic)
@@ -94,7 +97,8 @@ package struct FeedDuty: Duty {
         effects.append(.proveLeadership(then: .proven(range), failed: .unreadable))
     }
 
-    /// A partition that misses this pauses when it gets the same answer itself.
+    /// Pauses the feed in all partitions, after the webhook has responded that it is gone. A partition that misses the
+    /// command pauses when it gets the same response itself.
     private func pauseEverywhere(_ state: PartitionState) -> Effects {
         state.limits.allPartitions.map {
             .propose(Command(PauseFeedCommand(name, because: FeedProgress.goneReason, in: $0)))

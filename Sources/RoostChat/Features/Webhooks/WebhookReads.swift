@@ -3,11 +3,12 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// The next events of a partition's log.
+/// Returns the next events of a partition's log.
 package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    /// An index of the log. Nil asks only where the log ends.
+    /// The log index after which the events begin. Nil asks only where the log ends.
     package var after: UInt64?
-    /// The caller will ask again soon, so "nothing new" needs no proof of leadership, which would wake an idle group.
+    /// Whether the caller will ask again soon. An empty result then needs no proof of leadership, which would wake an
+    /// idle Raft group.
     package var isPolling: Bool
     package init(after: UInt64?, isPolling: Bool = false) {
         self.after = after
@@ -27,7 +28,7 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return .lookUp(for: nil, .everything) {
             try $0.events(partition: partition, after: after, through: applied, limit: Self.entriesPerResult, at: time)
         } then: { page, replica in
-            // The tables of a retired replica may have been cleared under the read.
+            // If the replica was removed from this node, its tables may have been cleared during the lookup.
             guard !replica.isGone, page.through > after else { return .refuse(.unavailable) }
             return .load(page.needs) { replica in
                 .answer(
@@ -51,7 +52,7 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
 package struct EventsAnswer: Sendable, Equatable, WireRecord {
     package var events: [WebhookEvent] = []
-    /// The index to continue after.
+    /// The log index after which the next read continues.
     package var through: UInt64
     package var hasMore: Bool = false
 
@@ -60,12 +61,12 @@ package struct EventsAnswer: Sendable, Equatable, WireRecord {
 
 /// An event as an application's server gets it.
 package struct WebhookEvent: Sendable, Equatable, WireRecord {
-    /// The same whenever the event is sent again.
+    /// The event's id, which is the same whenever the event is sent again.
     package var id: String
     package var type: String
-    /// Microseconds since 1970.
+    /// When the event happened, in microseconds since 1970.
     package var time: Int64
-    /// One JSON value.
+    /// The event's payload, as one JSON value.
     package var data: ByteBuffer
     package init(id: String, type: String, time: Int64, data: ByteBuffer) {
         self.id = id
@@ -88,7 +89,8 @@ package struct WebhookEvent: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.type, $0.time, $0.data) }, Self.init) }
 }
 
-/// How the feeds that a partition's leader runs are doing.
+/// Returns the status of the *feeds* that a partition's leader runs. A feed delivers the partition's events to one
+/// webhook.
 package struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -101,7 +103,7 @@ package struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
 
 package struct FeedStatus: Sendable, Equatable, WireRecord {
     package var name: String
-    /// Log entries between the feed and the newest event.
+    /// The number of log entries between the feed's position and the newest event.
     package var lag: UInt64
     package var pauseReason: String?
     /// Why the last attempt failed, if it did.
@@ -112,12 +114,14 @@ package struct FeedStatus: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Asked before the `before_send` hook is: is the outcome of this send settled already, and where does it go?
+/// Tells the node, before it asks the `before_send` hook, whether the result of a send is already settled, and to what
+/// kind of conversation the send goes.
 package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var send: SendCommand
     package init(_ send: SendCommand) {
         self.send = send
-        // A decoded send shares the buffer that the socket read, and this read outlives its turn.
+        // The content is copied, because this read is kept for a while and a decoded send would keep the socket's whole
+        // buffer in memory.
         self.send.content = ByteBuffer(buffer: send.content)
     }
 
@@ -133,7 +137,7 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
 }
 
 package struct SendPreview: Sendable, Equatable, WireRecord {
-    /// Set if the send repeats an accepted one, or would be refused.
+    /// The send's result, if it repeats an accepted send or would be refused. Otherwise it is nil.
     package var result: CommandResult?
     package var type: ConversationType
     package var name: String?
@@ -147,10 +151,10 @@ package struct SendPreview: Sendable, Equatable, WireRecord {
 
 extension SendPreview {
     init(of send: SendCommand, in state: PartitionState, known: some KnownMessages, at now: Int64) {
-        // Who may edit a message is decided later, with a look at it.
+        // Whether a member may edit a message is decided later, when that message is looked up.
         let isEditByMember = send.change != nil && state.isMember(send.sender, of: send.conversation)
         var refusal = isEditByMember ? nil : state.refusal(of: send, at: now)
-        // Slow mode is left to the proposal, whose answer tells the sender how long to wait.
+        // Slow mode is checked only when the send is proposed, because that result tells the sender how long to wait.
         if case .tooSoon = refusal { refusal = nil }
         let result = state.answer(toRepeated: send, known: known) ?? refusal
         guard let position = state.position(of: send.conversation) else {
@@ -165,6 +169,6 @@ extension SendPreview {
 }
 
 extension ReplicaView {
-    /// Empty unless this replica leads.
+    /// The status of each feed. The list is empty unless this replica is the leader.
     package var feedStatuses: [FeedStatus] { duties.compactMap { ($0.duty as? FeedDuty)?.status(in: state) } }
 }
