@@ -3,6 +3,7 @@ package import RoostCore
 internal import RoostModel
 package import RoostProtocol
 
+/// Returns a user's account, or nil if there is none.
 package struct AccountRead: Sendable, Equatable, DeclaredRead {
     package var user: UserID
     package init(_ user: UserID) { self.user = user }
@@ -21,7 +22,7 @@ package struct AccountRead: Sendable, Equatable, DeclaredRead {
     package func answer(in replica: ReplicaView) -> ReadStep<AccountRecord?> { .answer(replica.state.account(user)) }
 }
 
-/// The partition's accounts above `after`, by user id (operators).
+/// Returns to an operator a page of the partition's accounts: those whose user ids are above `after`, sorted by id.
 package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UserID?
     package var limit: UInt32
@@ -39,16 +40,18 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let limit = min(Int(limit), ReadLimits.accounts)
         return .lookUp(for: nil, .messages(in: [])) { store in
             var accounts = try store.accounts(partition: partition, after: after, limit: limit)
-            // Without their revocations and tokens, so that a thousand fit a frame.
+            // The revocations and agents' tokens are left out, so that a thousand accounts fit into one frame.
             for place in accounts.indices {
-                (accounts[place].revocations, accounts[place].agentTokens) = (TokenRevocations(), [])
+                accounts[place].revocations = TokenRevocations()
+                accounts[place].agentTokens = []
             }
             return accounts
         }
     }
 }
 
-/// Whether these users accept first messages and invitations from `guest`. Unknown users are omitted.
+/// Returns whether these users accept first messages and invitations from `guest`, who is any user that wants to
+/// contact them. Unknown users are omitted.
 package struct WelcomesRead: Sendable, Equatable, DeclaredRead {
     package var users: [UserID]
     package var guest: UserID
@@ -78,9 +81,9 @@ package struct WelcomesRead: Sendable, Equatable, DeclaredRead {
 package struct Welcome: Sendable, Equatable, WireValue {
     package var user: UserID
     package var reachability: Reachability
-    /// They have blocked the guest, who must not find out.
+    /// Whether `user` has blocked the person who wants to contact them. That person must not find out.
     package var isBlocked: Bool
-    /// `user` has a guest's account, and so cannot write to anybody first.
+    /// Whether `user` has a guest account, and so cannot write to anybody first.
     package var isGuestAccount: Bool = false
     package init(user: UserID, reachability: Reachability, isBlocked: Bool = false) {
         self.user = user
@@ -110,7 +113,7 @@ package struct Welcome: Sendable, Equatable, WireValue {
     }
 }
 
-/// The public profiles of users in this partition. Unknown users are omitted.
+/// Returns the public profiles of users whose accounts are in this partition. Unknown users are omitted.
 package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     package var users: [UserID]
     package init(_ users: [UserID]) { self.users = users }
@@ -123,7 +126,8 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) { users = try buffer.read() }
 
-    /// A name that is a moment old does no harm, but only a proven leader can say that a user is unknown.
+    /// The leader must prove that it still leads only if a user may be unknown. A profile that is a moment old does no
+    /// harm, but wrongly saying that a user does not exist would.
     func audience(in state: PartitionState) -> ReadAudience {
         users.allSatisfy { state.isCached(account: $0) && state.account($0) != nil } ? .leader : .provenLeader
     }
@@ -136,7 +140,7 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     }
 }
 
-/// A `PeopleRead` that any replica answers.
+/// A `PeopleRead` that any replica may serve, so its result can be out of date.
 package struct LastKnownPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
 
@@ -172,7 +176,7 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
             try $0.users(partition: partition, named: beginning, disabled: false, limit: limit)
         } then: { users, _ in
             .load(StateNeeds(rows: StateRequest(accounts: users), user: viewer)) { replica in
-                // Only users who accept messages from everybody.
+                // Only users who accept messages from everybody are found.
                 .answer(
                     users.compactMap(replica.state.account).filter { $0.isFound(by: viewer) }.map {
                         Person($0).current(at: replica.time)
@@ -182,7 +186,7 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Those of `among` whose presence `user` may see, by the partition's conversations.
+/// Returns the users in `among` whose presence `user` may see because of a conversation in this partition.
 package struct ContactsRead: Sendable, Equatable, DeclaredRead {
     package var user: UserID
     package var among: [UserID]
@@ -217,7 +221,7 @@ package struct ContactsRead: Sendable, Equatable, DeclaredRead {
 }
 
 extension PartitionState {
-    /// Nil if the account is not in memory. It loads nothing.
+    /// Returns the user's public profile, or nil if the account is not in memory. It loads nothing.
     package func cachedPerson(_ user: UserID) -> Person? {
         users.find(user).flatMap { users[$0].record.map(Person.init) }
     }
@@ -225,8 +229,9 @@ extension PartitionState {
 
 extension Person: WireValue {
     package init(_ account: AccountRecord) {
-        // Clients are told of the deletion, but not of the erasure that follows, so the username goes at once.
-        let username: String = account.isDeleted ? AccountRecord.erasedUsername : account.shownUsername
+        // A deleted account's username is hidden at once, because clients are told of the deletion but not of the later
+        // erasure that removes the username.
+        let username = account.isDeleted ? AccountRecord.erasedUsername : account.shownUsername
         self.init(
             user: account.user, username: username, name: account.profile.name, avatar: account.profile.avatar,
             isDeleted: account.isDeleted)

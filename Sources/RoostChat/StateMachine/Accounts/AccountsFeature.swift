@@ -1,5 +1,6 @@
 internal import RoostModel
 
+/// Lists the commands, reads and tables of accounts.
 enum AccountsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeAccountCommand.self, AccountRecord.self, RevokeTokensCommand.self, EraseAccountCommand.self,
@@ -13,13 +14,15 @@ enum AccountsFeature: Feature {
     static let tables: [CheckedTable] = [.accounts, .names]
     static var reconciliation: ReconciliationStep? { RepeatedDeletion.all }
 
-    /// The deletion has removed profile and password. The username stays taken, because the id follows from it.
+    /// Erases the username of a deleted account, whose profile and password the deletion has already removed. The
+    /// username stays taken, because the account's id is derived from it.
     static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
         guard var record = state.account(user), !record.username.isEmpty else { return }
         record.username = ""
-        // An account that was deleted by the former rules has no revision.
+        // An account that was deleted under the rules of an earlier protocol version has no profile revision, and does
+        // not get one.
         if record.profile.revision > 0 { record.profile.revision += 1 }
-        // It forgets the names of removed devices.
+        // Revoking all tokens also drops the stored names of removed devices.
         record.revocations.revokeAll()
         state.write(record, into: &output)
     }

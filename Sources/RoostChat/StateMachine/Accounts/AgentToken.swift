@@ -1,6 +1,7 @@
 package import RoostCore
 package import RoostModel
 
+/// Labels a message with the name of the agent, a program acting for a user, that has sent it.
 enum AgentsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [AgentLabel.self] }
@@ -10,20 +11,21 @@ extension AgentLabel: WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.name }, Self.init(_:)) }
 }
 
-/// Lets an agent read, and perhaps write, in a user's name. It is part of their account.
+/// A token that lets an agent read, and perhaps write, in a user's name. It is stored in the user's account.
 package struct AgentToken: Sendable, Equatable, WireRecord {
     package static let maxOfUser: Int = 20
     package static let maxConversations: Int = 50
 
-    /// The hash of its secret.
+    /// The hash of the token's secret.
     package var id: InviteID
     package var name: String
     package var mayWrite: Bool
-    /// Nil opens all of the user's conversations.
+    /// The conversations that the agent may use, or nil for all of the user's conversations.
     package var conversations: [ConversationID]?
-    /// UNIX seconds.
+    /// When the token was created, in seconds since 1970.
     package var createdAt: Int64
-    /// It ends when this expires or is revoked. After a single sign-on, it has the id of that sign-in's token.
+    /// The id, generation and expiry by which the token is checked. The token ends when this stamp expires or is
+    /// revoked. If the user created it after a single sign-on, the stamp has the id of that sign-in's token.
     package var stamp: TokenStamp
 
     package init(
@@ -46,7 +48,8 @@ package struct AgentToken: Sendable, Equatable, WireRecord {
 }
 
 extension AccountRecord {
-    /// - Parameter time: microseconds since 1970.
+    /// Returns the agents' tokens that have neither expired nor been revoked.
+    /// - Parameter time: the current time, in microseconds since 1970.
     package func agentTokens(validAt time: Int64) -> [AgentToken] {
         agentTokens.filter {
             !disabled && $0.stamp.expires > time / 1_000_000 && revocations.permits($0.stamp, on: nil)

@@ -1,13 +1,14 @@
 internal import RoostCore
 package import RoostModel
 
-/// A deleted account leaves its groups and, if the user asked for it, deletes its messages. The account's leader goes
-/// through its footprint and proposes what the user could have proposed. The account stays marked until that is done.
-/// Every step can be repeated, so a new leader simply starts over.
+/// A job of the partition's leader, which cleans up after deleted accounts: each leaves its groups and, if the user
+/// asked for it, its messages are deleted. The leader goes through the account's *footprint*, the partitions in which
+/// the user is or was a member of something, and proposes what the user could have proposed. The account stays marked
+/// until that is done. Every step can be repeated, so a new leader simply starts over.
 package struct CleanupDuty: Duty {
     package enum Answer: Sendable {
         case leftovers(of: UserID, Result<Leftovers?, Rejection>)
-        /// `place` is where the search goes on if all commands of this step were accepted.
+        /// The result of one command. `place` is where the search continues if all commands of this step are accepted.
         case decided(of: UserID, CommandResult, place: SyncRequest.Place)
         case woken
     }
@@ -16,27 +17,28 @@ package struct CleanupDuty: Duty {
     private struct Job {
         var partition: UInt16 = 0
         var place: SyncRequest.Place?
-        /// When the second pass may begin, on the node's clock; nil in that pass.
+        /// When the second pass may begin, on the node's clock. It is nil during that pass.
         var secondPass: UInt64?
-        /// When it may go on, on the node's clock; nil while it runs.
+        /// When the job may continue, on the node's clock. It is nil while the job runs.
         var due: UInt64? = 0
-        /// Reads and proposals left before it pauses.
+        /// How many reads and proposals the job may still make before it pauses.
         var budget = 0
-        var unanswered = 0
+        var pendingCommands = 0
         var isRefused = false
         /// What the account had asked for when the job took its last step.
         var cleanup: AccountCleanup?
     }
 
     private static let concurrentJobs = 2
-    /// Of one account between two pauses, which leave the disks and the readers' sessions to messages.
+    /// How many reads and proposals one job makes between two pauses. The pauses leave the disks and the readers'
+    /// sessions free for new messages.
     private static let budget = 128
     private static let pauseMilliseconds = 10
-    /// After a refusal, such as that of the user's limit on deliveries.
+    /// The wait after a refusal, which the user's rate limit on deliveries can cause, for example.
     private static let retryNanoseconds: UInt64 = 500_000_000
 
-    /// A second pass catches messages and invitations that were on their way when the account was deleted. It begins
-    /// so many nanoseconds after the first has begun, or later.
+    /// The shortest time from the start of the first pass to the start of the second, in nanoseconds. The second pass
+    /// catches messages and invitations that were on their way when the account was deleted.
     private let secondPassDelay: UInt64
     private var jobs: [UserID: Job] = [:]
     private var generator: SeededGenerator
@@ -48,7 +50,7 @@ package struct CleanupDuty: Duty {
 
     package mutating func takeOver(from former: Self) {
         jobs = former.jobs
-        // Those that were running get no answer.
+        // Jobs that were running in the earlier term get no result any more, so they are due again.
         for (user, job) in former.jobs where job.due == nil { jobs[user]?.due = 0 }
     }
 
@@ -65,10 +67,10 @@ package struct CleanupDuty: Duty {
             if found == nil { jobs[user]?.partition += 1 }
             findLeftovers(of: user, state, now: now, into: &effects)
         case .answered(.decided(let user, let result, let place)):
-            jobs[user]?.unanswered -= 1
+            jobs[user]?.pendingCommands -= 1
             if case .rejected = result { jobs[user]?.isRefused = true }
-            guard let job = jobs[user], job.unanswered == 0 else { return }
-            // The place stays, so whatever was refused is tried again.
+            guard let job = jobs[user], job.pendingCommands == 0 else { return }
+            // The job's position does not advance, so whatever was refused is tried again.
             if job.isRefused { return pause(user, until: now + Self.retryNanoseconds, into: &effects) }
             jobs[user]?.place = place
             findLeftovers(of: user, state, now: now, into: &effects)
@@ -89,7 +91,7 @@ package struct CleanupDuty: Duty {
         return users
     }
 
-    /// Lets the job that has waited longest go on soon, which may be this one.
+    /// Pauses the user's job. Soon afterwards the job that has waited longest continues, which may be the same one.
     private mutating func pause(_ user: UserID, until time: UInt64, into effects: inout Effects) {
         jobs[user]?.due = time
         effects.append(.wake(afterMilliseconds: Self.pauseMilliseconds, .woken))
@@ -101,13 +103,15 @@ package struct CleanupDuty: Duty {
         guard let job = jobs[user], job.budget > 0, let cleanup = state.cleanups[user] else {
             return pause(user, until: now, into: &effects)
         }
-        // The account was deleted again, with another choice, before this job had ended. So the search starts over.
+        // The account was deleted again before this job had ended, with another choice about its messages. So the
+        // search starts over.
         if let former = job.cleanup, former != cleanup {
             jobs[user] = Job(secondPass: now + secondPassDelay)
             return pause(user, until: now, into: &effects)
         }
         jobs[user]?.cleanup = cleanup
-        // Erasure takes the footprint with the username, so a later request must search every partition.
+        // Erasing an account removes its footprint along with its username, so a later cleanup must search every
+        // partition.
         let isErased = state.account(user)?.username.isEmpty == true
         let footprint = isErased ? PartitionSet(count: state.limits.partitions) : state.footprint(of: user)
         if let partition = footprint.all.first(where: { $0.value >= job.partition }) {
@@ -125,8 +129,8 @@ package struct CleanupDuty: Duty {
     }
 
     private mutating func remove(_ found: Leftovers, of user: UserID, into effects: inout Effects) {
-        let commands: [Command] = found.commands(for: user, using: &generator)
-        jobs[user]?.unanswered = commands.count
+        let commands = found.commands(for: user, using: &generator)
+        jobs[user]?.pendingCommands = commands.count
         jobs[user]?.isRefused = false
         jobs[user]?.budget -= commands.count
         effects += commands.map { .decide($0) { [place = found.place] in .decided(of: user, $0, place: place) } }

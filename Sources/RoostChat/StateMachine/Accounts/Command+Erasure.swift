@@ -1,6 +1,6 @@
 extension Command {
-    /// Whether it is a step in the deletion of an account. Earlier entries may then hold what must be in no file, so the
-    /// log does not keep them for a replica that is away.
+    /// Whether this command is a step in the deletion of an account. Earlier log entries may then hold data that must
+    /// be erased from every file, so the log does not keep them for a replica that is offline.
     package var erasesAccount: Bool {
         switch self.as(ChangeAccountCommand.self)?.change {
         case .deleted?, .cleanedUp?: true

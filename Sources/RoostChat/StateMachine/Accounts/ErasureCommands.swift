@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// Erases what the features keep about a deleted account in one partition: see `Feature.erase`.
+/// Erases the names, texts and secrets that the features keep about a deleted account in one partition.
 package struct EraseAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var partition: PartitionID
@@ -21,11 +21,12 @@ package struct EraseAccountCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 }
 
-/// The events that a user sent are *signed* with the name of their device. This replaces it with `DeviceID.erased`.
+/// Erases the names of a deleted user's devices from a range of a conversation's events. Each event is *signed* with
+/// the name of the device that sent it, and this command replaces that name with `DeviceID.erased`.
 package struct UnsignCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var conversation: ConversationID
-    /// The events are above this seq, and up to `through`.
+    /// The range has the events above this seq, and up to `through`.
     package var after: UInt64
     package var through: UInt64
     package init(_ user: UserID, in conversation: ConversationID, after: UInt64, through: UInt64) {
@@ -49,6 +50,6 @@ package struct UnsignCommand: Sendable, Equatable, StoredCommand, WireRecord {
 }
 
 extension DeviceID {
-    /// The origin of what a deleted account has sent.
+    /// The name that replaces the sending device in the events of a deleted account.
     package static let erased = DeviceID(validated: "erased")
 }

@@ -1,30 +1,32 @@
 internal import RoostCore
 package import RoostModel
 
-/// Erases deleted accounts once they are cleaned up ([0032](../../../docs/internals/decisions/0032-erasing.md)). The
-/// account's leader goes through all partitions, and ends with its own, where the username goes. Until then the tables
-/// list the account, also if version 1.0 deleted it. Every step can be repeated, so a new leader simply starts over.
+/// A job of the partition's leader, which erases the names and secrets of deleted accounts once these have left their
+/// groups. The leader goes through all partitions and ends with its own, where the username is erased. Until then the
+/// tables list the account as still to be erased, even if version 1.0 deleted it. Every step can be repeated, so a new
+/// leader simply starts over. See docs/internals/decisions/0032-erasing.md.
 package struct ErasureDuty: Duty {
     package enum Answer: Sendable {
-        /// Nil if the lookup failed.
+        /// The accounts that are still to be erased, or nil if the lookup failed.
         case accounts([UserID]?)
         case signatures(of: UserID, Result<Signatures?, Rejection>)
-        /// `next` is the place that the command has reached, and nil at the end of a partition.
+        /// The result of a command. `next` is the position that the command has reached, or nil at the end of a
+        /// partition.
         case decided(of: UserID, CommandResult, next: SyncRequest.Place?)
     }
 
     private struct Job {
-        /// Partitions that are done.
+        /// How many partitions are done.
         var done = 0
         var place: SyncRequest.Place?
-        /// It goes on with the next tick.
+        /// Whether the job waits for the next tick before it continues.
         var isPaused = false
     }
 
     private static let concurrentJobs = 8
 
     private var jobs: [UserID: Job] = [:]
-    /// The tables may list accounts that have no job.
+    /// Whether the tables may list accounts that have no job yet.
     private var mustLook = true
     private var isLooking = false
 
@@ -34,7 +36,7 @@ package struct ErasureDuty: Duty {
 
     package mutating func takeOver(from former: Self) {
         jobs = former.jobs
-        // Those that were running get no answer.
+        // Jobs that were running in the earlier term get no result any more, so they continue with the next tick.
         for user in jobs.keys { jobs[user]?.isPaused = true }
     }
 
@@ -86,7 +88,8 @@ package struct ErasureDuty: Duty {
     }
 
     private mutating func search(for user: UserID, _ state: PartitionState, into effects: inout Effects) {
-        // The other partitions cannot check this, and would erase a living user's data on the word of an index.
+        // The account must really be deleted. Other partitions cannot check that, and would erase a living user's data
+        // if the database index had listed the account wrongly.
         if state.account(user)?.isDeleted != true { jobs[user] = nil }
         guard let job = jobs[user] else { return }
         jobs[user]?.isPaused = false

@@ -1,7 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// For an operator: like `FindPeopleRead`, but with those who are disabled or hide from searches.
+/// Finds the partition's accounts by the beginning of a name, for an operator. Unlike a user's search, it also finds
+/// accounts that are disabled or hidden from searches.
 package struct FindAccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let maxFound: UInt32 = 100
 
@@ -25,7 +26,7 @@ package struct FindAccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         } then: { users, _ in
             .load(.accounts(users)) { replica in
                 var accounts = users.compactMap(replica.state.account)
-                // Without their revocations, as in `AccountsRead`.
+                // The revocations are left out, to keep the result small.
                 for place in accounts.indices { accounts[place].revocations = TokenRevocations() }
                 return .answer(accounts)
             }

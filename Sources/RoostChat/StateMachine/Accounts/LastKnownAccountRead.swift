@@ -1,7 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// What a node knows of an account whose partition has no leader. All nodes that can be reached are asked.
+/// Asks a node what it knows of an account whose partition has no leader. The caller asks all nodes that it can reach,
+/// and compares their results.
 package struct LastKnownAccountRead: Sendable, Equatable, NodeRead, WireRecord {
     package typealias Answer = AccountTestimony
 
@@ -13,14 +14,16 @@ package struct LastKnownAccountRead: Sendable, Equatable, NodeRead, WireRecord {
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
 
-    /// The record in a replica's tables.
+    /// The step that loads the account from a replica's tables.
     package var record: ReadStep<AccountRecord?> { .load(.accounts([user])) { .answer($0.state.account(user)) } }
 }
 
+/// What one node knows of an account and of the revocations of its tokens.
 package struct AccountTestimony: Sendable, Equatable, WireRecord {
-    /// Nil unless the node has a replica that kept up with the last leader.
+    /// The account, or nil unless the node has a replica that kept up with the last leader.
     package var account: AccountRecord?
-    /// The highest generation of revocations that the node knows of. `UInt64.max` if it is not known how high.
+    /// The highest generation of revocations that the node knows of. Each revocation of the account's tokens raises
+    /// that number. It is `UInt64.max` if the node cannot tell how high it is.
     package var generation: UInt64
 
     package init(account: AccountRecord?, generation: UInt64) {
@@ -30,7 +33,8 @@ package struct AccountTestimony: Sendable, Equatable, WireRecord {
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.account, $0.generation) }, Self.init) }
 
-    /// A record that lacks no revocation of which any of the nodes knows.
+    /// Returns a copy of the account that has every revocation of which any of the nodes knows, or nil if there is no
+    /// such copy.
     package static func agreed(_ all: [Self]) -> AccountRecord? {
         let highest = all.map(\.generation).max() ?? 0
         return all.compactMap(\.account).first { $0.disabled || $0.revocations.generation >= highest }
@@ -38,7 +42,7 @@ package struct AccountTestimony: Sendable, Equatable, WireRecord {
 }
 
 extension Command {
-    /// Whether applying it may end a token of this user.
+    /// Returns whether applying this command may revoke a token of this user.
     package func mayRevoke(_ user: UserID) -> Bool {
         if let command = self.as(RevokeTokensCommand.self) { return command.user == user }
         if let command = self.as(SetRoleCommand.self) { return command.user == user && command.role == .user }

@@ -1,11 +1,12 @@
 package import RoostCore
 internal import RoostModel
 
-/// What a deleted account has left in a partition, a small part at a time. The answer is nil at the end.
+/// Finds the memberships and messages that a deleted account has left in a partition, a small part at a time. The
+/// result is nil when there is nothing more.
 package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var cleanup: AccountCleanup
-    /// Conversations are visited in the order of their ids; everything up to this place is done.
+    /// The position up to which the search is done. Conversations are searched in the order of their ids.
     package var after: SyncRequest.Place?
     package init(of user: UserID, _ cleanup: AccountCleanup, after: SyncRequest.Place?) {
         self.user = user
@@ -18,7 +19,7 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.cleanup, $0.after) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Leftovers?> {
-        // The user leaves a group before it is searched, so that the search ends.
+        // The user leaves a group before it is searched. That bounds the seqs to search, so that the search ends.
         guard let (conversation, mustLeave, seqs) = replica.state.nextToClean(self), let end = seqs.through else {
             return .answer(nil)
         }
@@ -36,7 +37,7 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return .lookUp(for: user, .messages(in: [conversation])) {
             try $0.page(query)
         } then: { page, replica in
-            // Tables that are being removed look empty.
+            // If the replica is being removed, its tables may wrongly look empty.
             guard !replica.isGone else { return .refuse(.unavailable) }
             let own = page.messages.map(\.message).filter { $0.sender == user && $0.state?.isDeleted != true }
             let seqs = own.prefix(Self.messagesPerResult).map(\.seq)
@@ -47,16 +48,17 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     private static let messagesPerScan = 1_024
-    /// They are deleted together.
+    /// The most messages in one result, which are then deleted together.
     private static let messagesPerResult = 128
 }
 
 package struct Leftovers: Sendable, Equatable, WireRecord {
     /// The conversation, and how far it was searched.
     package var place: SyncRequest.Place
-    /// It is a group or channel that the user still belongs to, or a direct conversation that is still open.
+    /// Whether the conversation is a group or channel that the user still belongs to, or a direct conversation that is
+    /// still open.
     package var mustLeave: Bool
-    /// Seqs of the user's messages.
+    /// The seqs of the user's messages that were found.
     package var messages: [UInt64]
     package var unfitHeirs = UnfitHeirs()
 
@@ -66,7 +68,7 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
         }
     }
 
-    /// The commands that remove them, which are those that the user could have proposed.
+    /// Returns the commands that remove these leftovers. They are commands that the user could have proposed.
     func commands(for user: UserID, using generator: inout SeededGenerator) -> [Command] {
         let conversation = place.conversation
         var commands = messages.map { seq in

@@ -2,9 +2,9 @@ package import RoostCore
 internal import RoostModel
 package import RoostProtocol
 
-/// Where somebody stands in the list of people.
+/// A person's position in the list of people, which is sorted by name.
 package struct PeoplePlace: Sendable, Equatable, Comparable, WireRecord, BinaryCodable {
-    /// The beginning of the shown name, without case and accents.
+    /// The beginning of the person's display name, without case and accents.
     package var key: String
     package var user: UserID
 
@@ -42,7 +42,7 @@ package protocol PeopleStore {
         -> [ListedPerson]
 }
 
-/// The partition's share of a page of the list of people.
+/// Returns one partition's share of a page of the list of people.
 package struct ListPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var after: PeoplePlace?
@@ -58,8 +58,8 @@ package struct ListPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.viewer, $0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ListedPerson]> {
-        let partition: PartitionID = replica.partition
-        let limit: Int = min(Int(limit), ReadLimits.accounts)
+        let partition = replica.partition
+        let limit = min(Int(limit), ReadLimits.accounts)
         return .lookUp(for: viewer, .messages(in: [])) {
             try $0.people(partition: partition, for: viewer, after: after, limit: limit)
         }

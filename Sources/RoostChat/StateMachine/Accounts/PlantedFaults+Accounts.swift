@@ -1,12 +1,14 @@
 package import RoostCore
 
+/// Deliberate bugs in accounts, which a simulation can turn on to prove that it notices them.
 extension PlantedFaults {
-    /// What a deleted account has sent keeps the name of its device.
+    /// The events of a deleted account keep the names of the devices that sent them.
     package static let signaturesKept = Self(bit: 82)
-    /// The cursors of a deleted account's devices stay.
+    /// The cursors of a deleted account's devices are not deleted.
     package static let cursorsOutliveAccount = Self(bit: 83)
-    /// A replica without a leader speaks for an account although it may lack a revocation.
+    /// While a partition has no leader, a replica's copy of an account is trusted although it may lack the revocation
+    /// of a token.
     package static let survivorAlwaysBelieved = Self(bit: 75)
-    /// A demoted admin's tokens and sessions go on.
+    /// The tokens and sessions of a demoted admin stay valid.
     package static let demotedKeepsTokens = Self(bit: 120)
 }

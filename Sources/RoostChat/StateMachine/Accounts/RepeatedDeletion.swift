@@ -1,21 +1,22 @@
 internal import RoostCore
 internal import RoostModel
 
-/// Repeats the cleanup and the erasure of a deleted account in one partition, which may be older than the account's own
-/// and so may have missed them.
+/// Repeats the cleanup and the erasure of a deleted account in one partition, after a restore or a recovery. That
+/// partition may then be older than the account's own, and so may have missed them.
 struct RepeatedDeletion: Sendable {
     let user: UserID
     let cleanup: AccountCleanup
     let partition: PartitionID
 
-    /// Repeats every deletion in the leader's log. The newest come first, because they are the likeliest to be unfinished.
+    /// The step that repeats every deletion in the leader's log. The newest come first, because they are the likeliest
+    /// to be unfinished.
     static var all: ReconciliationStep {
         .plan { state in state.accountCount > 0 ? [all(in: DeletionsRead(after: 0, through: state.appliedIndex))] : [] }
     }
 
     private static func all(in range: DeletionsRead) -> ReconciliationStep {
         .lookUp { store, partition in
-            let found: Deletions = try store.deletions(for: range, partition: partition)
+            let found = try store.deletions(for: range, partition: partition)
             let steps: [ReconciliationStep] = found.accounts.compactMap { account in
                 account.cleanup.map { everywhere(account.user, $0) }
             }
@@ -25,7 +26,8 @@ struct RepeatedDeletion: Sendable {
 
     private static func everywhere(_ user: UserID, _ cleanup: AccountCleanup) -> ReconciliationStep {
         .plan { state in
-            // `CleanupDuty` and then `ErasureDuty` start over for an account that is still marked for both.
+            // If the account is neither cleaned up nor erased, the leader's `CleanupDuty` and `ErasureDuty` go through
+            // the partitions anyway.
             if state.cleanups[user] == cleanup, state.account(user)?.username.isEmpty == false { return [] }
             return state.limits.allPartitions.filter { $0 != state.partition }.map {
                 Self(user: user, cleanup: cleanup, partition: $0).cleanUp(after: nil)

@@ -1,5 +1,6 @@
 package import RoostCore
 
+/// Revokes one of a user's tokens, those of one device, or all of them.
 package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var revocation: TokenRevocation
@@ -26,7 +27,7 @@ package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireReco
             account.revocations.remove(device, state.devices(of: user)[position].tokens, keeping: kept, now: now)
             state.forget(position, of: user, into: &output)
         }
-        // A device that is signed out must not go on showing messages.
+        // A device that is signed out must get no further push notifications.
         state.changeDevices(of: user, into: &output) { record in
             if case .token(let token) = revocation, record.tokens.contains(token.id) { return record.signOut() }
             let isSignedIn = record.tokens.recent.last.map { account.revocations.permits($0, on: record.device) }

@@ -2,11 +2,12 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// An operator makes an account an admin's or a plain user's.
+/// Makes a user an admin or a plain user.
 package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var user: UserID
     package var role: AccountRole
-    /// From revision 5 on, the account remembers a demotion, and the user's sessions are told of a promotion.
+    /// The protocol version whose rules apply. From version 5 on, the account remembers a demotion, and the user's
+    /// sessions are told of a promotion.
     package var revision: UInt16 = 5
     package init(_ user: UserID, _ role: AccountRole) {
         self.user = user
@@ -20,7 +21,8 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.role) }, Self.init) }
 
-    /// A token states its role. So a demotion revokes all tokens, and a promotion counts from the next login.
+    /// Sets the role. Each token states its user's role, so a demotion revokes all tokens, and a promotion takes effect
+    /// at the next login.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard var record = state[user: user].record, !record.isDeleted else { return .rejected(.unknownUser) }
         guard record.role != role else { return .done }

@@ -4,19 +4,22 @@ internal import RoostProtocol
 
 /// The lookups with which deleted accounts are erased.
 package protocol ErasureStore {
-    /// Deleted accounts that are cleaned up, and still have their username.
+    /// Returns deleted accounts that have left their groups, but still have their username.
     func accountsToErase(partition: PartitionID, limit: Int) throws(StoreError) -> [UserID]
-    /// Searches the beginning of the command's range for signed events. `reached` is nil if it has searched all.
+    /// Searches the beginning of the command's range for events that still name the user's device. `last` is the seq of
+    /// the last such event. `reached` is the seq at which the search stopped, or nil if it covered the whole range.
     func signatures(for command: UnsignCommand, partition: PartitionID) throws(StoreError)
         -> (last: UInt64?, reached: UInt64?)
-    /// Searches the end of the read's range, whose entries must be applied.
+    /// Searches the end of the read's range of log entries for deletions of accounts. Those entries must have been
+    /// applied.
     func deletions(for read: DeletionsRead, partition: PartitionID) throws(StoreError) -> Deletions
 }
 
-/// Looks for a deleted account's signed events in a partition, a small part at a time. The answer is nil at the end.
+/// Looks in a partition for a deleted account's *signed* events, which still name the device that sent them. It
+/// searches a small part at a time, and its result is nil when there is nothing more.
 package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
-    /// Conversations are visited in the order of their ids; everything up to this place is done.
+    /// The position up to which the search is done. Conversations are searched in the order of their ids.
     package var after: SyncRequest.Place?
     package init(of user: UserID, after: SyncRequest.Place?) {
         self.user = user
@@ -32,7 +35,7 @@ package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         return .lookUp(for: user, .messages(in: [rest.conversation])) { [partition = replica.partition] in
             try $0.signatures(for: rest, partition: partition)
         } then: { found, replica in
-            // Tables that are being removed look empty.
+            // If the replica is being removed, its tables may wrongly look empty.
             guard !replica.isGone else { return .refuse(.unavailable) }
             return .answer(
                 Signatures(
@@ -43,7 +46,8 @@ package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
-    /// What is left of the first conversation that is not done.
+    /// Returns the range that remains to be searched in the first unfinished conversation, as the command that would
+    /// erase the device names in it.
     private func rest(in state: PartitionState) -> UnsignCommand? {
         var rest: UnsignCommand?
         state.forEachConversation(of: user) { conversation in
@@ -51,7 +55,8 @@ package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
             guard rest == nil, id >= after?.conversation ?? id else { return }
             let ranges = conversation.members.ranges(of: user)
             let done = max(after?.conversation == id ? after?.seq ?? 0 : 0, ranges.first?.after ?? 0)
-            // A former member can still hide messages, which leaves `hidden` or `clearedTo` set.
+            // A former member can still hide messages, which adds events after their membership. If they have, `hidden`
+            // or `clearedTo` is set, and the search goes to the conversation's end.
             let settings = conversation.members.settings(of: user)
             let end = settings.hidden.isEmpty && settings.clearedTo == 0 ? ranges.last?.through : nil
             let through = end ?? conversation.lastSeq
@@ -64,7 +69,7 @@ package struct SignaturesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct Signatures: Sendable, Equatable, WireRecord {
     /// The conversation, and how far it was searched.
     package var place: SyncRequest.Place
-    /// Nil if nothing was found.
+    /// The command that erases the device names that were found, or nil if none were found.
     package var unsign: UnsignCommand?
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.place, $0.unsign) }, Self.init) }

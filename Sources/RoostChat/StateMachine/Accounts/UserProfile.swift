@@ -4,18 +4,18 @@ internal import RoostProtocol
 
 /// The details that users choose for themselves.
 package struct UserProfile: Sendable, Equatable, WireRecord {
-    /// Shown instead of the username.
+    /// The name that is shown instead of the username.
     package var name: String?
-    /// Whatever clients agree upon: an address, the id of a file.
+    /// The user's picture, in whatever form clients agree on, such as a URL or the id of a file.
     package var avatar: String?
-    /// One JSON value for the user's own clients, as it was written.
+    /// One JSON value for the user's own clients, kept exactly as it was written.
     package var meta: String?
-    /// A few words that everybody can read.
+    /// A few words about the user, which everybody can read.
     package var about: String?
-    /// A program uses the account. Only an API key or an operator may say so.
+    /// Whether a program uses the account. Only an operator or a request with an API key may set this.
     package var isBot: Bool
     package var status: UserStatus?
-    /// It counts the changes of what others see.
+    /// A counter that rises with each change that other users can see.
     package var revision: UInt64 = 0
     package init(
         name: String? = nil, avatar: String? = nil, meta: String? = nil, about: String? = nil, isBot: Bool = false
@@ -33,7 +33,8 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
         var changed = Self(
             name: change.name ?? name, avatar: change.avatar ?? avatar, meta: change.meta ?? meta,
             about: change.about ?? about, isBot: change.isBot ?? isBot)
-        (changed.revision, changed.status) = (revision, change.status ?? status)
+        changed.revision = revision
+        changed.status = change.status ?? status
         return changed
     }
 
@@ -46,13 +47,14 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
         }) {
             var profile = Self(
                 name: $0.first, avatar: $1.first, meta: $2.first, about: $0.second, isBot: $1.second?.first == true)
-            (profile.revision, profile.status) = ($2.second ?? 0, $1.second?.second)
+            profile.revision = $2.second ?? 0
+            profile.status = $1.second?.second
             return profile
         }
     }
 }
 
-/// A nil field is kept. An inner nil removes the value.
+/// A change of a profile. A field that is nil keeps its value, and one that is `.some(nil)` removes the value.
 package struct ProfileChange: Sendable, Equatable, WireRecord {
     package var name: String??
     package var avatar: String??
@@ -70,7 +72,7 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
         self.isBot = isBot
     }
 
-    /// Whether it concerns what other users see.
+    /// Whether the change affects what other users see.
     var isPublic: Bool { name != nil || avatar != nil || about != nil || isBot != nil || status != nil }
 
     package static var fields: some WireFields<Self> {
