@@ -2,15 +2,17 @@ import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// What makes a change safe to repeat, and to arrive late. See docs/internals/decisions/0057-late-changes.md.
+/// The extra fields that make a change of a message, such as an edit or a vote, safe to repeat and safe to arrive late.
+/// See docs/internals/decisions/0057-late-changes.md.
 package struct ChangeTerms: Sendable, Equatable, WireRecord {
-    /// Other changes of the same message that this one includes or overrides. Each counts as accepted from now on.
+    /// Other changes of the same message that this change includes or overrides. Each counts as accepted from now on.
     package var replaced: [ChangeIdentity]
-    /// The hash of the text that the user saw when they decided. The leader checks it, and leaves it out of the entry.
+    /// The hash of the message's text as the user saw it when they made the change. The leader checks it, and leaves it
+    /// out of the log entry.
     package var seenText: UInt64?
-    /// How long ago the user decided. The leader puts it into `times`.
+    /// How long ago the user made the change. The leader converts this to a time in `times`.
     package var ageMilliseconds: UInt64?
-    /// When each user whose choice the entry holds has made it.
+    /// When each user made the edit, reaction, vote or pin that the entry holds for them.
     package var times: [ChoiceTime] = []
     /// The totals of a poll before this change, which former members go on seeing.
     package var formerTotals: [UInt32]?
@@ -27,7 +29,8 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.replaced, Widened($0.seenText.map(WireWord.init), $0.additions)) }) {
             var terms = Self(replaced: $0, seenText: $1.first?.value)
-            (terms.ageMilliseconds, terms.times) = ($1.second?.ageMilliseconds, $1.second?.times ?? [])
+            terms.ageMilliseconds = $1.second?.ageMilliseconds
+            terms.times = $1.second?.times ?? []
             terms.formerTotals = $1.second?.formerTotals
             return terms
         }
@@ -38,7 +41,8 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
         return Additions(ageMilliseconds: ageMilliseconds, times: times, formerTotals: formerTotals)
     }
 
-    /// These fields widen the encoding, so they are written only if one is set.
+    /// Fields that a later protocol version added. They are encoded only if one of them is set, so that other terms
+    /// keep their bytes.
     fileprivate struct Additions: WireRecord {
         var ageMilliseconds: UInt64?
         var times: [ChoiceTime]
@@ -50,7 +54,8 @@ package struct ChangeTerms: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Recognises a change that is repeated, and an id that is used again for another change.
+/// Identifies a change by its id and a hash of its content, which tells a repeated change from another change that
+/// reuses the id.
 package struct ChangeIdentity: Sendable, Equatable, WireRecord {
     package struct Key: Sendable, Hashable {
         package var user: UserID
@@ -84,9 +89,9 @@ extension ChangeTerms.Additions {
 }
 
 extension SendCommand {
-    /// Changes the terms, and leaves no empty ones behind.
+    /// Modifies the terms, and sets them to nil if they are empty afterwards.
     package mutating func changeTerms(_ change: (inout ChangeTerms) -> Void) {
-        var changed: ChangeTerms = terms ?? ChangeTerms()
+        var changed = terms ?? ChangeTerms()
         change(&changed)
         terms = changed == ChangeTerms() ? nil : changed
     }

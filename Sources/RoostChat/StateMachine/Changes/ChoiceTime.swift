@@ -2,13 +2,14 @@ import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// When a user chose an edit, reaction, vote or pin, and on which device. See
+/// Records when and on which device a user made a *choice*: an edit, reaction, vote or pin. If choices arrive out of
+/// order, for example from a device that was offline, these times decide which one stays. See
 /// docs/internals/decisions/0064-what-was-done-offline.md.
 package struct ChoiceTime: Sendable, Equatable, WireRecord {
     var user: UserID
-    /// A hash of the device's name, because the name itself is erased with its account.
+    /// A hash of the device's name. The name itself is not stored, because it would have to be erased with its account.
     var device: UInt64
-    /// Microseconds since 1970, by the leader's clock.
+    /// When the user made the choice, in microseconds since 1970 by the leader's clock.
     var chosenAt: Int64
 
     package static var fields: some WireFields<Self> {
@@ -17,7 +18,8 @@ package struct ChoiceTime: Sendable, Equatable, WireRecord {
 }
 
 extension ChoiceTime {
-    /// Nil for a change that is final in any order, and for one that the server makes in the user's name.
+    /// Returns nil for a change whose order does not matter, such as a deletion, and for one that the server makes in
+    /// the user's name.
     init?(of change: SendCommand, arrivedAt time: Int64) {
         guard change.change?.kind.overridesEarlier == true, change.device != .reader else { return nil }
         let age: Int64 = min(Int64(clamping: change.terms?.ageMilliseconds ?? 0), max(0, time / 1_000))
@@ -25,7 +27,7 @@ extension ChoiceTime {
     }
 }
 
-/// The time of a user's present choice of one kind for a message. The row is deleted with the message.
+/// The stored time of a user's current choice of one kind for a message. The row is deleted with the message.
 package struct StoredChoiceTime: TableRow {
     package static let table = CheckedTable(
         74, "choice_times", key: ["conversation", "target", "user", "kind"],

@@ -3,7 +3,7 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// Lets an edit set or remove the values of other extensions.
+/// Lets an edit set or remove what other features have added to a message, such as its link preview.
 enum EditsExtension: MessageExtension {
     static var values: [any (ExtensionValue & WireValue).Type] { [EditScope.self, UnchangedText.self] }
 
@@ -11,7 +11,8 @@ enum EditsExtension: MessageExtension {
         guard let scope = change.editScope, let given = change.details?.extensions else { return }
         details.extensions = details.extensions.replacing(scope.tags, from: given)
         guard change.keepsText(of: message), details.mentions == message.details?.mentions ?? [] else { return }
-        // The edit that ended a streamed message did not count either.
+        // The text is unchanged, so the message keeps the time of its last real edit. The edit that ends a bot's
+        // streamed answer does not count as one either.
         details.extensions.insert(
             UnchangedText(editedAt: message.details?.stream == nil ? message.state?.editedAt : nil))
     }
@@ -20,7 +21,8 @@ enum EditsExtension: MessageExtension {
 extension SendCommand {
     var editScope: EditScope? { details?.extensions[EditScope.self] }
 
-    /// Two clients may write the same string with different escapes.
+    /// Returns whether the edit leaves the message's text as it is. The decoded strings are compared too, because two
+    /// clients may write the same string with different JSON escapes.
     fileprivate func keepsText(of message: Message) -> Bool {
         let texts: [String?] = [content, message.content].map {
             $0.withUnsafeReadableBytes { (try? JSONNode.root(of: $0))?.string }

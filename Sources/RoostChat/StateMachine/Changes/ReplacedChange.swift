@@ -1,15 +1,16 @@
 package import RoostCore
 package import RoostModel
 
-/// Remembers the answer to a change that has no event of its own, because another event has included or overridden it.
-/// The row is deleted with its message.
+/// Remembers the result of a change of a message that has no event of its own, because another event has included or
+/// overridden it. If the change is repeated, it gets that result and has no effect. The row is deleted with its
+/// message.
 package struct ReplacedChange: TableRow {
     package static let table = CheckedTable(
         70, "replaced_changes", key: ["conversation", "target", "user", "id"],
         values: ["content_hash", "seq", "sent_at"])
 
     package let identity: ChangeIdentity
-    /// The event that has replaced it.
+    /// The event that has included or overridden the change.
     private let event: ChangeEvent
 
     init(_ identity: ChangeIdentity, by event: ChangeEvent) {
@@ -28,7 +29,7 @@ package struct ReplacedChange: TableRow {
     }
     package var valueCells: [Cell] { [.bits(identity.contentHash), .bits(event.seq), .integer(event.sentAt)] }
 
-    /// The answer to a change that has this row's id.
+    /// Returns the result for a change that has this row's id. It is a refusal if the id is reused for other content.
     package func answer(to change: ChangeIdentity) -> CommandResult {
         change == identity ? event.result : .rejected(.idReused)
     }
@@ -48,7 +49,8 @@ struct ChangeEvent: Sendable, Equatable, WireRecord {
     }
 }
 
-/// Accepts changes that an earlier event has overridden, so that they have no effect when they are repeated either.
+/// Accepts changes that an earlier event has already overridden, and records them, so that a repetition has no effect
+/// either.
 struct OverrideChangesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     var changes: [ChangeIdentity]
     var event: ChangeEvent
@@ -68,17 +70,19 @@ struct OverrideChangesCommand: Sendable, Equatable, StoredCommand, WireRecord {
 }
 
 package protocol ReplacedChangeStore {
-    /// Returns the rows of those among `keys` that have been replaced.
+    /// Returns the rows of those changes in `keys` that another event has included or overridden.
     func replacedChanges(
         among keys: Set<ChangeIdentity.Key>, partition: PartitionID, conversation: ConversationID, target: UInt64
     ) throws(StoreError) -> [ChangeIdentity.Key: ReplacedChange]
-    /// Returns when these users made their present choices of this kind for the message.
+    /// Returns when each of these users made their current edit, reaction, vote or pin of the message, depending on
+    /// `kind`.
     func choiceTimes(
         of users: Set<UserID>, kind: MessageChange.Kind, partition: PartitionID, conversation: ConversationID,
         target: UInt64
     ) throws(StoreError) -> [UserID: StoredChoiceTime]
 }
 
+/// Lists the command and the tables that keep late and repeated changes of messages from undoing newer ones.
 enum ChangesFeature: Feature {
     static let commands: [any StoredCommand.Type] = [OverrideChangesCommand.self]
     static let tables: [CheckedTable] = [StoredChoiceTime.table]
