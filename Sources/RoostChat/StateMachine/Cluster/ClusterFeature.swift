@@ -1,5 +1,6 @@
 internal import RoostCore
 
+/// Lists the commands, reads and rows with which the cluster manages and inspects its own nodes.
 enum ClusterFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         RingChange.self, Ring.self, LaterCommand.self, ReplicationChange.self,

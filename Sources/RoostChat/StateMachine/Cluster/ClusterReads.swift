@@ -17,6 +17,7 @@ package struct NodeHistoryRead: Sendable, Equatable, NodeRead, WireEmpty {
     static var tag: UInt8 { 151 }
 }
 
+/// Returns the *ring*, which is the list of the cluster's nodes, or nil if the cluster is not founded yet.
 package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -27,7 +28,7 @@ package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<Ring?> { .answer(replica.state.ring) }
 }
 
-/// The nodes that vote in the partition's group.
+/// Returns the nodes that vote in the partition's Raft group.
 package struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -37,7 +38,8 @@ package struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<[NodeID]> { .answer(replica.group.voters.map(\.node)) }
 }
 
-/// Asks a node what its replicas could contribute to a majority.
+/// Asks a node for the state of each of its replicas. That tells whether each Raft group would keep a majority if
+/// another node were removed.
 package struct ReplicaReportsRead: Sendable, Equatable, NodeRead, WireEmpty {
     package init() {}
 
@@ -45,12 +47,12 @@ package struct ReplicaReportsRead: Sendable, Equatable, NodeRead, WireEmpty {
     static var tag: UInt8 { 152 }
 }
 
-/// One replica's view of its group.
+/// One replica's view of its Raft group.
 package struct ReplicaReport: Sendable, Equatable, WireRecord {
     package var partition: PartitionID
     package var peer: RaftPeer
     package var hasState: Bool
-    /// The term and the index of its last entry.
+    /// The term of the replica's last log entry, whose index is `lastIndex`.
     package var term: UInt64
     package var lastIndex: UInt64
     package var voters: [RaftPeer]
@@ -69,7 +71,7 @@ extension ReplicaReport {
     }
 }
 
-/// Asks any replica, leader or not, about its own copy of an entry.
+/// Asks any replica, leader or not, about its own copy of a log entry.
 package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var index: UInt64
     package init(index: UInt64) { self.index = index }
@@ -79,7 +81,7 @@ package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<ReplicaStatus> {
         let partition = replica.partition
-        // Everything in the database is synced.
+        // An entry that is found in the database is known to be synced to disk.
         return .lookUp(for: nil, .asTheyAre) { store -> (term: UInt64, at: Int64?)? in
             let entry = try store.entry(partition: partition, index: index)
             return try entry.map { ($0.term, try store.syncedAt(partition: partition, index: index)) }
@@ -94,12 +96,12 @@ package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     func audience(in state: PartitionState) -> ReadAudience { .anyReplica }
 }
 
-/// What one replica has of an entry.
+/// What one replica has stored of a log entry, and how far its log goes.
 package struct ReplicaStatus: Sendable, Equatable, WireRecord {
-    /// Of the entry at the index asked for, if one is synced there.
+    /// The term of the entry at the requested index, or nil if the replica has synced no entry there.
     package var term: UInt64?
-    /// When it was synced, by the replica's wall clock: microseconds since 1970, or up to a second later. Nil if no
-    /// entry is, or its time was not recorded.
+    /// When the entry was synced, in microseconds since 1970 by the replica's wall clock. The value may be up to a
+    /// second late. It is nil if there is no such entry, or its time was not recorded.
     package var syncedAt: Int64?
     package var lastIndex: UInt64
     package var appliedIndex: UInt64

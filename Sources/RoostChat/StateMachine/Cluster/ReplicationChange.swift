@@ -1,8 +1,9 @@
 package import RoostCore
 
-/// Sets how many copies each partition has. Leaders then move their groups, as after any change of the ring.
+/// Sets how many replicas each partition has. The number is part of the *ring*, which is the list of the cluster's
+/// nodes. Leaders then add or remove replicas, as they do after any change of the ring.
 package struct ReplicationChange: StoredCommand, WireRecord {
-    /// Of the ring that was checked. Refused if another change came first.
+    /// The version of the ring that the caller has checked. The command is refused if another change came first.
     package var version: UInt64
     package var copies: UInt32
     package init(version: UInt64, copies: UInt32) {
@@ -19,7 +20,8 @@ package struct ReplicationChange: StoredCommand, WireRecord {
         guard copies >= 1, copies <= ring.active.count else { return .rejected(.invalid) }
         guard ring.replication != UInt16(copies) else { return .done }
         guard ring.version == version else { return .rejected(.conflict) }
-        (ring.version, ring.replication) = (version + 1, UInt16(copies))
+        ring.version = version + 1
+        ring.replication = UInt16(copies)
         return ring.adopt(in: &state, into: &output)
     }
 }

@@ -1,18 +1,19 @@
 package import NIOCore
 package import RoostCore
 
-/// Decided when applied, like every command.
+/// A change of the *ring*, which is the list of the cluster's nodes. Like every command, it is accepted or refused when
+/// its log entry is applied.
 package enum RingChange: Sendable, Equatable {
-    /// A blank node wants to take part. Its state and version are given by the ring. Here, `since` is the
-    /// version of the ring that the proposing node knew.
+    /// A node without data wants to join. The ring sets the member's `state` and `since` itself. In this command,
+    /// `since` is the version of the ring that the proposing node knew.
     case join(RingMember)
-    /// The node starts moving its replicas away. Refused if the ring is no longer at `version`.
+    /// The node starts moving its replicas away. This is refused if the ring is no longer at `version`.
     case leaveAt(version: UInt64, NodeID)
-    /// The node is out: it has given its replicas away, or it is gone permanently.
+    /// The node is removed, because it has given its replicas away or is gone permanently.
     case remove(NodeID)
-    /// As `remove`, with a version as `leaveAt`.
+    /// The node is removed, as by `remove`. This is refused if the ring is no longer at `version`.
     case removeAt(version: UInt64, NodeID)
-    /// The node has a new address or protocol version. The ring keeps its state.
+    /// The node has a new address or protocol version. Whether it is active or leaving does not change.
     case move(RingMember)
 }
 
@@ -50,7 +51,7 @@ extension RingChange: StoredCommand {
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        if let result = earlyAnswer(in: state, at: stamp) { return result }
         guard case .changed(let next)? = state.ring?.changed(by: self) else { return .rejected(.unavailable) }
         return next.adopt(in: &state, into: &output)
     }
@@ -97,7 +98,9 @@ extension Ring {
             }
             guard wanted.speaks >= speaks else { return .refused(.outdated) }
             var moved = wanted
-            (moved.state, moved.since, moved.moved) = (former.state, former.since, former.moved)
+            moved.state = former.state
+            moved.since = former.since
+            moved.moved = former.moved
             if moved == former { return .same }
             if moved.peerAddress != former.peerAddress { moved.moved = version + 1 }
             return .changed(with(moved, in: former.state))
@@ -108,10 +111,11 @@ extension Ring {
         guard wanted.isReachable else { return .refused(.invalid) }
         guard wanted.speaks >= speaks else { return .refused(.outdated) }
         let former = self[wanted.node]
-        // It must finish leaving before it can rejoin.
+        // A node must finish leaving before it can rejoin.
         if former?.state == .leaving { return .refused(.conflict) }
-        // A request that waited in a paused node must not bring back a node that has joined and left meanwhile.
-        // Only nodes of protocol 5 know this rule, and all replicas must decide alike.
+        // A request to join that was delayed in a paused node must not bring back a node that has joined and left
+        // meanwhile. The rule applies only once all nodes speak protocol version 5, because older nodes do not know it
+        // and all replicas must decide alike.
         if let former, former.state == .removed, speaks >= 5, wanted.since < former.since { return .refused(.conflict) }
         if let former, former.state == .active {
             var same = wanted

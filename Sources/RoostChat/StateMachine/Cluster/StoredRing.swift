@@ -1,19 +1,20 @@
 package import RoostCore
 
 extension PartitionState {
-    /// Of partition 0; nil until it is founded.
+    /// The *ring*, which is the list of the cluster's nodes. Only partition 0 has it, and only once the cluster is
+    /// founded.
     package var ring: Ring? { resident[Ring.self].rows.first }
 }
 
-/// The initial ring, or a newer one that the log has lost. It is in the log of partition 0: who belongs to the cluster
-/// is decided where its entry is applied.
+/// As a command, a ring stores the cluster's first list of nodes, or restores a newer list that the log has lost. It
+/// goes to the log of partition 0, where applying entries decides which nodes belong to the cluster.
 extension Ring: StoredCommand {
     package static let tag = CommandTag(16, "foundRing")
     package var home: HomePartition { .first }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard state.partition == 0 else { return .rejected(.invalid) }
-        // Two leaders may have proposed it, one after the other.
+        // Two leaders may have proposed the same ring, one after the other.
         guard version > state.ring?.version ?? 0 else { return .done }
         return adopt(in: &state, into: &output)
     }

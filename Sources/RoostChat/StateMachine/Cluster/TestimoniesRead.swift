@@ -1,12 +1,15 @@
 package import NIOCore
 package import RoostCore
 
-/// Asks a node which terms its replicas of these partitions are in, to prove their leaders' answers (decision 0047).
+/// Asks a node which Raft terms its replicas of these partitions are in. If a replica is still in the term of the
+/// leader that has served a read, that helps to prove that no newer leader had been elected. See
+/// docs/internals/decisions/0047-the-asker-gathers-the-proof.md.
 package struct TestimoniesRead: Sendable, Equatable, NodeRead {
     package var partitions: [PartitionID]
     package init(of partitions: [PartitionID]) { self.partitions = partitions }
 
-    /// It has an element for each partition, which is nil if the node has no replica that knows a leader.
+    /// One element for each partition. An element is nil unless the node has a replica of that partition which knows a
+    /// leader.
     package typealias Answer = [RaftTestimony?]
     static var tag: UInt8 { 190 }
 
