@@ -2,18 +2,20 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// A nil field is kept. An inner nil removes the value.
+/// Changes a conversation's name, avatar, description, message lifetime or rules. A field that is nil keeps its value,
+/// and one that is `.some(nil)` removes the value.
 package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
     package var name: String??
     package var avatar: String??
     package var description: String??
-    /// The lifetime of new messages, in seconds. 0 keeps them.
+    /// The lifetime of new messages, in seconds. With 0, they never expire.
     package var ttl: UInt32?
     package var rules: RulesChange?
-    /// From revision 2 on, every change is an event, not only one of name or avatar. Revision 3 adds the description,
-    /// whose change is no event, and revision 4 `membersAdd`, likewise.
+    /// The protocol version whose rules apply. From version 2 on, every change adds an event to the conversation, not
+    /// only a change of name or avatar. Version 3 adds the description and version 4 the rule `membersAdd`, whose
+    /// changes add no event.
     package var revision: UInt16 = 4
 
     package init(
@@ -81,7 +83,8 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
             }
         }
         if changed.contains(.visibility), rules.visibility == .private {
-            // Strangers may have come in. Only writing to them from now on makes them contacts.
+            // Strangers may have joined while the group was open. Writing in a conversation makes a member a contact of
+            // the others, who may then see their presence. From now on, only new messages have that effect.
             for user in state.conversations[position].members.forgetWriting() {
                 state.memberChanged(user, at: position, into: &output)
             }
@@ -96,7 +99,8 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         state.relist(at: position, wasOpen: formerRules.visibility == .open, into: &output)
         let members = state.conversations[position].members
         output.news.append((conversation, members.isLarge ? [actor] : members.receivers))
-        // Somebody who blocks the other member is no receiver, but their devices have to learn of their own change.
+        // A user who blocks the other member is not among the receivers, but their devices must learn of their own
+        // change.
         if members.settings(of: actor).hiddenAbove != nil { output.news.append((conversation, [actor])) }
         return .done
     }
@@ -116,7 +120,8 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         return nil
     }
 
-    /// The event is in the tables.
+    /// Returns what the compacted log keeps of this entry. The tables hold the event's details, so only the ids are
+    /// needed.
     package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
         entry.hasSeq ? .remnant(Command(Self(conversation, by: actor).revised(for: 1))) : .nothing
     }

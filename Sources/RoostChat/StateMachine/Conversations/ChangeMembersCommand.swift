@@ -1,15 +1,18 @@
 package import RoostCore
 package import RoostModel
 
+/// Adds, removes, promotes or demotes members of a group or channel. If that leaves it without an owner, another
+/// member, the *heir*, becomes the owner where possible.
 package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
     package var users: [UserID]
     package var action: MembershipAction
-    /// From revision 2 on, only admins inherit a channel, and the actor may be an operator. From revision 3 on, a
-    /// silence that has ended does not affect who inherits.
+    /// The protocol version whose rules apply. From version 2 on, only admins inherit a channel, and the actor may be
+    /// an operator. From version 3 on, having been silenced in the past does not affect who inherits.
     package var revision: UInt16 = 3
-    /// They are stored with the `HandOverCommand` that sets them.
+    /// The members who should not inherit. They are not encoded with this command, but with the `HandOverCommand` that
+    /// wraps it.
     var unfitHeirs = UnfitHeirs()
     package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
         self.conversation = conversation
@@ -18,7 +21,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         self.action = action
     }
 
-    /// The actor of what an operator changes. No account has this id.
+    /// The `actor` of the changes that an operator makes. No account has this id.
     package static var theOperator: UserID { UserID(.zero) }
     package var isByOperator: Bool { revision >= 2 && actor == Self.theOperator }
 
@@ -38,17 +41,19 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         FieldList({ ($0.conversation, $0.actor, $0.users, $0.action) }, Self.init)
     }
 
-    /// All or nothing. A change that is already in effect is not an error, so retries succeed.
+    /// Applies the change to all of `users` or to none. A change that is already in effect is not an error, so retries
+    /// succeed.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         let now = state.time(at: stamp)
-        if let answer = earlyAnswer(in: state, at: now) { return answer }
+        if let result = earlyAnswer(in: state, at: now) { return result }
         guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         let change = effect(on: state.conversations[position], at: now)
         if change != MembersChange() { state.carryOut(change, by: actor, at: position, stamp: stamp, into: &output) }
         return .done
     }
 
-    /// A refusal, or `.done` for one who has left already.
+    /// Returns a refusal, or `.done` if the actor wants to leave and has left already. Returns nil if the command must
+    /// be applied.
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
         guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         let conversation = state.conversations[position]
@@ -91,15 +96,15 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         return change
     }
 
-    /// Who becomes owner, if the change leaves none. Readers never inherit a channel: it has no owner then, until an
-    /// operator promotes somebody. Members who are silenced come last.
+    /// Returns who becomes the owner, if the change leaves none. Members who are silenced come last. Plain members
+    /// never inherit a channel, which then has no owner until an operator promotes somebody.
     func heir(after users: [UserID], in conversation: ConversationState, at now: Int64) -> UserID? {
         let members = conversation.members
         let needsAdmin = revision >= 2 && conversation.type == .channel
         switch action {
         case .remove, .demote:
             guard users.contains(where: { members.role(of: $0) == .owner }) else { return nil }
-            let silenced: [Restraint] = conversation.access.restrictions.filter {
+            let silenced = conversation.access.restrictions.filter {
                 revision < 3 || $0.isSilenced(at: now)
             }
             let passedOver: [[UserID]] = [unfitHeirs.lastResort + silenced.map(\.user), unfitHeirs.lastResort, []]
@@ -130,8 +135,8 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         }
     }
 
-    /// Promoting makes admins and demoting members; there is one owner, who hands over by leaving. Only an
-    /// operator can demote them.
+    /// Checks a promotion to admin or a demotion to member. There is only one owner, who hands over by leaving. Only an
+    /// operator can demote the owner.
     private func refusalOfRole(
         _ users: [UserID], by role: MemberRole, in conversation: ConversationState, at now: Int64
     ) -> Rejection? {
@@ -139,7 +144,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         for user in users {
             guard let present = conversation.members.role(of: user) else { return .notMember }
             guard action == .demote, present == .owner else { continue }
-            // A group always has an owner.
+            // The owner of a group can be demoted only if somebody inherits it. A channel may be left without an owner.
             let mayStepDown = conversation.type == .channel || heir(after: users, in: conversation, at: now) != nil
             if !isByOperator || !mayStepDown { return .notAllowed }
         }

@@ -1,10 +1,12 @@
 package import NIOCore
 package import RoostCore
 
-/// A `ConversationListRead`, and with it the `ConversationsRead` that would follow, if that is small.
+/// Returns the positions of a page of a user's conversations in their list. If there are only a few, it returns the
+/// conversations themselves too, which saves the `ConversationsRead` that would follow.
 package struct ConversationPageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var list: ConversationListRead
-    /// With more conversations than this, none is described.
+    /// The most conversations that are returned with their details. If the page has more, only the positions are
+    /// returned.
     package var few: UInt32
 
     package init(_ list: ConversationListRead, describing few: UInt32) {
@@ -17,7 +19,7 @@ package struct ConversationPageRead: Sendable, Equatable, DeclaredRead, WireReco
     package static var fields: some WireFields<Self> { FieldList({ ($0.list, $0.few) }, Self.init(_:describing:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ListedConversations> {
-        let places: [ConversationPlace] = replica.state.conversations(
+        let places = replica.state.conversations(
             of: list.user, after: list.after, limit: list.pageSize, isPinned: list.isPinned)
         return describe(places, in: replica)
     }

@@ -3,7 +3,7 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// As one of its members sees it; without a viewer: as an operator does.
+/// Returns a conversation as one of its members sees it or, if `viewer` is nil, as an operator does.
 package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID?
@@ -25,7 +25,8 @@ package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// A former member's own settings. Nil for a current member, and for a stranger.
+/// Returns a former member's own settings for a conversation. The result is nil for a current member, and for somebody
+/// who never was one.
 package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -44,7 +45,7 @@ package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Several conversations as this user sees them. Omits those that the user is not in.
+/// Returns several conversations as the viewer sees them. It omits those that the viewer is not in.
 package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversations: [ConversationID]
     package var viewer: UserID
@@ -67,8 +68,8 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 }
 
-/// A `ConversationsRead` that does not count the mentions by users whom the viewer has blocked. A block is stored in the
-/// account, which the conversations' partition cannot see.
+/// A `ConversationsRead` that does not count mentions by users whom the viewer has blocked. The read carries those
+/// users, because blocks are stored in the viewer's account, which the conversations' partition cannot see.
 package struct BlockersConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var read: ConversationsRead
     package var blocked: [UserID]
@@ -86,12 +87,13 @@ package struct BlockersConversationsRead: Sendable, Equatable, DeclaredRead, Wir
     }
 }
 
-/// The list positions of the user's conversations in this partition, starting after `after`.
+/// Returns the list positions of the user's conversations in this partition, starting after `after`.
 package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var after: ConversationPlace?
     package var limit: UInt32
-    /// If it is set, only the conversations that the user has pinned, or has not, are listed.
+    /// If this is true, only the conversations that the user has pinned are listed, and if it is false, only the
+    /// others.
     package var isPinned: Bool?
     package init(of user: UserID, after: ConversationPlace?, limit: UInt32, isPinned: Bool? = nil) {
         self.user = user
@@ -116,7 +118,7 @@ package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireReco
 
 /// A conversation's position in its members' lists, which are sorted by latest activity.
 package struct ConversationPlace: Sendable, Hashable, Comparable, WireValue, BinaryCodable {
-    /// When something was sent last, or it was made; microseconds since 1970.
+    /// When something was last sent to the conversation, or else when it was created, in microseconds since 1970.
     package var activeAt: Int64
     package var conversation: ConversationID
     package init(activeAt: Int64, conversation: ConversationID) {
@@ -137,7 +139,7 @@ package struct ConversationPlace: Sendable, Hashable, Comparable, WireValue, Bin
     }
 }
 
-/// How many of the partition's conversations the user is in.
+/// Returns how many of the partition's conversations the user is in.
 package struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package init(of user: UserID) { self.user = user }
@@ -151,13 +153,14 @@ package struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRec
     }
 }
 
-/// A page of members. The viewer must be a member.
+/// Returns a page of a conversation's members. The viewer must be a member.
 package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID
     package var after: UserID?
     package var limit: UInt32
-    /// Members to whom this message was not sent are given as having received and read nothing.
+    /// The seq of a message whose receipts are wanted. Members to whom that message was not sent are reported as having
+    /// received and read nothing.
     package var seq: UInt64?
     package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32, seq: UInt64? = nil)
     {
@@ -186,7 +189,10 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard let seq else { return .answer(members) }
         for place in members.indices {
             let wasSent = replica.state.readableRanges(members[place].user, conversation).contains { $0.contains(seq) }
-            if !wasSent { (members[place].delivered, members[place].read) = (0, 0) }
+            if !wasSent {
+                members[place].delivered = 0
+                members[place].read = 0
+            }
         }
         return .answer(members)
     }

@@ -1,22 +1,24 @@
 package import RoostModel
 package import RoostProtocol
 
+/// A conversation as it is stored, without its members and messages.
 package struct ConversationRow: Sendable, Equatable {
     package var id: ConversationID
     package var type: ConversationType
     package var name: String?
     package var avatar: String?
-    /// The default lifetime of messages, in seconds. 0 keeps them.
+    /// The default lifetime of messages, in seconds. With 0, they never expire.
     package var ttl: UInt32
-    /// Microseconds since 1970.
+    /// When the conversation was created, in microseconds since 1970.
     package var createdAt: Int64
-    /// The user whose quota it counts against, even after the owner changes.
+    /// The user against whose quota the conversation counts, even after its owner changes.
     package var creator: UserID
-    /// Stable hash of the parameters it was made with: a retry with others is a conflict.
+    /// A stable hash of the parameters with which the conversation was created. A retry with other parameters is
+    /// refused as a conflict.
     package var parametersHash: UInt64
     package var lastSeq: UInt64
     package var lastSentAt: Int64
-    /// The number of the newest message. Changes do not count.
+    /// The number of the newest message. Unlike a seq, it counts only messages, and not changes such as edits.
     package var lastNumber: UInt64
     package var lastMessageAt: Int64
     package var retention: ConversationRetention
@@ -43,13 +45,14 @@ package struct ConversationRow: Sendable, Equatable {
     }
 }
 
-/// How much of a conversation retention has removed.
+/// How much of a conversation's history has been removed by retention, which deletes old messages.
 package struct ConversationRetention: Sendable, Equatable {
     /// The content of messages up to this seq is removed.
     package var floor: UInt64 = 0
-    /// The ids of messages up to this seq are forgotten; at most `floor`.
+    /// The ids of messages up to this seq are forgotten. It is never above `floor`.
     package var idFloor: UInt64 = 0
-    /// An earlier floor and when it was reached. Its ids are the next to be forgotten. 0 if there is none.
+    /// An earlier value of `floor`, which was reached at the time `markAt`. The ids up to this seq are the next to be
+    /// forgotten. It is 0 if no ids are waiting.
     package var markSeq: UInt64 = 0
     package var markAt: Int64 = 0
     package init(floor: UInt64 = 0, idFloor: UInt64 = 0, markSeq: UInt64 = 0, markAt: Int64 = 0) {
@@ -64,9 +67,9 @@ package struct ConversationRetention: Sendable, Equatable {
 package struct MemberRow: Sendable, Equatable {
     package var user: UserID
     package var role: MemberRole
-    /// The seq ranges of their memberships, in order. The last is open for a current member.
+    /// The seq ranges of the user's memberships, in order. For a current member, the last range has no end.
     package var ranges: [SeqRange]
-    /// They have sent a message since they joined; false for a former member.
+    /// Whether the member has sent a message since they joined. It is false for a former member.
     package var hasWritten: Bool
     package var settings: MemberSettings
     package var isCurrent: Bool { ranges.last?.through == nil && !ranges.isEmpty }
@@ -81,7 +84,7 @@ package struct MemberRow: Sendable, Equatable {
     }
 }
 
-/// `after` < seq <= `through`; open-ended where `through` is nil.
+/// The seqs above `after`, up to and including `through`. If `through` is nil, the range has no end.
 package struct SeqRange: Sendable, Equatable {
     package var after: UInt64
     package var through: UInt64?

@@ -3,7 +3,7 @@ package import RoostCore
 internal import RoostModel
 package import RoostProtocol
 
-// Every list encodes and decodes many of these values, so their codecs are written by hand.
+// Every list of conversations encodes and decodes many of these values, so their codecs are written by hand for speed.
 
 extension ConversationSnapshot: WireValue {
     package func encode(into buffer: inout ByteBuffer) {
@@ -22,9 +22,9 @@ extension ConversationSnapshot: WireValue {
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        let (id, type, name): (ConversationID, ConversationType, String?) = try (
-            buffer.read(), buffer.read(), buffer.read()
-        )
+        let id: ConversationID = try buffer.read()
+        let type: ConversationType = try buffer.read()
+        let name: String? = try buffer.read()
         let texts: Widened<String, String> = try buffer.read()
         try self.init(
             id: id, type: type, name: name, avatar: texts.first, description: texts.second, ttl: buffer.read(),
@@ -73,7 +73,8 @@ extension ReadingDetails: WireValue {
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeInteger(activeAt)
         buffer.writeArray(absences)
-        // The further numbers are written by name, unless they are 0. A node ignores names that it does not know.
+        // The remaining numbers are written with their names, and left out if they are 0. A node ignores names that it
+        // does not know.
         let numbers: [NamedNumber] = [
             NamedNumber(name: "thread_unread", value: threads.unread.messages),
             NamedNumber(name: "thread_mentions", value: threads.unread.mentions),

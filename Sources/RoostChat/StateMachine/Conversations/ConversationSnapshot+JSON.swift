@@ -2,13 +2,14 @@ package import RoostModel
 package import RoostProtocol
 
 extension JSONText {
+    /// Writes a conversation as a JSON object for clients.
     /// - Parameters:
-    ///   - people: nil leaves the members out.
-    ///   - hasProfiles: false leaves out the members' profiles, which then stand elsewhere in the answer.
+    ///   - people: the members' profiles, or nil to leave the members out.
+    ///   - hasProfiles: pass false to list the members without their profiles, if those are elsewhere in the response.
     package mutating func conversation(
         _ conversation: ConversationSnapshot, _ people: [UserID: Person]?, hasProfiles: Bool = true
     ) {
-        let details: ReadingDetails? = conversation.reading?.details
+        let details = conversation.reading?.details
         object {
             $0.field("id", conversation.id)
             $0.field("revision", details?.revision ?? 0)
@@ -17,7 +18,7 @@ extension JSONText {
             $0.field("avatar", conversation.avatar)
             $0.field("description", conversation.description)
             $0.field("ttl", conversation.ttl > 0 ? conversation.ttl : nil)
-            let rules: ConversationRules = conversation.access?.rules ?? ConversationRules()
+            let rules = conversation.access?.rules ?? ConversationRules()
             $0.field("visibility", rules.visibility.name)
             $0.field("history", rules.history.name)
             $0.field("slow_seconds", rules.slowSeconds)
@@ -34,9 +35,9 @@ extension JSONText {
                 }
             }
             conversation.settings.writeFields(to: &$0)
-            // The rest is left out while a full disk keeps the tables out of date.
+            // The remaining fields come from the tables, and are left out while a full disk keeps those out of date.
             guard let reading = conversation.reading else { return }
-            let threads: ThreadCounts = details?.threads ?? ThreadCounts()
+            let threads = details?.threads ?? ThreadCounts()
             $0.field("read_seq", reading.readSeq)
             $0.field("unread", reading.unread)
             $0.field("mentions", reading.mentions)
@@ -65,7 +66,8 @@ extension JSONText {
 }
 
 extension ConversationFrame {
-    /// - Parameter people: nil leaves the members out.
+    /// Makes the frame that sends a conversation to a client.
+    /// - Parameter people: the members' profiles, or nil to leave the members out.
     package init(_ conversation: ConversationSnapshot, _ people: [UserID: Person]?) {
         var json = JSONText()
         json.conversation(conversation, people)
@@ -74,11 +76,11 @@ extension ConversationFrame {
 }
 
 extension [UserID: Person] {
-    /// An account that was not found has an empty name.
+    /// Returns the user's profile, or one with an empty name if their account was not found.
     package func known(_ user: UserID) -> Person { self[user] ?? Person(user: user, username: "") }
 }
 
 extension ConversationSnapshot {
-    /// Whether a block could change its counts.
+    /// Whether the viewer has unread mentions here. Only then can blocking a user change the conversation's counts.
     package var hasMentions: Bool { reading?.mentions ?? 0 > 0 || reading?.details?.threads.unread.mentions ?? 0 > 0 }
 }

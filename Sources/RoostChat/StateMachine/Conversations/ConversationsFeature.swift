@@ -1,3 +1,4 @@
+/// Lists the commands, reads and tables of conversations and their members.
 enum ConversationsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         CreateConversationCommand.self, ChangeMembersCommand.self, HandOverCommand.self, ChangeConversationCommand.self,

@@ -2,14 +2,16 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
+/// Creates a conversation. If it exists already with the same parameters, the command returns it, so retries succeed.
 package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: ConversationID
     package var type: ConversationType
     package var name: String?
     package var creator: UserID
-    /// Without the creator; sorted, each once.
+    /// The members other than the creator, sorted and without duplicates.
     package var members: [UserID]
-    /// Nil if a group begins with the defaults. It needs version 3 of the peer protocol.
+    /// The group's first description and rules, or nil for the defaults. Setting this requires version 3 of the
+    /// protocol between nodes.
     package var setup: GroupSetup?
     package init(
         id: ConversationID, type: ConversationType, name: String?, creator: UserID, members: [UserID],
@@ -36,7 +38,7 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        if let result = earlyAnswer(in: state, at: stamp) { return result }
         // A direct conversation is named after its members, so that nobody can call one "Support".
         let isNamed = type == .group || type == .channel
         let row = ConversationRow(
@@ -64,7 +66,7 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
             let present = state.conversations[position]
             let same = present.type == type && present.parametersHash == parametersHash
             guard same else { return .rejected(.conflict) }
-            // A creator who has left gets no more than any other former member.
+            // A creator who has left is not shown the conversation, like any other former member.
             return present.members.isCurrent(creator)
                 ? .conversation(state.shown(present, to: creator)) : .rejected(.notMember)
         }
@@ -82,10 +84,11 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
         return .remnant(Command(Self(id: id, type: type, name: nil, creator: creator, members: members)))
     }
 
-    /// The members, sorted and without duplicates, even if the proposer did not ensure that.
+    /// The members other than the creator, sorted and without duplicates even if the proposer did not ensure that.
     private var others: [UserID] { members.filter { $0 != creator }.sortedOnce }
 
-    /// A direct or self conversation has no parameters that could conflict: creator and name don't matter.
+    /// The hash for a direct conversation, or a user's conversation with themselves. It is constant, because creator
+    /// and name do not matter there, so no parameters can conflict.
     static var directParametersHash: UInt64 { 0 }
 
     private var parametersHash: UInt64 {

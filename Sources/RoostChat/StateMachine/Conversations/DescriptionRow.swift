@@ -1,6 +1,6 @@
 package import RoostModel
 
-/// What a group or channel is about, in the words of its admins. One without a description has no row.
+/// What a group or channel is about, in the words of its admins. A conversation without a description has no row.
 package struct DescriptionRow: GroupRow {
     /// The most Unicode scalars that a description has.
     package static let maxLength: Int = 500
@@ -28,7 +28,7 @@ extension ConversationState {
 
 extension PartitionState {
     mutating func setDescription(_ text: String?, at position: Int, into output: inout ApplyOutput) {
-        let former: DescriptionRow? = conversations[position].descriptionRow
+        let former = conversations[position].descriptionRow
         conversations[position].description = text
         if let row = conversations[position].descriptionRow {
             output.changes.append(.write(row))

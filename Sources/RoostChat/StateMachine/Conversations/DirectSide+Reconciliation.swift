@@ -1,7 +1,9 @@
 internal import RoostCore
 internal import RoostModel
 
-/// Compares each direct conversation of the leader's partition with its members' accounts, which decide.
+/// The steps that make direct conversations agree with their members' accounts after a restore or a recovery. A
+/// `DirectSide` is what a conversation has copied from one member's account: whether it blocks the other member, and
+/// whether it is deleted. Where the two differ, the conversation is corrected.
 extension DirectSide {
     private static let conversationsPerPage: Int = 256
 
@@ -9,13 +11,15 @@ extension DirectSide {
         .plan { state in state.conversationCount > 0 ? [compare(after: nil, among: state.limits.partitions)] : [] }
     }
 
-    /// - Parameter isRecheck: the page is compared for a second time, so the following pages are not.
+    /// Compares a page of conversations. A page that needed corrections is compared again later, because a correction
+    /// may have crossed a user's own change.
+    /// - Parameter isRecheck: whether this is such a repetition, which does not continue with the following pages.
     private static func compare(after place: ConversationID?, among partitions: Int, isRecheck: Bool = false)
         -> ReconciliationStep
     {
         .lookUp { store, partition in
             let page = try store.directSides(partition: partition, after: place, limit: conversationsPerPage)
-            let recheck: ReconciliationStep = compare(after: place, among: partitions, isRecheck: true)
+            let recheck = compare(after: place, among: partitions, isRecheck: true)
             let homes: [PartitionID: [DirectSide]] = Dictionary(grouping: page.sides) {
                 PartitionID(of: $0.user.uuid, count: partitions)
             }

@@ -9,7 +9,8 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
     package var other: UserID
     /// Whether `user` has blocked `other`.
     package var isBlocking: Bool
-    /// Whether the account is deleted or replaced by a link, which closes the conversation.
+    /// Whether the account is deleted, or was replaced because its user now signs in to another account. Either closes
+    /// the conversation.
     package var isGone: Bool
 
     package init(user: UserID, other: UserID, isBlocking: Bool, isGone: Bool) {
@@ -23,15 +24,15 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
         FieldList({ ($0.user, $0.other, $0.isBlocking, $0.isGone) }, Self.init)
     }
 
-    /// The side as it should be for this account.
+    /// Returns the side as it should be, given this account.
     func following(_ account: AccountRecord) -> Self {
         // A deleted account has forgotten its blocks, but what they hid stays hidden.
-        let blocks: Bool = account.isDeleted ? isBlocking : account.blocked.contains(other)
+        let blocks = account.isDeleted ? isBlocking : account.blocked.contains(other)
         return Self(
             user: user, other: other, isBlocking: blocks, isGone: account.isDeleted || account.signOn.isReplaced)
     }
 
-    /// The commands that turn this side into the wanted one.
+    /// Returns the commands that turn this side into the wanted one.
     func corrections(toMatch wanted: Self) -> [Command] {
         let conversation = ConversationID(direct: user, other)
         var commands: [Command] = []
@@ -47,12 +48,14 @@ package struct DirectSide: Sendable, Equatable, WireRecord {
 }
 
 package protocol DirectSideStore {
-    /// The sides of the direct conversations among the next `limit` conversations by id. `next` is nil on the last page.
+    /// Returns the sides of the direct conversations among the next `limit` conversations, in the order of their ids.
+    /// `next` is nil on the last page.
     func directSides(partition: PartitionID, after id: ConversationID?, limit: Int) throws(StoreError)
         -> (sides: [DirectSide], next: ConversationID?)
 }
 
-/// Answers the same sides as they should be for their users' accounts. A side without an account is left as it is.
+/// Returns the given sides as they should be according to their users' accounts. A side without an account is returned
+/// unchanged.
 package struct DirectSidesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var sides: [DirectSide]
 
@@ -67,8 +70,8 @@ package struct DirectSidesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Opens a direct conversation that was closed for a link that has ended, or for a deletion which the account's own
-/// partition has lost.
+/// Reopens a closed direct conversation. That is needed when a user's account is no longer replaced by another, or when
+/// the account's own partition has lost its deletion in a recovery.
 package struct ReopenDirectCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -86,7 +89,7 @@ package struct ReopenDirectCommand: Sendable, Equatable, StoredCommand, WireReco
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
-        var settings: MemberSettings = state.conversations[position].members.settings(of: user)
+        var settings = state.conversations[position].members.settings(of: user)
         settings.isGone = false
         state.set(settings, of: user, at: position, into: &output)
         return .done

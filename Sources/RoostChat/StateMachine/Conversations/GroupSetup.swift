@@ -22,7 +22,7 @@ package struct GroupSetup: Sendable, Equatable, WireRecord, BinaryCodable {
 }
 
 extension PartitionState {
-    /// Call this when the group has its first members.
+    /// Gives a new group its description and rules. Call this after the group's first members have been added.
     mutating func carryOut(_ setup: GroupSetup, at position: Int, into output: inout ApplyOutput) {
         setDescription(setup.description, at: position, into: &output)
         guard setup.initialRules != ConversationRules() else { return }

@@ -3,7 +3,7 @@ package import RoostModel
 
 /// The place of a group or channel in the operator's list, which is sorted by name.
 package struct GroupPlace: Sendable, Equatable, Comparable, WireRecord, BinaryCodable {
-    /// The beginning of its name, without case and accents.
+    /// The beginning of the group's name, without case and accents.
     package var sortKey: String
     package var id: ConversationID
 
@@ -17,12 +17,13 @@ package struct GroupPlace: Sendable, Equatable, Comparable, WireRecord, BinaryCo
 }
 
 package protocol GroupStore {
-    /// The places are ascending. Every word of `text` must begin a word of the name.
+    /// Returns the positions of matching groups and channels, in ascending order. Every word of `text` must begin a
+    /// word of the name.
     func groups(partition: PartitionID, named text: String, after: GroupPlace?, limit: Int) throws(StoreError)
         -> [GroupPlace]
 }
 
-/// For an operator: the partition's groups and channels, private ones included.
+/// Returns to an operator a page of the partition's groups and channels, private ones included.
 package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var text: String
     package var after: GroupPlace?
@@ -38,8 +39,8 @@ package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.text, $0.after, $0.limit) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[GroupPlace]> {
-        let partition: PartitionID = replica.partition
-        let limit: Int = min(Int(limit), ReadLimits.conversations)
+        let partition = replica.partition
+        let limit = min(Int(limit), ReadLimits.conversations)
         return .lookUp(for: nil, .everything) {
             try $0.groups(partition: partition, named: text, after: after, limit: limit)
         }

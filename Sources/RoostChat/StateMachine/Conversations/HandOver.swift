@@ -2,7 +2,8 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// A change by which an owner leaves or steps down, and the members who should not take their place.
+/// A change by which the owner of a group leaves or steps down, together with the members who should not become the
+/// next owner.
 package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var change: ChangeMembersCommand
     package var unfitHeirs: UnfitHeirs
@@ -17,7 +18,7 @@ package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard change.action != .add else { return .rejected(.invalid) }
-        var whole: ChangeMembersCommand = change
+        var whole = change
         whole.unfitHeirs = unfitHeirs
         return whole.apply(to: &state, stamp: stamp, into: &output)
     }
@@ -29,8 +30,8 @@ extension ChangeMembersCommand {
     }
 }
 
-/// The bots, guests and disabled people who would inherit a group after a change, before anybody who can look after it. Their
-/// accounts are in other partitions, so the command itself cannot know.
+/// Finds the bots, guests and disabled people who would inherit a group after a change, ahead of anybody who can look
+/// after it. Their accounts are in other partitions, so the command that makes the change cannot find this out itself.
 package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// The most members who are passed over, apart from guests.
     private static let limit: Int = 200
@@ -45,8 +46,8 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.change }, Self.init(after:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<UnfitHeirs> {
-        let state: PartitionState = replica.state
-        let unfit: UnfitHeirs = change.unfitHeirs
+        let state = replica.state
+        let unfit = change.unfitHeirs
         guard unfit.lastResort.count < Self.limit,
             change.earlyAnswer(in: state, at: replica.time) == nil,
             let position = state.position(of: change.conversation),
@@ -59,7 +60,7 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
             guard let account, account.disabled || account.profile.isBot || account.isGuest else {
                 return { _ in .answer(unfit) }
             }
-            var next: Self = self
+            var next = self
             if account.isGuest {
                 next.change.unfitHeirs.guests.append(heir)
             } else {

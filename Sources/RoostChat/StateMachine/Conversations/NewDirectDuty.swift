@@ -2,14 +2,17 @@ internal import DequeModule
 internal import RoostCore
 internal import RoostModel
 
-/// Compares each new direct conversation with its members' accounts.
+/// A job of the partition's leader, which compares each new direct conversation with its members' accounts and corrects
+/// it.
 ///
-/// A block is written to the account first, and then to the conversation if that exists. So a block that is made after
-/// the sender's node has checked the account, but before the first message has created the conversation, would be lost.
+/// When a user blocks another, that is written to their account first, and then to the conversation if it exists.
+/// Without this job, a block would be lost if it is made after the sender's node has checked the account, but before
+/// the first message has created the conversation.
 package struct NewDirectDuty: Duty {
     package typealias Answer = StepRunner.Answer
 
-    /// The most sides that wait, two for each conversation. Further conversations are not compared.
+    /// The most sides that wait to be compared. A conversation has two *sides*, each with what it has copied from one
+    /// member's account. Further conversations are not compared.
     static let maxWaiting: Int = 20_000
     private static let sidesAtOnce: Int = 512
 
@@ -43,7 +46,8 @@ package struct NewDirectDuty: Duty {
         return runner?.receive(answer, state, using: &generator) { $0 } ?? []
     }
 
-    /// A correction may cross the user's next change, so the accounts are read again until they match what was written.
+    /// Corrects the sides to match their accounts. A correction may overwrite a change that the user makes at the same
+    /// time, so the accounts are read again until they match what was written.
     private static func compare(_ sides: [DirectSide], withAccountsIn home: PartitionID) -> ReconciliationStep {
         .ask(DirectSidesRead(sides), of: home) { wanted in
             let commands = zip(sides, wanted).flatMap { $0.corrections(toMatch: $1) }

@@ -2,29 +2,31 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// The lookups for a conversation's row in a list.
+/// The lookups in the tables for what a member's list shows of a conversation: its last message and its unread counts.
 package protocol ReadingStore {
-    /// The newest message in the query's range that has not expired.
-    /// - Parameter isConcerning: whether to pass over the replies in threads that the query's reader does not follow.
+    /// Returns the newest message in the query's range that has not expired.
+    /// - Parameter isConcerning: whether to skip the replies in threads that the query's reader does not follow.
     func lastMessage(_ query: MessageQuery, isConcerning: Bool) throws(StoreError) -> Message?
-    /// When the newest message in the query's range was sent that concerns its reader, even if it is gone now.
+    /// Returns when the newest message in the query's range was sent, even if that message is gone now. Replies in
+    /// threads that the query's reader does not follow are skipped.
     func lastConcerningTime(_ query: MessageQuery) throws(StoreError) -> Int64?
-    /// Counts the readable messages in the query's range that mention the user and are from none of the `blocked`.
+    /// Counts the readable messages in the query's range that mention the user, except those from `blocked` users.
     func mentions(of user: UserID, _ query: MessageQuery, blocked: Set<UserID>) throws(StoreError) -> UInt64
-    /// Whether it is certain that no message in the query's range mentions anybody, will expire, or is counted by the
-    /// rules of an extension.
+    /// Returns true if it is certain that no message in the query's range mentions anybody, will expire, or is counted
+    /// by the special rules of a feature such as threads.
     func isPlain(_ query: MessageQuery) throws(StoreError) -> Bool
     /// Whether any message of the conversation has a lifetime, and is not deleted yet.
     func hasExpiringMessages(in conversation: ConversationID, partition: PartitionID) throws(StoreError) -> Bool
 }
 
 extension ReplicaView {
-    /// Adds the member's unread counts and last message. What the summaries do not tell is looked up, and is omitted if
-    /// the tables cannot be read right now.
+    /// Adds the member's unread counts and last message to each conversation. They come from the conversation's
+    /// *summary*, which the leader keeps in memory, if that has them. Otherwise they are looked up in the tables, and
+    /// are omitted if those cannot be read right now.
     func describe(_ conversations: [ConversationSnapshot], for user: UserID, blocked: Set<UserID> = [])
         -> ReadStep<[ConversationSnapshot]>
     {
-        var described: [ConversationSnapshot] = conversations
+        var described = conversations
         var lookups: [(place: Int, lookup: ReadingLookup)] = []
         for place in conversations.indices {
             guard let position = state.position(of: conversations[place].id) else { continue }
@@ -37,8 +39,8 @@ extension ReplicaView {
             }
         }
         guard !lookups.isEmpty else { return .answer(described) }
-        let ids: [ConversationID] = lookups.map { conversations[$0.place].id }
-        let index: UInt64 = state.appliedIndex
+        let ids = lookups.map { conversations[$0.place].id }
+        let index = state.appliedIndex
         return .lookUp(for: user, .messages(in: ids), otherwise: .answer(described)) { [lookups] store in
             try lookups.map { _, lookup in
                 (
@@ -47,12 +49,13 @@ extension ReplicaView {
                 )
             }
         } then: { [described, lookups] results, replica in
-            var whole: [ConversationSnapshot] = described
+            var whole = described
             for ((place, lookup), (found, isLasting)) in zip(lookups, results) {
                 whole[place].reading = found.reading
                 guard !replica.state.journal.hasAnyChange(in: whole[place].id, after: index) else { continue }
                 replica.state.summaries.complete(whole[place].id, with: found.summary)
-                // While the disk is full, a lookup does not wait for the rows of the member's own changes.
+                // The result is remembered only if the tables have the member's own changes. While the disk is full, a
+                // lookup does not wait for those rows.
                 guard isLasting, lookup.lastOwnChange <= replica.state.durableIndex else { continue }
                 replica.state.summaries.remember(found.reading, from: lookup)
             }
@@ -61,19 +64,23 @@ extension ReplicaView {
     }
 }
 
-/// What the state says about one member's view of a conversation. The tables have the rest.
+/// What the state in memory says about one member's view of a conversation, from which their unread counts and last
+/// message are found. The tables have the rest.
 struct ReadingLookup: Sendable {
     let conversation: ConversationSnapshot
     let reader: ConversationReader
     private(set) var details: ReadingDetails?
-    /// What has reached the user, if a block has kept anything else from them.
+    /// In a direct conversation, the ranges of seqs that have reached the user, if their blocking the other member has
+    /// kept anything from them. Otherwise it is nil.
     private let unblocked: [SeqRange]?
-    /// In a conversation with threads, the summary tells only this, and only if it is no reply.
+    /// The last message, if the summary has it and it is not a reply. In a conversation with threads, that is all that
+    /// the summary can tell.
     private var knownLast: Message?
-    /// The summary proves that no message will expire.
+    /// Whether the summary proves that no message will expire.
     private let isKnownToLast: Bool
     private let floor: UInt64
-    /// The entry that last changed the member's settings or their marks in threads, or a later one.
+    /// The index of the log entry that last changed the member's settings or their read marks in threads, or a later
+    /// index.
     let lastOwnChange: UInt64
     private let ignoresOwnChanges: Bool
 
@@ -84,7 +91,7 @@ struct ReadingLookup: Sendable {
         details?.revision = replica.revision(of: state, for: user)
         details?.scheduled = ScheduledCounts(replica.state.scheduledMessages(of: user), in: state.id)
         let memberships: [SeqRange] = conversation.type == .direct ? state.members.ranges(of: user) : []
-        let end: UInt64 = reader.changesEnd
+        let end = reader.changesEnd
         unblocked =
             conversation.type == .direct && (memberships.last?.after ?? 0 > 0 || end < .max)
             ? memberships.map { SeqRange(after: $0.after, through: min($0.through ?? conversation.lastSeq, end)) } : nil
@@ -101,10 +108,10 @@ struct ReadingLookup: Sendable {
 
     private var unread: SeqRange { SeqRange(after: reader.read, through: reader.received.through) }
 
-    /// Whether the member is shown every change of a message, like anybody else.
+    /// Whether the member is shown every change of a message, which is not so after leaving or blocking.
     var seesAllChanges: Bool { unblocked == nil && reader.changesEnd == .max }
 
-    /// Nil unless the conversation's summary has all that is needed.
+    /// Returns the member's counts and last message from the conversation's summary, or nil if that lacks something.
     func reading(in state: ConversationState) -> ReadingState? {
         guard seesAllChanges else { return nil }
         var reading = ReadingState(
@@ -117,11 +124,13 @@ struct ReadingLookup: Sendable {
         guard reader.history.last?.contains(last.seq) == true, let count = summary.unread(after: unread.after) else {
             return nil
         }
-        (reading.unread, reading.lastMessage) = (count, last)
+        reading.unread = count
+        reading.lastMessage = last
         return reading
     }
 
-    /// A hash of all that the member's row depends on, apart from the conversation's events and the time.
+    /// A hash of everything that the member's counts and last message depend on, apart from the conversation's events
+    /// and the time.
     var version: UInt64 {
         guard !ignoresOwnChanges else { return 0 }
         var hash: UInt64 = 0
@@ -140,21 +149,22 @@ struct ReadingLookup: Sendable {
         return state.summary?.members?.completing(blank, for: reader.user, version: version)
     }
 
-    /// Whether what is looked up now stays true until the next event or the next `version`.
+    /// Returns whether what is looked up now stays true until the next event, or until `version` changes.
     func isLasting(in store: any ChatStore) throws -> Bool {
         try seesAllChanges
             && (isKnownToLast || !store.hasExpiringMessages(in: conversation.id, partition: reader.partition))
     }
 
-    /// The summary has what the lookup has found out for all members, if its message is the conversation's newest.
+    /// Looks up the member's counts and last message in the tables. The returned summary has those findings that hold
+    /// for all members, provided that its message is the conversation's newest.
     func reading(from store: any ChatStore, blocked: Set<UserID>) throws
         -> (reading: ReadingState, summary: ConversationSummary)
     {
-        let counts: (messages: UInt64, mentions: UInt64) = try store.unread(
+        let counts = try store.unread(
             partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
             hidden: reader.hidden,
             at: reader.time)
-        // In a direct conversation every reply concerns both members.
+        // In a direct conversation both members follow every thread, so no reply is skipped.
         let isFiltered = reader.hasReplies && !reader.isDirect
         var reading = ReadingState(
             readSeq: unread.after, unread: counts.messages, mentions: counts.mentions,
@@ -164,19 +174,19 @@ struct ReadingLookup: Sendable {
         reading.mentions = try reader.mentions(counts.mentions, in: unread, without: blocked, in: store)
         if let unblocked {
             let last: Message? = try last(in: unblocked) { query in
-                var query: MessageQuery = query
+                var query = query
                 query.hidden = []
                 return try store.page(query).messages.first?.message
             }
             reading.details?.activeAt = max(conversation.createdAt, last?.sentAt ?? 0)
         }
         if isFiltered, reading.lastMessage?.sentAt != details?.activeAt {
-            var all: MessageQuery = reader.newest(in: SeqRange(after: 0, through: conversation.lastSeq))
+            var all = reader.newest(in: SeqRange(after: 0, through: conversation.lastSeq))
             all.hidden = []
             reading.details?.activeAt = max(conversation.createdAt, try store.lastConcerningTime(all) ?? 0)
         }
         if reader.hasReplies { reading.details?.threads = try store.threadCounts(for: reader, blocked: Array(blocked)) }
-        let lastSeq: UInt64 = conversation.lastSeq
+        let lastSeq = conversation.lastSeq
         guard seesAllChanges else { return (reading, ConversationSummary(lastSeq: lastSeq)) }
         let isPlain: Bool =
             try !reader.hasReplies && counts.messages > 0 && unread.after + counts.messages == lastSeq

@@ -2,18 +2,18 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// What a member sets for themselves; what is nil stays.
+/// Changes a member's own settings for a conversation. A setting whose field is nil stays as it is.
 package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
     package var mutedUntil: Int64?
     package var isArchived: Bool?
     package var isPinned: Bool?
-    /// It only rises.
+    /// The seq up to which the member clears the messages from their view. The stored value only rises.
     package var clearedTo: UInt64?
-    /// This command cannot undo it.
+    /// Whether to mark the member as gone, which closes a direct conversation. This command cannot undo that.
     package var isGone: Bool
-    /// From revision 2 on, former members have settings too.
+    /// The protocol version whose rules apply. From version 2 on, former members have settings too.
     package var revision: UInt16 = 2
     package init(
         _ conversation: ConversationID, of user: UserID, mutedUntil: Int64? = nil, isArchived: Bool? = nil,
@@ -65,7 +65,8 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
     package var user: UserID
     package var other: UserID
     package var isBlocked: Bool
-    /// Creates the conversation if needed, so that the blocked user's first message is accepted but hidden.
+    /// Whether to create the conversation if it does not exist, so that the blocked user's first message is accepted
+    /// but hidden.
     package var opens: Bool
     package init(_ other: UserID, by user: UserID, _ isBlocked: Bool, opens: Bool = false) {
         self.user = user
@@ -94,13 +95,13 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
             guard opens, user != other else { return .done }
             if state.isAtConversationLimit(other) { return .rejected(.limitExceeded) }
             position = state.openDirect(conversation, other, user, stamp: stamp, into: &output)
-            // Notify only the blocked user, who must not notice the block.
+            // Only the blocked user is told of the new conversation, as usual, because they must not notice the block.
             output.news.removeLast()
             output.news.append((conversation, [other]))
         }
         let head = state.conversations[position].lastSeq
         var settings = state.conversations[position].members.settings(of: user)
-        let missed: [MissedSeqs] = state.conversations[position].missed(by: user)
+        let missed = state.conversations[position].missed(by: user)
         if isBlocked {
             settings.hiddenAbove = settings.hiddenAbove ?? head
         } else if let hidden = settings.hiddenAbove {

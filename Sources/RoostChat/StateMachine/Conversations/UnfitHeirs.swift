@@ -3,9 +3,10 @@ internal import RoostModel
 
 /// The members who are passed over when a group needs a new owner.
 package struct UnfitHeirs: Sendable, Equatable, WireRecord {
-    /// These inherit only if nobody else can.
+    /// The members who become the owner only if nobody else can, such as bots and disabled people.
     package var lastResort: [UserID]
-    /// These never inherit, so a group of only guests has no owner. `Succession` adds the admins who must not.
+    /// The members who never become the owner, so a group of only guests has none. When a team's admins remove somebody
+    /// from a private group, those admins are listed here too.
     package var guests: [UserID]
 
     package init(lastResort: [UserID] = [], guests: [UserID] = []) {
@@ -15,7 +16,7 @@ package struct UnfitHeirs: Sendable, Equatable, WireRecord {
 
     package var isEmpty: Bool { lastResort.isEmpty && guests.isEmpty }
 
-    /// It is encoded as one list, in which the guests follow an id that no account has.
+    /// Both lists as one, for encoding. The guests follow a separator, which is an id that no account has.
     private var list: [UserID] { guests.isEmpty ? lastResort : lastResort + [.everybody] + guests }
 
     package static var fields: some WireFields<Self> {
