@@ -2,6 +2,7 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
+/// A new position for a device's *cursor*: the last seq of a conversation that the device has acknowledged.
 package struct CursorAdvance: Sendable, Equatable {
     package var user: UserID
     package var device: DeviceID
@@ -31,7 +32,7 @@ extension CursorAdvance: WireValue {
     }
 }
 
-/// Acknowledgements, coalesced; a cursor never goes back.
+/// Moves cursors, for many acknowledgements in one log entry. A cursor never goes back.
 package struct AdvanceCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var cursors: [CursorAdvance]
     package init(_ cursors: [CursorAdvance]) { self.cursors = cursors }

@@ -1,7 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// For operators: a page of current and former members, with their devices' cursors.
+/// Returns to an operator a page of a conversation's current and former members, with their devices' *cursors*: the
+/// last seq that each device has acknowledged.
 package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var after: UserID?
@@ -28,7 +29,7 @@ package struct ConversationCursors: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.cursors) }, Self.init) }
 }
 
-/// Per device of the user: how many messages of the partition it has not acknowledged.
+/// Returns for each of the user's devices how many messages of the partition it has not acknowledged.
 package struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var devices: [DeviceRecord]
@@ -54,7 +55,8 @@ package struct DevicePending: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.count) }, Self.init) }
 }
 
-/// For operators: the largest backlog of any of the user's devices, per conversation.
+/// Returns to an operator, for each conversation, the most messages that any one of the user's devices has not
+/// acknowledged.
 package struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var devices: [DeviceRecord]
@@ -86,7 +88,7 @@ package struct BacklogSize: Sendable, Equatable, WireRecord {
 }
 
 extension PartitionState {
-    /// How much a device has not acknowledged.
+    /// Returns how many messages and changes a device has not acknowledged in each conversation.
     fileprivate func lacks(_ user: UserID, _ device: DeviceRecord) -> [ConversationID: UInt64] {
         var counts: [ConversationID: UInt64] = [:]
         for unread in self.unread(

@@ -1,3 +1,5 @@
+/// Lists the commands, reads and tables that track how far devices have received conversations, and how far users have
+/// read them.
 enum CursorsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [HideReceiptsCommand.self, AdvanceCursorsCommand.self]
     static let reads: [any DeclaredRead.Type] = [

@@ -1,7 +1,8 @@
 package import RoostCore
 internal import RoostModel
 
-/// The next users of one home partition whose receipts are hidden in the partition that is asked. Sorted by id.
+/// Returns a page of the users who hide their read receipts, according to the partition that is asked. It lists only
+/// users whose accounts are in the partition `accountsIn`, sorted by id.
 package struct HiddenReceiptsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var accountsIn: PartitionID
     package var after: UserID?
@@ -17,8 +18,8 @@ package struct HiddenReceiptsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> { .answer(users(in: replica.state)) }
 
     private func users(in state: PartitionState) -> [UserID] {
-        let rows: [ReceiptsHidden] = state.resident[ReceiptsHidden.self].rows
-        let first: Int = after.map { user in rows.lowerBound { $0.user <= user } } ?? 0
+        let rows = state.resident[ReceiptsHidden.self].rows
+        let first = after.map { user in rows.lowerBound { $0.user <= user } } ?? 0
         var users: [UserID] = []
         for row in rows[first...] where PartitionID(of: row.user.uuid, count: state.limits.partitions) == accountsIn {
             users.append(row.user)
@@ -28,7 +29,8 @@ package struct HiddenReceiptsRead: Sendable, Equatable, DeclaredRead, WireRecord
     }
 }
 
-/// Makes every other partition agree with the leader's own about which of its users hide their receipts.
+/// The steps that follow a restore or a recovery. Every partition has a copy of who hides their read receipts, and
+/// these steps make the copies agree with the partition that has the users' accounts.
 extension HiddenReceiptsRead {
     static var reconciliation: ReconciliationStep {
         .plan { state in
@@ -38,7 +40,9 @@ extension HiddenReceiptsRead {
         }
     }
 
-    /// - Parameter isRecheck: the page is compared for a second time, so the following pages are not.
+    /// Compares a page of users. A page that needed corrections is compared again later, because a correction may have
+    /// crossed a user's own change.
+    /// - Parameter isRecheck: whether this is such a repetition, which does not continue with the following pages.
     private func compare(with partition: PartitionID, isRecheck: Bool = false) -> ReconciliationStep {
         .ask(self, of: partition) { theirs in
             [.plan { correct(theirs, in: partition, by: users(in: $0), isRecheck: isRecheck) }]
@@ -50,7 +54,7 @@ extension HiddenReceiptsRead {
     {
         // Nothing is known about the users beyond the end of a full page.
         let end: UserID? = [theirs, own].filter { $0.count == ReadLimits.accounts }.compactMap(\.last).min()
-        let hidden: Set<UserID> = Set(own)
+        let hidden = Set(own)
         let commands: [Command] = hidden.symmetricDifference(theirs).filter { $0 <= end ?? $0 }.sorted().map {
             Command(HideReceiptsCommand($0, hidden.contains($0), in: partition))
         }

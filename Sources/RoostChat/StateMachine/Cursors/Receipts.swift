@@ -2,7 +2,8 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// Sent to every partition, because any may hold the user's conversations.
+/// Records whether a user hides their read receipts. The command is sent to every partition, because any may hold the
+/// user's conversations.
 package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var partition: PartitionID
     package var user: UserID
@@ -34,7 +35,7 @@ package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 }
 
-/// A user who hides how far they have read, whether they have conversations here or not.
+/// A row for a user who hides how far they have read, whether they have conversations in this partition or not.
 struct ReceiptsHidden: SortedRow {
     var user: UserID
 
@@ -48,19 +49,20 @@ extension ReceiptsHidden {
     init(columns row: some StoredColumns) throws { user = UserID(try row.uuid(1)) }
 }
 
-/// Read receipts. Users who hide their own do not see other people's.
+/// The rules for showing read receipts. Users who hide their own do not see other people's.
 extension PartitionState {
     package func hidesReceipts(_ user: UserID) -> Bool {
         resident[ReceiptsHidden.self].contains(ReceiptsHidden(user: user))
     }
 
-    /// Of members and former members.
-    /// - Parameter viewer: nil for all who hide nothing themselves.
+    /// Returns how far the given members or former members have received and read the conversation.
+    /// - Parameter viewer: the user who is shown the marks, or nil for any user who does not hide their own receipts.
     package func marks(of conversation: ConversationID, _ users: [UserID], for viewer: UserID? = nil) -> [MemberMark] {
         guard let position = position(of: conversation) else { return [] }
         return users.map { user in
             var mark = conversations[position].shownMark(of: user)
-            // In a group, missed seqs change only with its members, and then the conversation is sent again.
+            // Only a direct conversation's marks list the seqs that were never sent to the member. In a group, those
+            // change only when its members do, and then the whole conversation is sent again.
             if conversations[position].isDirect { mark.missed = conversations[position].missed(by: user) }
             if isHidden(user, from: viewer) { mark.read = 0 }
             return mark
