@@ -1,25 +1,26 @@
 extension StateLimits {
-    /// How long a recorded sighting of a device stays fresh, in microseconds.
+    /// How long the recorded time at which a device was last seen counts as recent, in microseconds.
     package var sightingInterval: Int64 { min(86_400_000_000, deviceExpiry / 4) }
 }
 
-/// Removes devices not seen for `device_expiry_seconds`. The log records a device when it first connects, and then
-/// about once per `sightingInterval` in which it is connected.
+/// A job of the partition's leader, which removes devices that have not been seen for `device_expiry_seconds`. The log
+/// records a device when it first connects, and then about once per `sightingInterval` in which it is connected.
 package struct DeviceDuty: Duty {
     package enum Answer: Sendable {
         case page([DeviceSighting])
-        /// Those of the page whose sighting is not fresh.
+        /// The devices of the page that have not been recorded as seen recently, and whether each is online now.
         case stale([DeviceSighting], areOnline: [Bool])
     }
 
-    private static let devicesAnEntry = 256
-    private static let devicesASweep = 4_096
+    private static let devicesPerEntry = 256
+    private static let devicesPerSweep = 4_096
 
     package let pace: DutyPace
-    /// Where the sweep goes on; nil at the beginning.
+    /// The device after which the sweep continues, or nil to start at the beginning.
     private var place: DeviceSighting?
 
-    /// Spreads the partitions over a minute, or over a tenth of the expiry time if that is shorter.
+    /// The duty runs once a minute, or once per tenth of the expiry time if that is shorter. The node spreads its
+    /// partitions over that period.
     package init(expirySeconds: Int) { pace = .every(ticks: max(10, min(600, UInt64(expirySeconds)))) }
 
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { !output.forgotten.isEmpty }
@@ -30,19 +31,20 @@ package struct DeviceDuty: Duty {
         switch event {
         case .elected: break
         case .applied(let output):
-            // Drops the devices' cursors. If that fails, a few unused rows remain.
+            // The cursors of removed devices are dropped. If that fails, a few unused rows remain.
             effects += PartitionSet(output.forgotten.flatMap { state.footprint(of: $0.user).all }).all.map {
                 .propose(Command(DropCursorsCommand(output.forgotten)), to: $0)
             }
         case .tick:
             guard state.accountCount > 0 else { return }
-            // Lagging tables are safe: a device that was seen since is not forgotten.
+            // The tables may lag behind the log. That is safe, because `ForgetDevicesCommand` keeps a device that has
+            // been seen since.
             effects.append(
                 .lookUp(.asTheyAre, failed: nil) { [place, partition = state.partition] in
-                    .page(try $0.devices(partition: partition, after: place, limit: Self.devicesASweep))
+                    .page(try $0.devices(partition: partition, after: place, limit: Self.devicesPerSweep))
                 })
         case .answered(.page(let page)):
-            place = page.count < Self.devicesASweep ? nil : page.last
+            place = page.count < Self.devicesPerSweep ? nil : page.last
             let stale = page.filter { $0.seenAt < now.cluster - state.limits.sightingInterval }
             if !stale.isEmpty { effects.append(.findOnline(stale) { .stale(stale, areOnline: $0) }) }
         case .answered(.stale(let stale, let areOnline)):
@@ -66,7 +68,7 @@ package struct DeviceDuty: Duty {
             } else if let expiry, sighting.seenAt < expiry {
                 expired.append(sighting)
             }
-            if seen.count + expired.count >= Self.devicesAnEntry {
+            if seen.count + expired.count >= Self.devicesPerEntry {
                 place = sighting
                 break
             }

@@ -2,8 +2,8 @@ package import RoostCore
 internal import RoostModel
 
 extension Command {
-    /// Returns the command that makes room for another device, or nil if `devices` is empty. It evicts the device that has
-    /// been away longest. If all are connected, it signs out the oldest.
+    /// Returns the command that makes room for another device of a user, or nil if `devices` is empty. It evicts the
+    /// device that has been away longest. If all are connected, it signs out the one with the oldest `seenAt`.
     /// - Parameters:
     ///   - token: the token of the new device, which stays valid.
     ///   - awaySince: returns when a device was last online, or nil if it is connected.

@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Nil if there is no such user.
+/// Returns a user's devices, or nil if there is no such user.
 package struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package init(of user: UserID) { self.user = user }
@@ -16,7 +16,7 @@ package struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// The devices of several users of the partition, together.
+/// Returns the devices of several of the partition's users, in one list.
 package struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
@@ -30,7 +30,7 @@ package struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// When some of the partition's users were last online.
+/// Returns when the given users of the partition were last online.
 package struct LastSeenRead: Sendable, Equatable, DeclaredRead {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
@@ -52,10 +52,10 @@ package struct LastSeenRead: Sendable, Equatable, DeclaredRead {
     }
 }
 
-/// What the log tells of when a user was online last.
+/// What the log has recorded about when a user was last online.
 package struct UserLastSeen: Sendable, Equatable {
     package var user: UserID
-    /// It is not for others to see.
+    /// Whether the user hides that time from others.
     package var isHidden: Bool
     package var devices: [DeviceRecord]
 }
@@ -73,7 +73,8 @@ extension UserLastSeen: WireValue {
     }
 }
 
-/// Gives a session its generation; nil if the device, or that token at it, is not known yet.
+/// Admits a device's new session, and gives it a *generation*, which tells which of two sessions of a device is newer.
+/// The result is nil if the device, or its use of this token, must first be recorded in the log.
 package struct SessionRead: Sendable, Equatable, DeclaredRead {
     package var user: UserID
     package var device: DeviceID
@@ -109,7 +110,8 @@ package struct SessionRead: Sendable, Equatable, DeclaredRead {
             record.seenAt >= replica.time - state.limits.sightingInterval, record.origin?.awaitsStart != true,
             token.map({ record.tokens.contains($0.id) }) ?? true
         else { return .answer(nil) }
-        // A start in the future would skip messages, and delivering too much is safer than too little.
+        // Messages from before `startAt` are not delivered to the device. If a wrong clock has put that time in the
+        // future, it is ignored, because delivering too much is safer than too little.
         let startAt = record.startAt.isFromWrongClock(now: replica.time) ? 0 : record.startAt
         return .answer(SessionGrant(generation: generation, role: account.role, startAt: startAt))
     }

@@ -1,21 +1,25 @@
 package import NIOCore
 package import RoostCore
 
+/// What the partition of a user's account stores about one of their devices.
 package struct DeviceRecord: Sendable, Equatable, WireValue {
     package var user: UserID
     package var device: DeviceID
+    /// Messages that were sent before this time are not delivered to the device. It is in microseconds since 1970.
     package var startAt: Int64
-    /// Microseconds since 1970, by the log.
+    /// When the device was registered, in microseconds since 1970 by the log's timestamps.
     package var createdAt: Int64
-    /// When it last appeared or had a session, as far as the log tells; microseconds since 1970, by the log.
+    /// When the log last recorded that the device was connected, in microseconds since 1970 by the log's timestamps.
     package var seenAt: Int64
-    /// Known to the replicas of the user's partition only: not on the wire.
+    /// The tokens that the device has used. Only the replicas of the user's partition know them, because they are left
+    /// out when the record is sent to another node.
     package var tokens: DeviceTokens
-    /// Not on the wire either.
+    /// The device's subscription to push notifications. It is not sent to other nodes with the record either.
     package var push: PushSubscription?
-    /// It is set for a device that came by a link. Only `DeviceOriginsRead` puts it on the wire.
+    /// How the device was added, if another device of the user has linked it. Only `DeviceOriginsRead` sends this to
+    /// other nodes.
     package var origin: DeviceOrigin?
-    /// `seenAt` is `createdAt` where it is not given.
+    /// If `seenAt` is not given, it is set to `createdAt`.
     package init(
         user: UserID, device: DeviceID, startAt: Int64, createdAt: Int64, seenAt: Int64? = nil,
         tokens: DeviceTokens = .init()
@@ -32,7 +36,7 @@ package struct DeviceRecord: Sendable, Equatable, WireValue {
         320 + tokens.recent.count * 96 + (push?.encoded.readableBytes ?? 0) + (origin?.name.utf8.count ?? 0)
     }
 
-    /// Ends what must not go on without a valid token.
+    /// Ends the push subscription, which must not continue without a valid token.
     mutating func signOut() { push = nil }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -73,7 +77,8 @@ extension DeviceRecord: PartitionRow {
     }
 }
 
-/// A device's origin is stored behind its tokens, because a further column would change the checksum of every row.
+/// The column `tokens`. A device's origin is stored in it after the tokens, because a further column would change the
+/// checksum of every row.
 private struct TokensColumn: BinaryCodable {
     var tokens: DeviceTokens
     var origin: DeviceOrigin?
@@ -91,11 +96,12 @@ extension TokensColumn {
     }
 }
 
-/// A device as it was last seen.
+/// A device, and when it was last seen.
 package struct DeviceSighting: Sendable, Equatable, WireRecord {
     package var user: UserID
     package var device: DeviceID
-    /// In microseconds since 1970. `forgetDevices` keeps a device seen after this; `Int64.max` always removes it.
+    /// When the device was last seen, in microseconds since 1970. `ForgetDevicesCommand` keeps a device that has been
+    /// seen after this time, so with `Int64.max` it always removes the device.
     package var seenAt: Int64
     package init(user: UserID, device: DeviceID, seenAt: Int64) {
         self.user = user

@@ -1,5 +1,6 @@
 internal import RoostModel
 
+/// Lists the commands, reads and rows of users' devices.
 enum DevicesFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         RegisterDeviceCommand.self, SeeDevicesCommand.self, ForgetDevicesCommand.self, DropCursorsCommand.self,
@@ -10,7 +11,8 @@ enum DevicesFeature: Feature {
     static let rows: [any TableRow.Type] = [DeviceRecord.self]
 
     static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
-        // Not by `forget`, which would write their names into every log.
+        // The rows are deleted directly. `PartitionState.forget` would have the devices' cursors dropped by a further
+        // command, which would write the devices' names into other partitions' logs.
         output.changes += state.devices(of: user).map { .delete($0) }
         if !state.devices(of: user).isEmpty { state[user: user].devices = [] }
         if !state.limits.planted.contains(.cursorsOutliveAccount) { state.dropCursors(of: [user: []], into: &output) }
