@@ -1,8 +1,10 @@
-/// A duty in office, for one term of one partition, and the way out for its errands.
+/// Holds a *duty*, a background job of a partition's leader, for one term. With it comes the function that runs the
+/// duty's *errands*: work that the duty hands to the node, such as posting to a webhook.
 ///
-/// Safe to send: only its partition touches the duty. Callbacks merely say which one an answer is for.
+/// It is safe to send, because only its partition touches the duty. Callbacks use it only to say which duty a result is
+/// for.
 package final class Assignment<Work: Duty>: AnyAssignment, @unchecked Sendable {
-    /// Runs an errand on the core executor, and may answer it there.
+    /// Runs an errand on the node's core executor. It may call `answer` on that executor to give the duty a result.
     package typealias Runner = @Sendable (Work.Errand, _ answer: @escaping @Sendable (Work.Answer) -> Void) -> Void
 
     package var duty: Work
@@ -24,7 +26,7 @@ package protocol AnyAssignment: AnyObject, Sendable {
     associatedtype Work: Duty
     var duty: Work { get set }
     var run: Assignment<Work>.Runner { get }
-    /// These two are the duty's, for callers that would have to look up its type.
+    /// `pace` and `heeds` forward to the duty, so that callers need not look up the duty's type at run time.
     var pace: DutyPace { get }
     func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool
 }

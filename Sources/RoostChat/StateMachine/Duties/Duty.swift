@@ -1,20 +1,24 @@
 package import RoostCore
 
-/// Work that a partition's leader does unasked, as a pure machine. The partition makes its duties when it is elected,
-/// and tells them nothing more, not even the answers that they wait for, once it is deposed. So a duty lasts for one
-/// term, and whatever must outlast it belongs in the log.
+/// A background job of a partition's leader, such as removing expired messages. A duty does no I/O: it receives events,
+/// and returns effects that the partition carries out.
+///
+/// The partition creates its duties when it is elected. Once it is deposed it tells them nothing more, not even the
+/// results that they wait for. So a duty lasts for one term, and whatever must outlast that belongs in the log.
 package protocol Duty: Sendable {
-    /// What its effects come back as.
+    /// The type in which the results of the duty's effects come back to it.
     associatedtype Answer: Sendable = Never
-    /// What it hands to its feature at the node.
+    /// The type of the work that the duty hands to its feature's code at the node, such as events to post to a webhook.
     associatedtype Errand: Sendable = Never
 
-    /// Once a second by default.
+    /// How often the duty gets `.tick`. The default is once a second.
     var pace: DutyPace { get }
-    /// Whether it wants `.applied` for these entries. Every message passes here, so it must be cheap.
+    /// Returns whether the duty wants `.applied` for these entries. This is called for every message, so it must be
+    /// cheap.
     func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool
-    /// Called before `.elected` if this replica has led before. A sweep goes on from its place there, or it would never
-    /// reach its end in a partition whose terms are short.
+    /// Takes over the progress of the earlier term's duty. It is called before `.elected` if this replica has led
+    /// before. A sweep should continue where it was, or it would never reach its end in a partition whose terms are
+    /// short.
     mutating func takeOver(from former: Self)
     mutating func receive(
         _ event: DutyEvent<Answer>, _ state: PartitionState, now: DutyTime,
@@ -31,37 +35,39 @@ extension Duty {
 }
 
 package enum DutyEvent<Answer: Sendable> {
-    /// The first event. Nothing of this term has been proposed yet.
+    /// The replica has become the leader. This is the first event, and nothing has been proposed in this term yet.
     case elected
     case applied(ApplyOutput)
-    /// At the duty's pace.
+    /// Time has passed. This event comes as often as the duty's `pace` says.
     case tick
     case answered(Answer)
 }
 
 package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
-    /// Without a partition, it goes to that of the command.
+    /// Proposes a command and reports its result. If no partition is given, the command goes to its home partition.
     case decide(Command, in: PartitionID? = nil, then: @Sendable (CommandResult) -> Answer?)
-    /// Into this leader's log, ahead of all that is proposed later. Ignored while the duty's last one is under way, or
-    /// some node could not read it.
+    /// Appends a command to this leader's log, ahead of everything that is proposed later. It is ignored while the
+    /// duty's previous append is under way, or if some node is too old to read the command.
     case append(Command)
-    /// See `ask`.
+    /// Sends a read to a partition's leader. Use `ask`, which also decodes the result.
     case call(ReadRequest, to: PartitionID?, then: @Sendable (ReadAnswer) -> Answer)
-    /// Answered once leadership is proven, and all that former leaders committed is applied.
+    /// Reports `then` once leadership is proven and everything that former leaders committed is applied, or else
+    /// `failed`.
     case proveLeadership(then: Answer, failed: Answer)
-    /// Takes the steps of a read at this replica.
+    /// Runs the steps of a read at this replica.
     case read(ReadStep<Answer>, failed: Answer?)
-    /// Whether each of these devices is connected anywhere.
+    /// Finds out whether each of these devices is connected to any node.
     case findOnline([DeviceSighting], then: @Sendable ([Bool]) -> Answer)
     case wake(afterMilliseconds: Int, Answer)
+    /// Hands work to the duty's feature at the node.
     case hand(Errand)
 
-    /// Answered whatever the outcome.
+    /// Proposes a command, and reports `answer` whatever the command's result is.
     static func propose(_ command: Command, to partition: PartitionID? = nil, then answer: Answer? = nil) -> Self {
         .decide(command, in: partition) { _ in answer }
     }
 
-    /// Asks a partition's leader; without a partition, that of the read.
+    /// Sends a read to a partition's leader. If no partition is given, the read goes to its home partition.
     static func ask<Read: PartitionRead>(
         _ read: Read, of partition: PartitionID? = nil,
         then answer: @escaping @Sendable (Result<Read.Answer, Rejection>) -> Answer
@@ -69,7 +75,7 @@ package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
         .call(read.request, to: partition) { answer(read.result($0)) }
     }
 
-    /// `job` runs on a reader thread.
+    /// Runs `job` on a reader thread, once the tables are as up to date as `freshness` demands.
     static func lookUp(
         _ freshness: Freshness, failed: Answer?, _ job: @escaping @Sendable (any ChatStore) throws -> Answer
     ) -> Self {
@@ -82,7 +88,8 @@ package enum DutyPace: Sendable {
     case never
     case every(ticks: UInt64)
 
-    /// - Parameter place: of the replica among the node's.
+    /// Returns whether a duty with this pace runs in this tick.
+    /// - Parameter place: the position of the duty's replica among the node's replicas.
     package func isDue(at tick: UInt64, place: Int) -> Bool {
         switch self {
         case .never: false
@@ -91,15 +98,16 @@ package enum DutyPace: Sendable {
     }
 }
 
-/// The leader's clocks. All but the first are in microseconds since 1970.
+/// The leader's clocks. All but `monotonic` are in microseconds since 1970.
 package struct DutyTime: Sendable {
-    /// In nanoseconds.
+    /// The node's monotonic clock, in nanoseconds.
     package var monotonic: UInt64
-    /// By this machine's clock, however wrong.
+    /// The time by this machine's clock, however wrong that is.
     package var wall: Int64
-    /// By the other nodes' clocks where this one's is wrong.
+    /// The time by this machine's clock, or by the other nodes' clocks if this machine's is wrong.
     package var cluster: Int64
-    /// Decides what is old enough to remove. Nil until this clock has been compared with a peer's.
+    /// The time that decides what is old enough to remove. It is nil until this node's clock has been compared with a
+    /// peer's.
     package var removal: Int64?
 
     package init(monotonic: UInt64, wall: Int64, cluster: Int64, removal: Int64?) {
