@@ -2,19 +2,20 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// What the state knows of one user's view of a conversation, for a lookup in the tables. Every read that shows a user
-/// a message gets it by one of these queries, so that it looks the same everywhere.
+/// What the state in memory knows about one user's view of a conversation. It makes the queries with which messages are
+/// looked up in the tables. Every read that shows a message to a user uses one of these queries, so that the message
+/// looks the same everywhere.
 package struct ConversationReader: Sendable {
     package let partition: PartitionID
     package let conversation: ConversationID
     package let user: UserID
     /// The cluster's time, in microseconds since 1970.
     package let time: Int64
-    /// What they can look up, in ascending order.
+    /// The ranges of seqs that the user may look up, in ascending order.
     package let history: [SeqRange]
-    /// What has reached them since they last joined. Only these messages can be unread.
+    /// The seqs that have reached the user since they last joined. Only these messages can be unread.
     package private(set) var received = SeqRange(after: 0, through: 0)
-    /// Their read mark in the main line, or the start of `received` if that is higher.
+    /// The user's read mark for the messages outside threads, or the start of `received` if that is higher.
     package private(set) var read: UInt64 = 0
     package private(set) var hidden: [UInt64] = []
     private(set) var changesEnd: UInt64
@@ -23,7 +24,7 @@ package struct ConversationReader: Sendable {
     package private(set) var hasReplies: Bool = false
     private(set) var isDirect: Bool = false
 
-    /// Describes somebody who can read these ranges, and who has nothing unread.
+    /// Creates the view of a user who can read these ranges, and who has nothing unread.
     package init(
         _ user: UserID, reading history: [SeqRange], of conversation: ConversationID, in partition: PartitionID,
         at time: Int64
@@ -39,10 +40,10 @@ package struct ConversationReader: Sendable {
     init(of state: ConversationState, for user: UserID, in replica: ReplicaView) {
         self.init(
             user, reading: state.history(for: user, after: 0), of: state.id, in: replica.partition, at: replica.time)
-        // What they missed before they came back is not unread.
-        let joined: UInt64 = state.members.ranges(of: user).last?.after ?? 0
-        let seen: SeqRange? = state.readable(by: user, after: joined).last
-        let settings: MemberSettings = state.members.settings(of: user)
+        // What the user missed before they rejoined is not unread.
+        let joined = state.members.ranges(of: user).last?.after ?? 0
+        let seen = state.readable(by: user, after: joined).last
+        let settings = state.members.settings(of: user)
         received = SeqRange(after: max(seen?.after ?? joined, settings.clearedTo), through: seen?.through ?? joined)
         read = max(received.after, state.cursors.seq(user: user, device: .reader) ?? 0)
         hidden = settings.hidden
@@ -53,31 +54,32 @@ package struct ConversationReader: Sendable {
         maxRevision = state.members.isCurrent(user) ? .max : changesEnd &+ 1
     }
 
-    /// A query for the messages in the range as this user is shown them, oldest first.
+    /// Returns a query for the messages in the range as they are shown to this user, oldest first.
     package func messages(in range: SeqRange, limit: Int, maxBytes: Int = .max) -> MessageQuery {
         var query = MessageQuery(
             partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
             after: range.after, before: (range.through ?? range.after) + 1, limit: limit, maxBytes: maxBytes,
             changesEnd: changesEnd, hidden: hidden)
-        (query.readable, query.maxRevision) = (history, maxRevision)
+        query.readable = history
+        query.maxRevision = maxRevision
         return query
     }
 
-    /// A query for the newest message in the range.
+    /// Returns a query for the newest message in the range.
     package func newest(in range: SeqRange) -> MessageQuery {
-        var query: MessageQuery = messages(in: range, limit: 1)
+        var query = messages(in: range, limit: 1)
         query.descending = true
         return query
     }
 
-    /// A query for one message, or nil if it is outside of what the user can look up.
+    /// Returns a query for one message, or nil if the user may not look that message up.
     package func message(_ seq: UInt64) -> MessageQuery? {
         history.contains { $0.contains(seq) } ? messages(in: SeqRange(after: seq - 1, through: seq), limit: 1) : nil
     }
 }
 
 extension ReplicaView {
-    /// Nil if there is no such conversation.
+    /// Returns the user's view of a conversation, or nil if there is no such conversation.
     func reader(of conversation: ConversationID, for user: UserID) -> ConversationReader? {
         state.viewing(conversation, as: user) { ConversationReader(of: $0, for: user, in: self) }
     }

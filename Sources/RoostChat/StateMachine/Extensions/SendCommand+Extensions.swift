@@ -2,7 +2,8 @@ package import NIOCore
 package import RoostModel
 package import RoostProtocol
 
-/// These ask all extensions about one send or change.
+/// These members pass one send or change to all `MessageExtension`s, which are the features of a message, such as polls
+/// and attachments.
 extension SendCommand {
     package var needsCompletion: Bool {
         guard let details else { return false }
@@ -27,23 +28,27 @@ extension SendCommand {
         Features.extensions.lazy.compactMap { $0.explanation(of: rejection, to: self) }.first
     }
 
-    /// The edit or deletion as the leader proposes it, with all that its readers need to know of the message.
-    /// - Parameter hasExpired: whether the message's time is up.
+    /// Returns the edit, deletion or hiding as the leader proposes it, with everything that its readers need to know
+    /// about the message.
+    /// - Parameter hasExpired: whether the message's lifetime has ended.
     package func completed(for message: Message, hasExpired: Bool) -> SendCommand {
-        var command: SendCommand = self
+        var command = self
         var whole = MessageDetails()
-        let former: MessageDetails = message.details ?? MessageDetails()
+        let former = message.details ?? MessageDetails()
         switch change?.kind {
         case .edit:
             // Fields that the edit omits keep their value.
             whole = former
-            (whole.ttl, whole.extensions) = (nil, former.extensions.asSent)
+            whole.ttl = nil
+            whole.extensions = former.extensions.asSent
             if let details, details.stream == nil, editScope?.namesMentions != false {
                 whole.mentions = details.mentions
             }
         case .delete:
-            // The lifetime of an expired message tells its readers that it leaves no placeholder.
-            (whole.ttl, whole.extensions) = (hasExpired ? former.ttl : nil, former.extensions.asSent.remnant)
+            // The deletion of an expired message carries its lifetime, which tells readers that it leaves no
+            // placeholder.
+            whole.ttl = hasExpired ? former.ttl : nil
+            whole.extensions = former.extensions.asSent.remnant
         case .hide: whole.extensions = former.extensions.asSent.remnant
         default: return self
         }

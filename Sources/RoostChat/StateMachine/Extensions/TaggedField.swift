@@ -2,10 +2,12 @@ internal import NIOCore
 internal import RoostCore
 internal import RoostModel
 
-/// A field of a message that came after version 1: a tag, and the value if it has one. Only fields that are set are
-/// written, in the order of their tags, so a new one changes neither the bytes nor the hash of other messages.
+/// An optional field in the binary form of a message, added after version 1 of the protocol: a tag, followed by the
+/// value if it has one. Only fields that are set are written, in the order of their tags, so a new field changes
+/// neither the bytes nor the hash of other messages.
 enum TaggedField: WireValue {
-    /// These are stored on disk, so never reuse a number. The tags of `ExtensionValue`s go on from here.
+    /// The tags of the fields that have no value. They are stored on disk, so never reuse a number. The tags of
+    /// `ExtensionValue`s, which features add to messages, continue after these.
     enum Flag: UInt8, CaseIterable {
         case forwarded = 1
         case streaming = 2
@@ -74,16 +76,17 @@ enum TaggedField: WireValue {
 }
 
 extension MessageDetails {
-    /// Nil if there are none.
+    /// The tagged fields that are set in these details, or nil if there are none.
     var taggedFields: [TaggedField]? {
         guard isForwarded || stream != nil || !extensions.isEmpty else { return nil }
-        let flags: [TaggedField.Flag] = TaggedField.Flag.allCases.filter {
+        let flags = TaggedField.Flag.allCases.filter {
             $0 == .forwarded ? isForwarded : $0.stream == stream
         }
         return flags.map(TaggedField.flag) + extensions.all.map(TaggedField.value)
     }
 
-    /// Refuses fields that are repeated, out of order or contradictory, so that details have only one encoding.
+    /// Sets the details from decoded fields. It refuses fields that are repeated, out of order or contradictory, so
+    /// that the same details always have the same encoding.
     mutating func set(_ fields: [TaggedField]) throws(PeerCodecError) {
         guard zip(fields, fields.dropFirst()).allSatisfy({ $0.tag < $1.tag }) else { throw .invalid("tagged fields") }
         for field in fields {
