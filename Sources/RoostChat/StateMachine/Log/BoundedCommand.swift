@@ -1,11 +1,13 @@
 /// A command that can be refused with `limitExceeded`.
 protocol BoundedCommand {
-    /// Names the limits that it can reach, each with its setting if it has one.
+    /// Returns a text for the error that names the limits which the command can reach, each with its setting if it has
+    /// one.
     func reachedLimit(maxMembers: Int) -> String
 }
 
 extension Command {
-    /// Says what `limitExceeded` means for this command, unless its route does.
+    /// Returns a text that explains a refusal with `limitExceeded`, if the command has one. An HTTP route may use its
+    /// own explanation instead.
     package func reachedLimit(maxMembers: Int) -> String? {
         switch self {
         case .send: Self.conversationLimit

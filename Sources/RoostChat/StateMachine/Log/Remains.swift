@@ -1,18 +1,20 @@
 package import RoostModel
 
-/// What stays of an applied entry once the log's base has passed it.
+/// What the log keeps of an applied entry when it is compacted.
 package enum Remains {
     case nothing
     case everything
-    /// A command that is the same event as the original. It holds only ids and times, and is never applied.
+    /// A reduced command that stands for the same event as the original. It holds only ids and times, and is never
+    /// applied.
     case remnant(Command)
 }
 
-/// What is known of an entry besides its command.
+/// What is known about a log entry besides its command.
 package struct AppliedEntry {
     package var index: UInt64
     package var stamp: Int64
-    /// Whether a row of `messages` points to it. Then something must stay that names the conversation.
+    /// Whether a row of the table `messages` points to the entry. If so, the log must keep at least a command that
+    /// names the conversation.
     package var hasSeq: Bool
     package init(index: UInt64, stamp: Int64, hasSeq: Bool) {
         self.index = index
@@ -33,12 +35,14 @@ extension Command {
         switch self {
         case .other(let command): return try command.remains(of: entry, in: tables)
         case .send(let send):
-            // Readers take choices from the tables, so those that are replaced or taken back stay nowhere.
+            // The chosen values of a reaction or vote are dropped, because readers take them from the tables. So a
+            // choice that is replaced or taken back stays nowhere.
             if entry.hasSeq, var remnant = send.withChoices({ $0.map { Choice(of: $0.user, []) } }) {
                 remnant.terms = nil
                 return .remnant(.send(remnant))
             }
-            // A message that was refused or removed is stripped. No damage to a table may cost any other its text.
+            // A message that was refused or removed has had its content replaced by a hash. Any other message is kept
+            // even if no row points to it, so that damage to a table cannot cost it its text.
             if entry.hasSeq || send.removedHash == nil && send.change == nil { return .everything }
             return try send.opening?.remains(of: entry, in: tables) ?? .nothing
         }

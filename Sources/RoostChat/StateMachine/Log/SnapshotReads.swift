@@ -2,7 +2,8 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-/// The leader's applied index. A snapshot from there on has everything that was accepted before this read.
+/// Returns the index of the last entry that the leader has applied. A snapshot at that index or later has everything
+/// that was accepted before this read.
 package struct AppliedIndexRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
@@ -12,8 +13,8 @@ package struct AppliedIndexRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package func answer(in replica: ReplicaView) -> ReadStep<UInt64> { .answer(replica.state.appliedIndex) }
 }
 
-/// Opens a snapshot that has the entry at `index`. Nil means that the replica is busy with snapshots. It is refused with
-/// `unavailable` if the replica is behind, and with `limitExceeded` if its disk has no room.
+/// Opens a snapshot that includes the entry at `index`. The result is nil if the replica is busy with other snapshots.
+/// The read is refused with `unavailable` if the replica is behind, and with `limitExceeded` if its disk has no room.
 package struct OpenSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord {
     package var index: UInt64
     package init(from index: UInt64) { self.index = index }
@@ -28,20 +29,21 @@ package struct OpenSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord {
         guard replica.state.appliedIndex >= index else { return .refuse(.unavailable) }
         return .lookUp(for: .everybody, isStale ? .asTheyAre : .everything) {
             store -> Result<SnapshotHeader?, Rejection> in
-            // The tables lack what is applied only while the disk is full.
+            // The tables lack applied entries only while the disk is full.
             guard try isStale || store.appliedIndex(partition) >= index else { return .failure(.limitExceeded) }
             do {
                 return .success(try store.openSnapshot(of: partition, from: isStale ? 0 : index))
             } catch StoreError.full {
                 return .failure(.limitExceeded)
             }
-        } then: { answer, _ in
-            ReadStep(answer)
+        } then: { result, _ in
+            ReadStep(result)
         }
     }
 }
 
-/// An encoded `SnapshotPiece`. Nil if the snapshot is not open at the replica.
+/// Returns one piece of a snapshot, as an encoded `SnapshotPiece`. The result is nil if the snapshot is not open at the
+/// replica.
 package struct SnapshotPieceRead: Sendable, Equatable, SnapshotRead, WireRecord, BinaryCodable {
     package var number: UInt32
     package var snapshot: SnapshotHeader
@@ -58,7 +60,7 @@ package struct SnapshotPieceRead: Sendable, Equatable, SnapshotRead, WireRecord,
     }
 }
 
-/// Frees a snapshot's place before it expires. The answer is always true.
+/// Closes a snapshot before it expires, which makes room for another. The result is always true.
 package struct CloseSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord {
     package var snapshot: SnapshotHeader
     package init(_ snapshot: SnapshotHeader) { self.snapshot = snapshot }
@@ -75,7 +77,7 @@ package struct CloseSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord 
     }
 }
 
-/// Any replica answers it, because applied state is the same on all.
+/// A read about snapshots. Any replica may serve it, because the applied state is the same on all replicas.
 protocol SnapshotRead: DeclaredRead {}
 
 extension SnapshotRead {
@@ -83,6 +85,7 @@ extension SnapshotRead {
 }
 
 extension PlantedFaults {
-    /// A snapshot is made of the tables as they are, without the rows that wait to be written.
+    /// A deliberate bug for simulations: a snapshot is made of the tables as they are, without the rows that still wait
+    /// to be written.
     package static let staleSnapshots = Self(bit: 84)
 }

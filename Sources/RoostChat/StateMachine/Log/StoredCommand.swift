@@ -1,45 +1,52 @@
 package import RoostCore
 package import RoostModel
 
-/// One kind of command: its fields and their encoding, where it goes, and how it is applied. Its feature lists it.
-/// Its entry is erased soon after it is applied, unless it says what `remains`.
+/// One kind of command: its fields and their encoding, the partition to which it goes, and how it is applied. Each kind
+/// is listed by its `Feature`. A command's log entry is erased soon after it is applied, unless `remains` keeps it.
 package protocol StoredCommand: WireValue, Sendable, Equatable {
     static var tag: CommandTag { get }
-    /// The protocol version that introduced it, if that is not the oldest. It is proposed only once every node speaks that version.
+    /// The protocol version that introduced the command, by default the oldest. The command is proposed only once every
+    /// node speaks that version.
     static var since: UInt16 { get }
-    /// Higher than `since` if it has a field that came later.
+    /// The protocol version that this instance needs. It is higher than `since` if the instance uses a field that was
+    /// added later.
     var neededVersion: UInt16 { get }
-    /// Whether applying a late duplicate could undo later commands. Idempotent commands need no identity: a send has an
-    /// id, an account has its salt, and cursors and floors only rise.
+    /// Whether applying a late duplicate could undo later commands. If so, each call carries an identity by which
+    /// duplicates are recognised. Idempotent commands need none: a send has an id, a new account has its salt, and
+    /// cursors and retention floors only rise.
     static var needsIdentity: Bool { get }
-    /// The partition whose log records it.
+    /// The partition whose log records the command.
     var home: HomePartition { get }
-    /// Whether its outcome depends on `CommandLimits`.
+    /// Whether the command's result depends on the configured `CommandLimits`.
     var isLimited: Bool { get }
-    /// The conversation that it looks at, and the user at whose expense the leader loads it.
+    /// The conversation that the command looks at, and the user against whose limits the leader counts loading it.
     var loads: (conversation: ConversationID, user: UserID)? { get }
-    /// All that it looks at, so that applying it can wait for heavy ones. An omission is slow, never wrong.
+    /// All conversations that the command looks at, so that large ones can be loaded on another thread before it is
+    /// applied. Omitting one makes applying slow, but never wrong.
     var conversations: [ConversationID] { get }
-    /// Likewise, if they may be many.
+    /// The accounts that the command looks at, if they may be many. They are loaded in advance too.
     var accounts: [UserID] { get }
-    /// The conversation in which it may take a seq.
+    /// The conversation to which the command may add an event, which takes a seq.
     var extendedConversation: ConversationID? { get }
-    /// Everybody whom it may make a member. Their sessions and lists would miss a membership that is not named here.
+    /// Everybody whom the command may make a member. Their sessions and lists would miss a membership that is not named
+    /// here.
     var entrants: (conversation: ConversationID, users: [UserID])? { get }
-    /// The send that it prepares. The command is refused with `idReused` if a message already has that send's id.
+    /// The send that the command prepares for later, such as a scheduled message. The command is refused with
+    /// `idReused` if a message already has that send's id.
     var plannedSend: SendCommand? { get }
 
-    /// Decides it from the state and its fields alone. `stamp` orders its entry, and may lie in the future. To set or
-    /// judge a deadline, use `state.time(at: stamp)`.
+    /// Decides the command from the state and its own fields alone. `stamp` is the timestamp that orders its entry, and
+    /// may lie in the future. To set or judge a deadline, use `state.time(at: stamp)`.
     func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    /// The answer, if the leader can tell it without an entry. `now` is the time by which the entry would go.
+    /// Returns the command's result, if the leader can tell it without writing an entry. `now` is the time by which
+    /// that entry's deadlines would be judged.
     func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult?
 
-    /// What stays of its entry at or below the log's base. Replicas ask at different times, so what is dead
-    /// once must stay dead, and a remnant must remain as it is.
+    /// Returns what the log keeps of the command's entry when it is compacted. Replicas ask at different times, so what
+    /// may be dropped once must stay droppable, and asking a reduced command again must not change it.
     func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains
-    /// For a command that remains: the same without what must go when `StateChange.entryStripped` says so. It replays
-    /// with the same result. Nil if there is nothing to remove.
+    /// For a command that the log keeps, the same command without the data that must go when its entry is stripped
+    /// (`StateChange.entryStripped`). Replaying it gives the same result. It is nil if there is nothing to remove.
     var stripped: Self? { get }
 }
 
@@ -62,8 +69,8 @@ extension StoredCommand {
     }
 }
 
-/// The first byte of an encoded command, and its name in the protocol's documents and vectors. It is stored on disk:
-/// never reuse a number, and take a new one when a command's fields change.
+/// The first byte of an encoded command, and the command's name in the protocol's documents and test vectors. The byte
+/// is stored on disk, so never reuse a number, and take a new one when a command's fields change.
 package struct CommandTag: Sendable {
     let number: UInt8
     let name: StaticString
@@ -74,23 +81,23 @@ package struct CommandTag: Sendable {
     }
 }
 
-/// A command that later versions of the protocol decide by other rules. Its fields are the same, but each revision has
+/// A command whose rules later versions of the protocol have changed. Its fields stay the same, but each revision has
 /// its own tag, because an entry must give the same result whenever it is replayed.
 protocol RevisedCommand: StoredCommand {
-    /// The version that introduced its first tag.
+    /// The protocol version that introduced the command's first tag.
     static var firstRevision: UInt16 { get }
-    /// The versions that changed its rules, in ascending order, each with its tag.
+    /// The protocol versions that changed the command's rules, in ascending order, each with its tag.
     static var revisions: [(version: UInt16, tag: CommandTag)] { get }
-    /// The version whose rules decide it. It is `firstRevision` for an entry with the first tag.
+    /// The protocol version whose rules decide this instance. It is `firstRevision` for an entry with the first tag.
     var revision: UInt16 { get set }
 }
 
 extension RevisedCommand {
     static var firstRevision: UInt16 { 1 }
 
-    /// The same command by the newest rules that `version` knows.
+    /// Returns the same command under the newest rules that the protocol `version` knows.
     func revised(for version: UInt16) -> Self {
-        var command: Self = self
+        var command = self
         command.revision = Self.revisions.last { $0.version <= version }?.version ?? Self.firstRevision
         return command
     }
