@@ -2,7 +2,8 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// The next messages for a device of `user`: those above `after`, in order, skipping any sent before `since`.
+/// Returns the next messages of a conversation for a device of `user`: those with seqs above `after`, in order. It
+/// skips any that were sent before `since`, the device's start time.
 package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -36,7 +37,8 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         var events = reader.messages(
             in: SeqRange(after: 0, through: head), limit: Int(limit), maxBytes: ReadLimits.bytes)
         events.wanted = .events(for: user)
-        // A device without a cursor mostly starts after the first event. Reading that one is enough to find out.
+        // A device that has acknowledged nothing yet usually has a start time after the conversation's first event.
+        // Reading only that event is enough to find this out.
         let probes = after == 0 && state.viewing(conversation, as: user) { $0.createdAt < since } == true
         return .lookUp(for: user, .messages(in: [conversation])) { [query = events] store -> Page in
             var first = query
@@ -51,11 +53,12 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
             guard replica.isLeader || !page.isBehind else { return .refuse(.unavailable) }
             let reached = max(page.reached, page.start)
             let isWhole = reached > 0 && reached >= ranges.last?.through ?? head || ranges.isEmpty
-            // Use the current floor, to also report what was removed during the read.
+            // This uses the current state, so that it also reports what retention has removed during the read.
             let lost = replica.state.lost(
                 by: user, in: conversation, after: max(after, page.start), before: page.messages.first?.seq)
             var messages = page.messages.filter { replica.state.shows($0, to: user) }
-            // Otherwise each member of a large channel would download the ids of all who joined after them.
+            // In a large conversation, events about other members are left out, or each member would download the ids
+            // of all who joined after them.
             if replica.state.isLarge(conversation) { messages.removeAll(where: changesOnlyOtherMembers) }
             return .answer(Backlog(messages: messages, through: isWhole ? head : max(after, reached), lost: lost))
         }
@@ -70,25 +73,27 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         var messages: [Message] = []
         /// The last seq that was sent before the device's start time.
         var start: UInt64
-        /// The last seq looked at.
+        /// The last seq that was looked at.
         var reached: UInt64 = 0
         var isBehind = false
 
-        /// - Parameter whole: the query for all of the conversation, with the limits of the page.
+        /// - Parameter whole: the query for the whole conversation, with the limits of the page.
         init(_ whole: MessageQuery, in ranges: [SeqRange], after start: UInt64, from store: any ChatStore) throws {
             self.start = start
             var query = whole
             for range in ranges where query.limit > 0 && query.maxBytes > 0 {
                 let end = range.through ?? whole.before - 1
                 guard end > start else { continue }
-                (query.after, query.before) = (max(range.after, start), end + 1)
+                query.after = max(range.after, start)
+                query.before = end + 1
                 let part = try store.page(query)
                 query.limit -= part.messages.count
                 query.maxBytes -= part.bytes
                 messages += part.messages.map(\.message)
                 reached = max(reached, part.reached)
                 isBehind = isBehind || part.isBehind
-                // Do not skip to the next range if this one is unfinished, for example because the floor rose.
+                // If this range is unfinished, for example because retention has just removed messages from it, the
+                // next range is not read.
                 if part.reached < end { break }
             }
         }
@@ -98,9 +103,9 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
 /// What a device reads next in a conversation.
 package struct Backlog: Sendable, Equatable {
     package var messages: [Message]
-    /// Seq up to which nothing that the user may read is left out.
+    /// The seq up to which nothing that the user may read has been left out.
     package var through: UInt64
-    /// What the user might have read before the first of `messages` if the retention had not removed it.
+    /// The seqs before the first of `messages` that the user could have read if retention had not removed them.
     package var lost: ClosedRange<UInt64>?
 }
 

@@ -13,13 +13,14 @@ package struct ExpiringMessages: Sendable {
         }
     }
     package var due: [Item] = []
-    /// The earliest expiry time, including those in `due`. Nil if nothing expires.
+    /// The earliest time at which a message expires, counting those in `due`. It is nil if no message expires.
     package var next: Int64?
     package init() {}
 }
 
-/// Expired messages are unreadable at once. Soon after, the leader deletes them as their sender would, which removes
-/// the content from every disk and notifies clients.
+/// A job of the partition's leader, which deletes expired messages. Such messages are unreadable at once. Soon
+/// afterwards the leader deletes them as their sender would, which removes the content from every disk and notifies
+/// clients.
 package struct ExpiryDuty: Duty {
     package enum Answer: Sendable {
         case found(ExpiringMessages)
@@ -28,13 +29,14 @@ package struct ExpiryDuty: Duty {
         case woken
     }
 
-    private static let messagesASweep = 256
-    /// Between two sweeps while there is a backlog. It leaves the disks and the readers' sessions to messages.
+    private static let messagesPerSweep = 256
+    /// The pause between two sweeps while there is a backlog. It leaves the disks and the readers' sessions free for
+    /// new messages.
     private static let pauseMilliseconds = 20
 
-    /// The earliest possible expiry, in microseconds since 1970. 0 if unknown.
+    /// The earliest time at which a message may expire, in microseconds since 1970. It is 0 if that is unknown.
     private var next: Int64 = 0
-    /// Deletions that are not answered yet, or the search for them.
+    /// How many deletions have no result yet. It is 1 during the search for expired messages.
     private var pending = 0
     /// How many deletions of this sweep were accepted.
     private var deleted = 0
@@ -54,19 +56,23 @@ package struct ExpiryDuty: Duty {
             pending = 1
             deleted = 0
             next = .max
-            // Alternate between both ends, so that one user's many messages do not delay everybody else's.
+            // Sweeps take the oldest and the newest expired messages in turn, so that one user's many messages do not
+            // delay everybody else's.
             takesNewest.toggle()
             effects.append(
                 .lookUp(.everything, failed: .unreadable) { [takesNewest, partition = state.partition] store in
                     let found = try store.expiring(
-                        partition: partition, by: time, newestFirst: takesNewest, limit: Self.messagesASweep)
+                        partition: partition, by: time, newestFirst: takesNewest, limit: Self.messagesPerSweep)
                     return .found(found)
                 })
-        case .answered(.unreadable): (pending, next) = (0, 0)
+        case .answered(.unreadable):
+            pending = 0
+            next = 0
         case .answered(.found(let found)):
-            (pending, next) = (found.due.count, min(next, found.next ?? .max))
-            // May be refused if the message is already deleted or the sender is over the fan-out limit. A later sweep
-            // retries.
+            pending = found.due.count
+            next = min(next, found.next ?? .max)
+            // A deletion may be refused if the message is already deleted, or its sender is over the rate limit on
+            // deliveries. A later sweep retries it.
             for message in found.due {
                 let id = MessageID(.version4(using: &generator))
                 let command = SendCommand(
@@ -77,7 +83,7 @@ package struct ExpiryDuty: Duty {
             pending -= 1
             guard case .sent = result else { return }
             deleted += 1
-            if deleted == Self.messagesASweep {
+            if deleted == Self.messagesPerSweep {
                 effects.append(.wake(afterMilliseconds: Self.pauseMilliseconds, .woken))
             }
         }

@@ -1,7 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// Visible to `user`, newest first where `before` is set (exclusive), else oldest first from `after` (exclusive).
+/// Returns a page of the messages that `user` may read. With only `before` set, they come newest first, and with only
+/// `after` set, oldest first. Both bounds are exclusive seqs.
 package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -34,7 +35,7 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Message]> { answer(in: replica) { try $0.page($1) } }
 
-    /// - Parameter paging: reads one of the user's ranges.
+    /// - Parameter paging: reads a page from one of the ranges of seqs that the user may read.
     func answer(
         in replica: ReplicaView, paging: @escaping @Sendable (any ChatStore, MessageQuery) throws -> MessagePage
     ) -> ReadStep<[Message]> {
@@ -47,7 +48,7 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let floor = state.retention(of: conversation).floor
         let descending = after == nil
         return .lookUp(for: user, .messages(in: [conversation])) { store in
-            // Ranges are few; each is read apart, in the order asked for.
+            // The user has few ranges, so each is read separately, in the requested order.
             var found: [Message] = []
             var toSkip = Int(skip)
             var room = ReadLimits.bytes
@@ -57,7 +58,9 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
                 var query = reader.messages(
                     in: SeqRange(after: range.after, through: high - 1), limit: Int(limit) - found.count, maxBytes: room
                 )
-                (query.descending, query.skip, query.selection) = (descending, toSkip, selection)
+                query.descending = descending
+                query.skip = toSkip
+                query.selection = selection
                 let page = try paging(store, query)
                 room -= page.bytes
                 toSkip -= page.skipped
@@ -67,7 +70,8 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
             }
             return found
         } then: { messages, replica in
-            // Rows removed during the read, by retention or a rebuild, must not look like the end of the history.
+            // If retention or a rebuild of the replica has removed rows during the read, that must not look like the
+            // end of the history.
             let isWhole = !replica.isGone && replica.state.retention(of: conversation).floor == floor
             return isWhole ? .answer(messages) : .refuse(.unavailable)
         }

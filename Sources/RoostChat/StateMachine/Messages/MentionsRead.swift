@@ -1,10 +1,11 @@
 package import RoostCore
 package import RoostModel
 
-/// A page of history that has only the messages in which others mention the user, or everybody.
+/// Returns a page of history that has only the messages in which others mention the user, or everybody.
 package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var history: HistoryRead
-    /// Narrows it to one thread, or with 0 to the main line.
+    /// The seq of a thread's first message, to search only that thread. With 0, replies that were sent only to a thread
+    /// are left out, and with nil everything is searched.
     package var line: UInt64?
     /// Mentions by these users are left out.
     package var blocked: [UserID]
@@ -21,7 +22,7 @@ package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.line, $0.blocked) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
-        let ignored: Set<UserID> = Set(blocked + [history.user])
+        let ignored = Set(blocked + [history.user])
         return history.answer(in: replica) { store, query in
             try store.page(query, mentioning: history.user) { !ignored.contains($0.sender) && isInLine($0) }
         }

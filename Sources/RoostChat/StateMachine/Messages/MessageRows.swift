@@ -1,6 +1,7 @@
 package import RoostCore
 package import RoostModel
 
+/// The row of a message, or of a change such as an edit. The content is only in the log entry at `index`.
 package struct MessageRow: Sendable, Equatable {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -8,16 +9,18 @@ package struct MessageRow: Sendable, Equatable {
     package var sentAt: Int64
     package var id: MessageID
     package var sender: UserID
-    /// Stable hash of what the sender wrote.
+    /// A stable hash of what the sender wrote.
     package var contentHash: UInt64
-    /// The message's number. A change has the number of the last message before it.
+    /// The message's number, which unlike a seq counts only messages. A change has the number of the last message
+    /// before it.
     package var number: UInt64
-    /// Of a change: the seq of its message, and when the last message before it was sent. 0 for a message.
+    /// For a change, the seq of the message that it changes. It is 0 for a message.
     package var target: UInt64
+    /// For a change, when the last message before it was sent. It is 0 for a message.
     package var lastMessageAt: Int64
-    /// Who is mentioned. Not a column: each is a row of its own.
+    /// The users who are mentioned. They are not a column, but rows of the table `mentions`.
     package var mentions: [UserID]
-    /// In microseconds since 1970, or 0 for never. Stored in a separate table.
+    /// When the message expires, in microseconds since 1970, or 0 for never. This is stored in the table `expiring`.
     package var expiresAt: Int64
     package init(
         conversation: ConversationID, seq: UInt64, index: UInt64, sentAt: Int64, id: MessageID, sender: UserID,
@@ -45,11 +48,12 @@ package struct ChangeRow: Sendable, Equatable {
     /// The change's own seq.
     package var seq: UInt64
     package var change: MessageChange
-    /// Of an edit: whom the message mentions from now on.
+    /// For an edit, the users whom the message mentions from now on.
     package var mentions: [UserID] = []
 }
 
-/// The last send of a session to a conversation; expires by index, never by clock.
+/// The last send of a session to a conversation, against which the order of its next send is checked. The row expires
+/// by the log's index, never by a clock.
 package struct SendOrderRow: Sendable, Equatable {
     package var session: SessionID
     package var conversation: ConversationID
@@ -65,9 +69,10 @@ package struct SendOrderRow: Sendable, Equatable {
     }
 }
 
-/// Answers whether a message id is known, from the state tables. Synchronous: a lookup by key.
+/// Finds out from the tables whether a message id is known. The lookup is by key, and so is synchronous.
 package protocol KnownMessages {
-    /// The message of this identity whose rows are in the state tables, whatever its index.
+    /// Returns the row of the message with this conversation, sender and id if the tables have it, whatever its log
+    /// index is.
     func knownMessage(
         partition: PartitionID, conversation: ConversationID, sender: UserID, id: MessageID
     ) -> MessageRow?

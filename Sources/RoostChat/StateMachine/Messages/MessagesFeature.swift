@@ -1,3 +1,4 @@
+/// Lists the commands, reads and tables of messages.
 enum MessagesFeature: Feature {
     static let commands: [any StoredCommand.Type] = [ExpireSendOrdersCommand.self]
     static let reads: [any DeclaredRead.Type] = [

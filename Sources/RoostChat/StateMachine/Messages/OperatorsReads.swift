@@ -2,7 +2,7 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Locates a message for an operator. If `among` is not empty, reports only those readers.
+/// Locates a message for an operator. If `among` is not empty, only those users are reported as its readers.
 package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var message: MessageID
     package var among: [UserID]
@@ -17,7 +17,7 @@ package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<MessageLocation?> {
         let partition = replica.partition
         return .lookUp(for: nil, .everything) { store -> (MessageRow, DeviceID, UInt64)? in
-            // Take the oldest, because other senders may have reused the id.
+            // The oldest message with this id is taken, because other senders may have reused the id.
             let rows = try store.messages(withID: message, partition: partition)
             guard let row = rows.min(by: { $0.sentAt < $1.sentAt }) else { return nil }
             let stored = try store.messages(
@@ -50,7 +50,7 @@ package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Where a message is, and who has acknowledged it.
+/// Where a message is stored, and who has acknowledged it.
 package struct MessageLocation: Sendable, Equatable, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
@@ -59,13 +59,14 @@ package struct MessageLocation: Sendable, Equatable, WireRecord {
     package var sentAt: Int64
     package var index: UInt64
     package var term: UInt64
-    /// Who answered.
+    /// The node that served this read as the partition's leader.
     package var leader: NodeID
-    /// Where the entry should be, as the group is configured; sorted by node.
+    /// The replicas that should have the message's log entry, according to the Raft group's configuration. They are
+    /// sorted by node.
     package var replicas: [MessageReplica]
-    /// Users who may read it.
+    /// The users who may read the message.
     package var readers: [UserID]
-    /// Cursors of the conversation's devices.
+    /// The cursors of the readers' devices: the last seq of the conversation that each has acknowledged.
     package var cursors: [CursorAdvance]
 
     package static var fields: some WireFields<Self> {
@@ -86,7 +87,8 @@ package struct MessageReplica: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.isVoter) }, Self.init) }
 }
 
-/// For an operator, who may know that there were messages, but not what they say. Newest first, below `before`.
+/// Returns messages without their content to an operator, who may know that they exist but not what they say. They come
+/// newest first, from the seqs below `before`.
 package struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var before: UInt64
@@ -126,7 +128,7 @@ package struct MessageOutline: Sendable, Equatable, WireRecord {
     package var sender: UserID
     package var sentAt: Int64
     package var type: String
-    /// The size of its content.
+    /// The size of the message's content.
     package var bytes: UInt64
     package var isDeleted: Bool
 
