@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-/// A page of the changes that have pinned or unpinned a message. Only the latest one of each message is stored.
+/// Reads a page of the changes that pinned or unpinned a message. Only each message's latest such change is stored.
 package struct PinChangesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var history: HistoryRead
 

@@ -1,12 +1,13 @@
 package import RoostCore
 
-/// Forgets the last sends of sessions up to an index. Otherwise they go only once enough entries have followed, and so
-/// never in a partition that has gone quiet.
+/// Deletes the send-order rows up to the log index `through`. Such a row records a session's last send to a
+/// conversation, so that its sends are applied in order. Without this command, a row expires only once enough entries
+/// have followed it, which never happens in a partition that has gone quiet.
 package struct ExpireSendOrdersCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var through: UInt64
     package init(through: UInt64) { self.through = through }
 
-    /// Each replica deletes their rows in one transaction.
+    /// The most rows that one log entry deletes, because each replica deletes them in one transaction.
     private static let rowsAnEntry = 2_000
 
     package static let tag = CommandTag(60, "expireSendOrders")
@@ -22,29 +23,33 @@ package struct ExpireSendOrdersCommand: Sendable, Equatable, StoredCommand, Wire
     }
 }
 
-/// Proposes `ExpireSendOrdersCommand` for the sends that are an hour old, or as old as retention lets an id get. They
-/// only shut out stragglers, which live for seconds.
+/// A background job of a partition's leader. It proposes `ExpireSendOrdersCommand` for the rows that are an hour old,
+/// or sooner if retention forgets message ids sooner. The rows only serve to reject delayed sends, which are under way
+/// for seconds at most.
 package struct SendOrderDuty: Duty {
     package struct Answer: Sendable {}
 
     private static let lifetimeSeconds = 30...3_600
     private static let nanosecondsBetweenMarks: UInt64 = 10_000_000_000
 
-    /// In nanoseconds.
+    /// How long a row is kept, in nanoseconds.
     private let lifetime: UInt64
-    /// When the log had reached which index, ascending: at most 360.
+    /// Samples of the applied log index and the time at which it was seen, oldest first. There are at most 360.
     private var marks: [(time: UInt64, index: UInt64)] = []
-    /// The index of the last mark that is old enough.
+    /// The index of the newest sample that is older than `lifetime`. Rows up to this index may be deleted.
     private var expired: UInt64 = 0
     private var isProposing = false
 
-    /// - Parameter idSeconds: for how long a message's id is known; nil for ever.
+    /// - Parameter idSeconds: for how long the partition remembers a message's id, or nil if that is for ever.
     package init(idSeconds: Int?) {
         let allowed = Self.lifetimeSeconds
         lifetime = UInt64(min(max(idSeconds ?? .max, allowed.lowerBound), allowed.upperBound)) * 1_000_000_000
     }
 
-    package mutating func takeOver(from former: Self) { (marks, expired) = (former.marks, former.expired) }
+    package mutating func takeOver(from former: Self) {
+        marks = former.marks
+        expired = former.expired
+    }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {

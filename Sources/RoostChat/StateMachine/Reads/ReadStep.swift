@@ -1,18 +1,20 @@
 package import RoostModel
 
-/// What a read has come to: its end, or something that the replica must fetch before it can go on.
+/// The outcome of one step of a read: either its end, or something that the replica must fetch before the read can
+/// continue.
 package enum ReadStep<Answer: Sendable>: Sendable {
     package typealias Next = @Sendable (ReplicaView) -> ReadStep
 
     case answer(Answer)
     case refuse(Rejection)
-    /// Leadership was lost since the proof.
+    /// The replica has lost its leadership since it proved that leadership for this read.
     case notLeader
-    /// Runs `job` on a reader thread, in the user's turn.
+    /// Runs `job` on a thread that reads the database. Users take turns on those threads, and the job counts towards
+    /// the given user's turn.
     case lookUp(for: UserID?, Freshness, job: @Sendable (any ChatStore) throws -> Next, failed: Next)
-    /// Brings rows into the state's cache.
+    /// Loads rows from the database into the cache of the partition's state.
     case load(StateNeeds, Next)
-    /// Asks another partition.
+    /// Sends a read to another partition, and continues with its result.
     case ask(ReadRequest, @Sendable (ReadAnswer) -> Next)
 
     init(_ result: Result<Answer, Rejection>) {
@@ -22,7 +24,8 @@ package enum ReadStep<Answer: Sendable>: Sendable {
         }
     }
 
-    /// - Parameter user: whom it is for; nil for an operator.
+    /// Returns a step that runs `job` on a reader thread, and passes what it finds to `next`.
+    /// - Parameter user: the user for whom the lookup is made, or nil for an operator.
     static func lookUp<Found: Sendable>(
         for user: UserID?, _ freshness: Freshness, otherwise: ReadStep = .refuse(.unavailable),
         _ job: @escaping @Sendable (any ChatStore) throws -> Found,
@@ -35,7 +38,7 @@ package enum ReadStep<Answer: Sendable>: Sendable {
         return .lookUp(for: user, freshness, job: job, failed: { _ in otherwise })
     }
 
-    /// Answers what `job` finds.
+    /// Returns a step that ends the read with whatever `job` finds.
     static func lookUp(
         for user: UserID?, _ freshness: Freshness, otherwise: ReadStep = .refuse(.unavailable),
         _ job: @escaping @Sendable (any ChatStore) throws -> Answer
@@ -43,7 +46,7 @@ package enum ReadStep<Answer: Sendable>: Sendable {
         lookUp(for: user, freshness, otherwise: otherwise, job) { answer, _ in .answer(answer) }
     }
 
-    /// Goes on with the answer.
+    /// Returns a step that continues with `more` once this read has its result.
     func then<Other>(_ more: @escaping @Sendable (Answer) -> ReadStep<Other>) -> ReadStep<Other> {
         @Sendable func follow(_ next: @escaping Next) -> ReadStep<Other>.Next { { next($0).then(more) } }
         return switch self {
@@ -58,11 +61,12 @@ package enum ReadStep<Answer: Sendable>: Sendable {
     }
 }
 
-/// What the tables must have caught up with before a lookup runs.
+/// How up to date the tables in the database must be before a lookup runs.
 package enum Freshness: Sendable {
-    /// They may be a little behind the state.
+    /// The tables may be a little behind the state in memory.
     case asTheyAre
-    /// All that is applied. While the disk is full, it is enough that they have these conversations' messages.
+    /// The tables must reflect all applied entries. While the disk is full, it is enough that they have the messages of
+    /// these conversations.
     case messages(in: [ConversationID])
     case everything
 }

@@ -1,23 +1,25 @@
 package import RoostCore
 internal import RoostModel
 
-/// A replica at one moment, as a read sees it. It must not be kept: a later step gets a new one.
+/// A replica at one moment, as a read sees it. A read must not keep the view, because each later step gets a new one.
 ///
-/// It is a class because it is passed around often, and each copy of the state would retain all of its tables.
+/// The view is a class because it is passed around often, and each copy of the state would retain all of its tables.
 package final class ReplicaView {
     let state: PartitionState
     let known: any KnownMessages
     let node: NodeID
     /// The cluster's time, in microseconds since 1970.
     let time: Int64
-    /// Above all that earlier reads of this partition have seen. Nil unless this replica leads.
+    /// A value that is higher than any that an earlier read of this partition has seen. It is nil unless this replica
+    /// is the leader.
     let generation: Generation?
-    /// It is retired or abandoned, so its tables may have been cleared under a lookup.
+    /// Whether the replica was shut down or its state was discarded. Its tables may then have been cleared during a
+    /// lookup.
     let isGone: Bool
     let group: RaftConfiguration
     let persistedIndex: UInt64
     let searches: Bool
-    /// Empty unless this replica leads.
+    /// The background jobs that this replica runs as the leader. The list is empty on a follower.
     let duties: [any AnyAssignment]
     package var signIns = SignInPolicy()
     package var zoneOffset: ZoneOffset = { _, _ in 0 }
@@ -43,7 +45,8 @@ package final class ReplicaView {
     }
 }
 
-/// What a read looks at, and in whose turn to fetch it. An omission makes a read slower, never wrong.
+/// The rows that a read needs in the cache, and the user in whose turn on the reader threads they are loaded. Leaving
+/// out a row makes a read slower, but never wrong.
 package struct StateNeeds: Sendable {
     package var rows = StateRequest()
     package var user: UserID?
@@ -55,14 +58,15 @@ package struct StateNeeds: Sendable {
     }
 }
 
-/// What one answer may hold.
+/// Limits on the size of one read's result.
 package enum ReadLimits {
-    /// Of contents, well within a frame. An answer always fits one message.
+    /// The most bytes of message contents, chosen to stay well within a frame between nodes. A result always has room
+    /// for one message.
     package static let bytes = 1 << 20
-    /// At most 2 MiB, since a name has at most 1,024 bytes.
+    /// The most accounts. They take at most 2 MiB, since a name has at most 1,024 bytes.
     package static let accounts = 1_000
-    /// Each with some members.
+    /// The most conversations. Each comes with some of its members.
     package static let conversations = 100
-    /// With the cursors of all their devices they fit a frame.
+    /// The most members. So many fit into a frame, together with the cursors of all their devices.
     static let members = 1_000
 }

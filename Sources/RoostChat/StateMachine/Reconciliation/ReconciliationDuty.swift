@@ -1,8 +1,10 @@
 package import RoostCore
 
-/// After a restore or a recovery, partitions are of different ages. Each leader then takes every feature's
-/// `reconciliation` to its end, and records that under the cluster's new id, after which the duty is idle. See
-/// [0041](../../../docs/internals/decisions/0041-partitions-are-reconciled.md).
+/// A background job of a partition's leader that brings the partition into agreement with the others.
+///
+/// After a restore or a recovery, partitions are of different ages. Each leader then runs every feature's
+/// `reconciliation` steps to their end, and records in the log that it has done so for the cluster's new id. After that
+/// the duty is idle. See [0041](../../../../docs/internals/decisions/0041-partitions-are-reconciled.md).
 ///
 /// Every step can be repeated, so a new leader simply starts over.
 package struct ReconciliationDuty: Duty {
@@ -17,7 +19,7 @@ package struct ReconciliationDuty: Duty {
 
     package private(set) var pace: DutyPace = .every(ticks: 1)
     private var phase: Phase = .idle
-    /// Each feature's steps are a task, which waits for no other.
+    /// One runner for each feature's steps. No runner waits for another.
     private var tasks: [StepRunner]
     private var generator: SeededGenerator
 
@@ -51,7 +53,7 @@ package struct ReconciliationDuty: Duty {
         if state.isReconciled {
             pace = .never
         } else if phase == .idle {
-            // The proof also waits until all that former leaders committed is applied.
+            // Proving leadership also waits until everything that former leaders committed is applied.
             phase = .proving
             effects.append(.proveLeadership(then: .proof(isGiven: true), failed: .proof(isGiven: false)))
         } else if phase == .working, tasks.allSatisfy(\.isDone), state.footprintStage == .complete {

@@ -1,23 +1,26 @@
 package import RoostCore
 
-/// One step in bringing partitions into agreement. Its outcome is the list of steps to take next, ahead of those that
-/// were planned earlier. Every step must be safe to repeat, and must plan only a limited number of others.
+/// One step in bringing partitions into agreement after a restore or a recovery. Its outcome is the list of steps to
+/// take next, ahead of those that were planned earlier. Every step must be safe to repeat, and must plan only a limited
+/// number of other steps.
 package indirect enum ReconciliationStep: Sendable {
     /// Decides from the leader's state what comes next.
     case plan(@Sendable (PartitionState) -> [ReconciliationStep])
-    /// Takes a read through its steps at this replica. It is repeated if it is refused.
+    /// Runs a read on this replica. The read is repeated if it is refused.
     case read(@Sendable (PartitionState) -> ReadStep<[ReconciliationStep]>)
-    /// See `ask`.
+    /// Sends a read to a partition's leader. The call is repeated if `then` returns nil. `ask` builds this step from a
+    /// typed read.
     case call(ReadRequest, to: PartitionID, then: @Sendable (ReadAnswer) -> [ReconciliationStep]?)
-    /// Proposes commands at once. If one is refused for good, `otherwise` is taken instead of `then`. Without that step, or if
-    /// an outcome is only unknown, all are repeated.
+    /// Proposes several commands at the same time. If a command is refused for good, the step `otherwise` is taken
+    /// instead of `then`. If there is no `otherwise`, or if a command's outcome is merely unknown, all commands are
+    /// proposed again.
     case propose(
         @Sendable (inout SeededGenerator) -> [Command], then: [ReconciliationStep], otherwise: ReconciliationStep?)
-    /// Waits until the other steps are done and all calls that are under way now have ended. A correction may have
-    /// crossed a user's own change, so whatever was corrected is compared again in this way.
+    /// Postpones a step until the other steps are done and all calls between nodes that are under way now have ended. A
+    /// correction may have raced with a user's own change, so whatever was corrected is compared again in such a step.
     case later(ReconciliationStep)
 
-    /// Asks a partition's leader, until it answers.
+    /// Returns a step that sends a read to a partition's leader, and repeats it until it succeeds.
     static func ask<Read: PartitionRead>(
         _ read: Read, of partition: PartitionID, then next: @escaping @Sendable (Read.Answer) -> [ReconciliationStep]
     ) -> Self {
@@ -27,16 +30,16 @@ package indirect enum ReconciliationStep: Sendable {
         }
     }
 
-    /// Proposes commands at once, until all are accepted.
+    /// Returns a step that proposes the commands at the same time, and repeats them until all are accepted.
     static func apply(_ commands: [Command]) -> Self { .propose({ _ in commands }, then: [], otherwise: nil) }
 
     /// Runs `job` on a reader thread, on tables that are at least as new as the state is when the step is taken.
     static func lookUp(_ job: @escaping @Sendable (any ChatStore, PartitionID) throws -> [ReconciliationStep]) -> Self {
         .read { state in
-            let partition: PartitionID = state.partition
-            let index: UInt64 = state.appliedIndex
+            let partition = state.partition
+            let index = state.appliedIndex
             return .lookUp(for: nil, .everything) { store -> [ReconciliationStep]? in
-                // While the disk is full, the tables may lag.
+                // While the disk is full, the tables may lag behind the state. Nil then makes the step repeat.
                 try store.appliedIndex(partition) >= index ? job(store, partition) : nil
             } then: { steps, _ in
                 steps.map { .answer($0) } ?? .refuse(.unavailable)

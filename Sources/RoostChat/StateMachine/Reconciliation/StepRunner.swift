@@ -1,27 +1,30 @@
 internal import RoostCore
 
-/// Takes a duty's `ReconciliationStep`s one at a time, and repeats those that fail.
+/// Runs `ReconciliationStep`s one at a time, and repeats those that fail. It works for a duty, which is a background
+/// job of a partition's leader.
 package struct StepRunner: Sendable {
+    /// The result of something that the runner has asked for.
     package enum Answer: Sendable {
-        /// `next` is nil if the read failed.
+        /// A read has ended. `next` has the steps to take next, or is nil if the read failed.
         case read(next: [ReconciliationStep]?)
         case decided(CommandResult)
-        /// It also starts the runner, and makes it take its current step again after a change of term.
+        /// A pause has ended. The duty also passes this to start the runner, and to make it repeat its current step
+        /// after a change of Raft's term.
         case woken
     }
 
-    /// The pause after each read and each group of proposals, which leaves the node's time to messages.
+    /// The pause after each read and each group of proposals, which leaves the node time for users' messages.
     private static let pauseMilliseconds: Int = 2
     private static let retryMilliseconds: Int = 500
-    /// The most steps that are planned in one turn.
+    /// The most steps that are planned without a pause.
     private static let plansAtOnce: Int = 64
 
-    /// The last step is the next, or is being taken.
+    /// A stack of the remaining steps. The last element is the next step, or the one that is being taken.
     private var steps: [ReconciliationStep]
     private var deferred: [ReconciliationStep] = []
     /// A `later` step waits this long, so that all calls which change several partitions have ended.
     private let settlingMilliseconds: Int
-    /// The proposals of the current step that have no answer yet.
+    /// How many proposals of the current step have no result yet.
     private var unanswered: Int = 0
     private var rejections: Set<Rejection> = []
 
@@ -32,7 +35,8 @@ package struct StepRunner: Sendable {
 
     var isDone: Bool { steps.isEmpty && deferred.isEmpty }
 
-    /// - Parameter wrap: makes the duty's answer from the runner's.
+    /// Handles a result, and returns what the duty must do next.
+    /// - Parameter wrap: converts a result of the runner into the duty's own type of result.
     mutating func receive<Wrapped>(
         _ answer: Answer, _ state: PartitionState, using generator: inout SeededGenerator,
         wrap: @escaping @Sendable (Answer) -> Wrapped

@@ -1,30 +1,34 @@
 import RoostModel
 
-/// A heavy conversation stays cached until its members' views are renewed.
+/// A heavy conversation that is being evicted from the cache. *Heavy* means that it has too many rows to handle in one
+/// step.
+///
+/// Each member's list of conversations has a *view* of the conversation, which is a copy with only that member's data.
+/// The conversation stays cached until those views are brought up to date.
 struct LeavingConversation {
     let id: ConversationID
     let changedAt: UInt64
-    /// The views are renewed up to this member.
+    /// The last member whose view is up to date.
     var last: UserID?
 }
 
 extension PartitionState {
-    /// Looking for a member's view takes about this fraction of the time of reading a row, or of renewing the view.
+    /// Looking for the views of this many members takes about as long as reading one row, or as renewing one view.
     private static let membersARow = 16
 
-    /// An estimate.
+    /// An estimate of the memory that the cached rows take.
     package var cachedBytes: Int {
         users.measure() + conversations.measure() + quotas.measure() + memberships.measure()
     }
 
-    /// Those in the cache. It takes long to free them.
+    /// The heavy conversations in the cache. Freeing them takes a long time.
     package var heavyConversations: [ConversationState] { conversations.values.filter(isHeavy) }
 
     func isHeavy(_ conversation: ConversationState) -> Bool { conversation.rowCount > limits.rowsAtOnce }
     func isHeavy(_ id: ConversationID) -> Bool { position(of: id).map { isHeavy(conversations[$0]) } ?? false }
 
-    /// Looks at a sixteenth of the cache, and evicts what is written and was not used lately. Heavy conversations are
-    /// left to `evictHeavy`.
+    /// Looks at a sixteenth of the cache, and evicts the values that are already on disk and were not used lately.
+    /// Heavy conversations are left to `evictHeavy`.
     package mutating func evict() {
         guard source != nil else { return }
         let written = limits.planted.contains(.evictsUnwritten) ? .max : durableIndex
@@ -47,13 +51,14 @@ extension PartitionState {
             }
             return false
         }
-        (forgottenIndex, self.leaving) = (forgotten, leaving)
+        forgottenIndex = forgotten
+        self.leaving = leaving
     }
 
     package var hasHeavyToEvict: Bool { !leaving.isEmpty }
 
-    /// Takes a step towards evicting the next heavy conversation, and returns it after the last. One that is used
-    /// meanwhile stays.
+    /// Takes one step towards evicting the next heavy conversation, and returns the conversation after the last step. A
+    /// conversation that is used in the meantime stays cached.
     package mutating func evictHeavy() -> ConversationState? {
         guard !leaving.isEmpty else { return nil }
         var next = leaving.removeFirst()
@@ -71,7 +76,8 @@ extension PartitionState {
         return conversations.evict(position)
     }
 
-    /// Works for about as long as reading `rows` takes. Returns the last member that it got to, or nil at the end.
+    /// Renews the views of the members after `last`, for about as long as it takes to read `rows` rows. Returns the
+    /// last member that it reached, or nil if no members are left.
     private func renewViews(of conversation: ConversationState, after last: UserID?, rows: Int) -> UserID? {
         var work = 0
         return conversation.members.visit(since: 0, after: last) { user in

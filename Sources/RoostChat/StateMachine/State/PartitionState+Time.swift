@@ -1,20 +1,22 @@
-/// The time by which deadlines and pauses go.
+/// The time that deadlines and pauses are measured against.
 ///
-/// Stamps never go back, so after a clock was ahead they lie in the future, and stand almost still until the true time
-/// has caught up. Meanwhile each entry also has the leader's clock. See docs/internals/decisions/0078-deadlines-go-by-the-clock.md.
+/// Each log entry has a *stamp*, which is a time that never goes back. So after a leader's clock was ahead, stamps lie
+/// in the future, and stand almost still until the true time has caught up. Meanwhile each entry also carries the time
+/// of its leader's clock, and deadlines use that. See docs/internals/decisions/0078-deadlines-go-by-the-clock.md.
 extension PartitionState {
-    /// Whether the current entry has a stamp that is too far ahead of its leader's clock.
+    /// Whether the current entry, which is being applied or was applied last, has a stamp that is too far ahead of its
+    /// leader's clock.
     var areStampsAhead: Bool { entryClockTime != nil }
 
-    /// The time of the current entry, in microseconds since 1970. Unlike `lastStamp`, it can go back.
+    /// The time of the current entry, in microseconds since 1970. Unlike the entries' stamps, this time can go back.
     var time: Int64 { time(at: lastStamp) }
 
-    /// The time of the current entry, which has this stamp.
+    /// Returns the time of the current entry, given the entry's stamp.
     func time(at stamp: Int64) -> Int64 { entryClockTime ?? stamp }
 }
 
 extension Int64 {
     /// Whether this recorded time is further ahead of `now` than any setting lets clocks differ, so that a wrong clock
-    /// must have recorded it. Both are in microseconds since 1970.
+    /// must have recorded it. Both times are in microseconds since 1970.
     func isFromWrongClock(now: Int64) -> Bool { self &- now > 600_000_000 }
 }

@@ -1,11 +1,13 @@
-/// A table of state that is derived from the log. Its first column is `partition`, or `conversation`, which holds a
-/// key that storage gives each conversation. Storage ends each row with a checksum, scrubs the table, copies it into
-/// snapshots, and empties it for a rebuild. A migration in `Schema` creates it.
+/// Describes a database table whose rows are derived from the log and protected by checksums.
+///
+/// The first column is `partition`, or `conversation`, which holds a key that the storage layer gives each
+/// conversation. That layer ends each row with a checksum, verifies the checksums in the background, copies the table
+/// into snapshots, and empties it for a rebuild. A migration in `Schema` creates the table.
 package final class CheckedTable: Sendable, Equatable {
-    /// It seeds the checksums of the rows: never change or reuse one.
+    /// The table's number seeds the checksums of its rows, so never change or reuse a number.
     package let number: UInt64
     package let name: String
-    /// The primary key comes first.
+    /// The names of the columns, beginning with those of the primary key.
     package let columns: [String]
     package let keyCount: Int
     package let isByConversation: Bool

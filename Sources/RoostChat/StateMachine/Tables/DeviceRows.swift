@@ -1,15 +1,15 @@
 internal import RoostModel
 
-/// What features keep about the devices in one conversation.
+/// The rows that features keep about the devices in one conversation.
 struct DeviceRows: Sendable {
     private var byUser: [UserID: [any DeviceRow]] = [:]
 
-    /// In no order.
+    /// The users who have rows, in no particular order.
     var users: some Sequence<UserID> { byUser.keys }
     var userCount: Int { byUser.count }
     var heapBytes: Int { byUser.count * 320 }
 
-    /// By user, device and table.
+    /// All rows, sorted by user, device and table.
     var sorted: [any DeviceRow] {
         byUser.values.joined().sorted {
             ($0.user, $0.device, type(of: $0).table.number) < ($1.user, $1.device, type(of: $1).table.number)
@@ -21,7 +21,7 @@ struct DeviceRows: Sendable {
         return nil
     }
 
-    /// Replaces the device's row of that kind.
+    /// Adds a row, or replaces the device's row of the same type.
     mutating func set(_ row: any DeviceRow) {
         let device = row.device
         func put(into rows: inout [any DeviceRow]) {

@@ -1,14 +1,16 @@
-/// A kind of row of which a replica keeps all in memory. They are read when it starts, and are part of its snapshot.
+/// A kind of row whose whole table a replica keeps in memory. The rows are read when the replica starts, and are part
+/// of its snapshot.
 package protocol ResidentRow: PartitionRow {
-    /// What holds them. A `SortedRow` needs nothing of its own.
+    /// The collection that holds the rows in memory. A `SortedRow` gets a sorted list by default.
     associatedtype Contents: TableContents where Contents.Row == Self
 }
 
+/// A collection that holds all rows of one table in memory.
 package protocol TableContents: Sendable {
     associatedtype Row: TableRow
-    /// From the table, in any order.
+    /// Creates the collection from the table's rows, which may come in any order.
     init(_ rows: [Row])
-    /// In a fixed order.
+    /// All rows, in a deterministic order.
     var rows: [Row] { get }
 }
 
@@ -17,7 +19,8 @@ package struct ResidentTables: Sendable {
     private static let empty = [(any Slot)?](
         repeating: nil, count: 1 + Int(Features.rows.map { $0.table.number }.max() ?? 0))
 
-    /// By the table's number. They are objects, so that finding one costs an index and a comparison of classes.
+    /// The contents of each table, indexed by the table's number. Slots are objects, so that finding a table's contents
+    /// costs only an array access and a comparison of classes.
     private var slots = Self.empty
 
     package init() {}
@@ -26,7 +29,7 @@ package struct ResidentTables: Sendable {
         get { (slots[Int(Row.table.number)] as? Held<Row.Contents>)?.contents ?? Row.Contents([]) }
         _modify {
             var contents = self[kind]
-            // Without a second reference, the contents are changed in place.
+            // Emptying the slot drops the second reference, so that the contents are changed in place and not copied.
             slots[Int(Row.table.number)] = nil
             defer { slots[Int(Row.table.number)] = Held(contents) }
             yield &contents

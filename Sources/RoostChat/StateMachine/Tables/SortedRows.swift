@@ -1,12 +1,12 @@
-/// A resident row that is kept in a sorted list.
+/// A kind of row whose whole table is kept in memory, as a sorted list.
 package protocol SortedRow: ResidentRow {
     associatedtype Contents = SortedRows<Self>
 
-    /// Of two rows with one key, neither precedes the other.
+    /// Whether this row sorts before `other`. If two rows have the same key, neither precedes the other.
     func precedes(_ other: Self) -> Bool
 }
 
-/// The rows of a table. Whatever changes them here also changes the table.
+/// The rows of a table, sorted in memory. Each change also adds the matching change of the stored table to `output`.
 package struct SortedRows<Row: SortedRow>: TableContents {
     package private(set) var rows: [Row]
 
@@ -14,12 +14,13 @@ package struct SortedRows<Row: SortedRow>: TableContents {
 
     func contains(_ row: Row) -> Bool { place(of: row).isTaken }
 
-    /// - Parameter sortKey: what `precedes` compares.
+    /// Returns the row with this key, if there is one.
+    /// - Parameter sortKey: returns the value by which `precedes` compares rows.
     func row<Key: Comparable>(_ key: Key, by sortKey: (Row) -> Key) -> Row? {
         rows[rows.lowerBound { sortKey($0) < key }...].first.flatMap { sortKey($0) == key ? $0 : nil }
     }
 
-    /// Replaces a row with the same key. Writes nothing if that is equal.
+    /// Adds a row, or replaces the row with the same key. Nothing is written if an equal row is there already.
     mutating func write(_ row: Row, into output: inout ApplyOutput) {
         let (position, isTaken) = place(of: row)
         if isTaken, rows[position] == row { return }
